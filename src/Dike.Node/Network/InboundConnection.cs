@@ -25,12 +25,13 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     private RunningPeers.Sender? _sender;
     private RosterLink? _admitted;
     private long _link;
-    private ushort _protocol;
     private bool _hasSentFrame;
     private volatile bool _isHandshaken;
 
     /// <inheritdoc/>
     public ConnectionBudget Budget { get; } = new(acceptor.MaxConnectionInFlightBytes) { QueuedAnswerBytes = () => connection.QueuedBytes };
+
+    public ushort Protocol { get; private set; }
 
     /// <summary>Whether a Hello has been accepted or refused.</summary>
     public bool IsHandshaken => _isHandshaken;
@@ -65,7 +66,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             answer = new CallResult(large.Correlation, CallStatus.LeadershipLost, Outcome.Unknown, 0, CallResult.CongestedCode, "", default);
         }
 
-        if (!connection.Send(answer.ForProtocol(_protocol)))
+        if (!connection.Send(answer.ForProtocol(Protocol)))
         {
             // A caller that does not read its answers must notice that one is lost: it asks again on a new connection, under the same command id.
             connection.Abort("it does not read its answers");
@@ -170,10 +171,10 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             acceptor.Gate.OnWelcomed(connection);
         }
 
-        _protocol = Protocols.Choose(hello)!.Value;
+        Protocol = Protocols.Choose(hello)!.Value;
 
         // The Welcome is queued before the role is open: it is the first frame the other end sees.
-        connection.Send(acceptor.Local.MakeWelcome(hello.Role, _protocol));
+        connection.Send(acceptor.Local.MakeWelcome(hello.Role, Protocol));
         if (HandshakeRule.IsOwn(hello, acceptor.Local))
         {
             // A node that dials all seeds finds itself among them and learns from the Welcome which one it is. The connection never gets a role: whatever

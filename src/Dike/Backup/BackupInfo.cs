@@ -8,4 +8,11 @@ namespace Dike;
 /// <param name="TransactionPause">How long transactions across groups were held back for it, as the client measured it.</param>
 /// <param name="Bytes">Its length.</param>
 /// <param name="Rings">Its rings.</param>
-public sealed record BackupInfo(string Id, DateTimeOffset CreatedAt, TimeSpan TransactionPause, long Bytes, ImmutableArray<BackupRing> Rings);
+public sealed record BackupInfo(string Id, DateTimeOffset CreatedAt, TimeSpan TransactionPause, long Bytes, ImmutableArray<BackupRing> Rings)
+{
+    /// <summary>After a restore: the rings whose effects are paused until an operator resumes them.</summary>
+    public ImmutableArray<string> PausedRings { get; init; } = [];
+
+    /// <summary>What the operator must know about messages and effects, and what to do.</summary>
+    public ImmutableArray<string> Notices { get; init; } = [];
+}

@@ -12,6 +12,9 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
     /// <summary>Whether it needs format 2, which ends the manifest with each partition's number of them.</summary>
     public bool HasIdempotencyKeys => Partitions.Any(partition => partition.IdempotencyKeys > 0);
 
+    /// <summary>Then each partition's <see cref="OutboxSummary"/> follows those numbers.</summary>
+    public bool HasOutbox => Partitions.Any(partition => partition.Outbox is not null);
+
     public static string NameOf(ulong id) => id.ToString("x16", CultureInfo.InvariantCulture);
 
     public static BackupManifest Read(ref WireReader reader)
@@ -28,20 +31,8 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
 
     public static BackupManifest ReadWithKeys(ref WireReader reader)
     {
-        BackupManifest read = Read(ref reader);
-        List<ManifestRing> rings = [];
-        foreach (ManifestRing ring in read.Rings)
-        {
-            List<PartitionSummary> partitions = [];
-            foreach (PartitionSummary partition in ring.Partitions)
-            {
-                partitions.Add(partition.ReadIdempotencyKeys(ref reader));
-            }
-
-            rings.Add(ring with { Partitions = [.. partitions] });
-        }
-
-        return read with { Rings = [.. rings] };
+        BackupManifest read = Read(ref reader).ReadForEach(ref reader, partition => partition.ReadIdempotencyKeys);
+        return reader.Remaining > 0 ? read.ReadForEach(ref reader, partition => partition.ReadOutbox) : read;
     }
 
     public void Write(WireWriter writer)
@@ -51,14 +42,36 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
-        foreach (PartitionSummary partition in HasIdempotencyKeys ? Partitions : [])
+        foreach (PartitionSummary partition in HasIdempotencyKeys || HasOutbox ? Partitions : [])
         {
             writer.Int32(partition.IdempotencyKeys);
+        }
+
+        foreach (PartitionSummary partition in HasOutbox ? Partitions : [])
+        {
+            partition.WriteOutbox(writer);
         }
     }
 
     public BackupInfo ToInfo(long bytes) =>
         new(NameOf(Id), new DateTimeOffset(CreatedAt, TimeSpan.Zero), Pause, bytes, [.. Rings.Select(ring => ring.ToInfo())]);
+
+    private BackupManifest ReadForEach(ref WireReader reader, Func<PartitionSummary, ReadPayload<PartitionSummary>> extend)
+    {
+        List<ManifestRing> rings = [];
+        foreach (ManifestRing ring in Rings)
+        {
+            List<PartitionSummary> partitions = [];
+            foreach (PartitionSummary partition in ring.Partitions)
+            {
+                partitions.Add(extend(partition)(ref reader));
+            }
+
+            rings.Add(ring with { Partitions = [.. partitions] });
+        }
+
+        return this with { Rings = [.. rings] };
+    }
 }
 
 internal sealed record ManifestRing(string Name, string Machine, int Replicas, ImmutableArray<PartitionSummary> Partitions)
@@ -85,5 +98,10 @@ internal sealed record ManifestRing(string Name, string Machine, int Replicas, I
     }
 
     public BackupRing ToInfo() =>
-        new(Name, Machine, Partitions.Length, Replicas, Partitions.Sum(one => (long)one.Keys), Partitions.Sum(one => (long)one.Timers));
+        new(Name, Machine, Partitions.Length, Replicas, Partitions.Sum(one => (long)one.Keys), Partitions.Sum(one => (long)one.Timers))
+        {
+            Messages = Partitions.Sum(one => one.Outbox?.Messages ?? 0L),
+            Effects = Partitions.Sum(one => one.Outbox?.Effects ?? 0L),
+            DeadLetters = Partitions.Sum(one => one.Outbox?.DeadLetters ?? 0L),
+        };
 }

@@ -56,11 +56,11 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         try
         {
             BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
-            blocks.Format = manifest.Partitions.Any(one => one.HasLayouts) ? BackupBlocks.FormatWithLayouts
+            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat3) ? BackupBlocks.FormatWithLayouts
                 : manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys
                 : blocks.Format;
             await CopyAsync(calls, manifest, blocks).ConfigureAwait(false);
-            return manifest.ToInfo(blocks.Position);
+            return BackupNotices.OfBackup(manifest.ToInfo(blocks.Position), manifest, options);
         }
         catch (InvalidFrameException error)
         {

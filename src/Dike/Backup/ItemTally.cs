@@ -33,7 +33,7 @@ internal sealed class ItemTally(BackupManifest manifest)
     {
         if (_items != _total)
         {
-            throw new InvalidFrameException($"{_total - _items} of {_total} keys and timers are missing");
+            throw new InvalidFrameException($"{_total - _items} of {_total} items are missing");
         }
     }
 

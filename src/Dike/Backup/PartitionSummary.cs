@@ -21,7 +21,12 @@ internal sealed record PartitionSummary(
     /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithLayouts"/>. Only the answer to a capture has it.</summary>
     public bool HasLayouts { get; init; }
 
-    public long Items => (long)Keys + Timers + IdempotencyKeys;
+    /// <summary>Null if the partition has never used its outbox.</summary>
+    public OutboxSummary? Outbox { get; init; }
+
+    public bool NeedsFormat3 => HasLayouts || Outbox is not null;
+
+    public long Items => (long)Keys + Timers + IdempotencyKeys + (Outbox?.Items ?? 0);
 
     public static bool IsTime(long ticks) => ticks >= 0 && ticks <= DateTime.MaxValue.Ticks;
 
@@ -46,8 +51,11 @@ internal sealed record PartitionSummary(
     public static PartitionSummary ReadCaptured(ref WireReader reader)
     {
         PartitionSummary read = Read(ref reader);
-        return reader.Remaining > 0 ? read.ReadIdempotencyKeys(ref reader) with { HasLayouts = reader.Remaining > 0 && reader.Bool() } : read;
+        read = reader.Remaining > 0 ? read.ReadIdempotencyKeys(ref reader) : read;
+        return reader.Remaining > 0 ? (read with { HasLayouts = reader.Bool() }).ReadOutbox(ref reader) : read;
     }
+
+    public PartitionSummary ReadOutbox(ref WireReader reader) => reader.Bool() ? this with { Outbox = OutboxSummary.Read(ref reader) } : this;
 
     public PartitionSummary ReadIdempotencyKeys(ref WireReader reader) => reader.Int32() is >= 0 and int count
         ? this with { IdempotencyKeys = count }
@@ -57,15 +65,22 @@ internal sealed record PartitionSummary(
     public void WriteCaptured(WireWriter writer)
     {
         Write(writer);
-        if (IdempotencyKeys > 0)
+        if (IdempotencyKeys > 0 || NeedsFormat3)
         {
             writer.Int32(IdempotencyKeys);
         }
 
-        if (HasLayouts)
+        if (NeedsFormat3)
         {
-            writer.Bool(true);
+            writer.Bool(HasLayouts);
+            WriteOutbox(writer);
         }
+    }
+
+    public void WriteOutbox(WireWriter writer)
+    {
+        writer.Bool(Outbox is not null);
+        Outbox?.Write(writer);
     }
 
     public void Write(WireWriter writer)

@@ -64,7 +64,7 @@ internal static class RestoreCheck
             : [];
         return writer.Sheet.Head is not null && (ValueConverter.ForState(writer, reader) is not null
             || answered.Any(name => ValueConverter.ForResult(writer, reader, name) is not null)
-            || answered.Union(partitions.SelectMany(one => one.TimerCommands))
+            || answered.Union(PendingMethods.Of(writer.Sheet.Machine, partitions).All)
                 .Any(name => ValueConverter.ForArguments(writer, reader, name) is not null));
     }
 
@@ -91,9 +91,11 @@ internal static class RestoreCheck
             return FormattableString.Invariant($"the state has version {other.Version}, and the build runs {head.MinVersion} to {head.Version}");
         }
 
-        return partitions.SelectMany(partition => partition.TimerCommands).Distinct()
+        return PendingMethods.Of(writer.Machine, partitions).All
             .Where(name => reader.Find(LineKind.Command, name)?.Kind != LineKind.Command)
-            .Select(name => $"a timer runs the command {name}, which is missing")
+            .Select(name => partitions.Any(one => one.TimerCommands.Contains(name))
+                ? $"a timer runs the command {name}, which is missing"
+                : $"a pending message, effect or dead letter runs {name}, which is missing")
             .FirstOrDefault();
     }
 }

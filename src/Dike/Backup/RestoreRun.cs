@@ -43,7 +43,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
         await run.RequireSameBuildsAsync().ConfigureAwait(false);
         await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
-        return reader.Info;
+        IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
+        return BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused]);
     }
 
     private async Task<RoutingTable> CheckAsync(int level)
@@ -74,11 +75,24 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         _builds = await calls.DescribeAsync(nodes, level).ConfigureAwait(false);
         _payloadBytes = Math.Clamp(_builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
         RestoreCheck.RequireReadable(manifest, _builds);
+        await calls.Tools.ForEachAsync(nodes, CheckMethodsAsync).ConfigureAwait(false);
         ulong[] ids = [.. _builds.DistinctBy(build => build.Contracts).Select(build => RestoreCheck.IdFor(manifest, build)).Distinct()];
         calls = ids is [ulong id] ? calls with { Id = id } : throw new ContractMismatchException(
             "The backup must be migrated, but the nodes differ in their builds or in DropMembers. Nothing was restored. Finish the deploy first.",
             CommandId.None);
         await calls.DescribeAsync(Converts ? nodes : [], FeatureLevels.Revisions).ConfigureAwait(false);
+    }
+
+    private async Task<CallResult> CheckMethodsAsync(string node)
+    {
+        try
+        {
+            return await calls.ToNodeAsync(node, BackupAction.Describe, 0, PendingMethods.EncodeAll(manifest)).ConfigureAwait(false);
+        }
+        catch (CommandRejectedException error)
+        {
+            throw new ContractMismatchException($"Node '{node}': {error.RejectionMessage} Nothing was restored.", CommandId.None);
+        }
     }
 
     private Task ConvertAsync(BackupReader reader, Func<ReadOnlyMemory<byte>, Task>? take, IProgress<BackupProgress>? progress) =>

@@ -10,8 +10,14 @@ namespace Dike.Backup;
 /// <param name="Failure">Why it takes no more, or empty.</param>
 internal sealed record RestoreStatus(ulong Id, bool IsClosed, bool HasData, long Offset, string Failure)
 {
+    /// <summary>Whether its effects are paused. Sent only if true, and only to a client that knows outboxes.</summary>
+    public bool IsPaused { get; init; }
+
     public static RestoreStatus Read(ref WireReader reader) =>
-        new(reader.UInt64(), reader.Bool(), reader.Bool(), reader.Int64(), reader.String(FrameLimits.MaxMessageBytes));
+        new(reader.UInt64(), reader.Bool(), reader.Bool(), reader.Int64(), reader.String(FrameLimits.MaxMessageBytes))
+        {
+            IsPaused = reader.Remaining > 0 && reader.Bool(),
+        };
 
     public void Write(WireWriter writer)
     {
@@ -20,5 +26,9 @@ internal sealed record RestoreStatus(ulong Id, bool IsClosed, bool HasData, long
         writer.Bool(HasData);
         writer.Int64(Offset);
         writer.String(FrameLimits.Shorten(Failure, FrameLimits.MaxMessageBytes));
+        if (IsPaused)
+        {
+            writer.Bool(true);
+        }
     }
 }

@@ -20,6 +20,9 @@ internal static class Protocols
     /// <summary>A <see cref="StatusPage"/> ends with notices and revisions. Nodes take the orders to inspect and recover a group.</summary>
     public const ushort Findings = 4;
 
+    /// <summary>Backups carry outboxes, and nodes take an operator's requests about them.</summary>
+    public const ushort Outbox = 4;
+
     public const ushort Newest = Findings;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

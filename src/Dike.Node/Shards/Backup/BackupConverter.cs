@@ -111,7 +111,7 @@ internal sealed class BackupConverter(StateMachineCollection machines)
         }
     }
 
-    /// <summary>Timers and idempotency keys are converted together, as those of a snapshot are.</summary>
+    /// <summary>Timers, idempotency keys and outbox items are converted together, as those of a snapshot are.</summary>
     private void End()
     {
         foreach (Partition partition in _partitions.Values)

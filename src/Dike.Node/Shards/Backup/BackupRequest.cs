@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Backup;
 using Dike.Node.Replicated;
 using Dike.Paxos;
@@ -17,6 +18,12 @@ internal sealed record BackupRequest(IAnswerSink Client, BackupCall Call) : Shar
         Call is { Action: BackupAction.Fence or BackupAction.Unfence, Payload.IsEmpty: false }
             ? Payloads.Decode(Call.Payload, FenceScope.Read)
             : null;
+
+    /// <summary>Empty unless the request checks this node's build before a restore.</summary>
+    public ImmutableArray<PendingMethods> Methods { get; } =
+        Call is { Action: BackupAction.Describe, Payload.IsEmpty: false } ? Payloads.Decode(Call.Payload, PendingMethods.ReadAll) : [];
+
+    public bool KnowsOutbox => Client.Protocol >= Protocols.Outbox;
 
     public CallTicket Ticket => new(Client, Call.Correlation);
 

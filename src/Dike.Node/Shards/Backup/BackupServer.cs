@@ -64,9 +64,18 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         }
     }
 
-    private CallResult Describe(BackupRequest request) => setup.Features.Refuse(int.CreateSaturating(request.Call.Number)) is { } reason
-        ? Answer.NoQuorum(request.Ticket, reason)
-        : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write));
+    private CallResult Describe(BackupRequest request)
+    {
+        int level = request.Methods.Select(methods => LevelFor(methods.Machine)).Append(int.CreateSaturating(request.Call.Number)).Max();
+        return setup.Features.Refuse(level) is { } reason ? Answer.NoQuorum(request.Ticket, reason)
+            : request.Methods.Select(FindConflict).FirstOrDefault(found => found is not null) is { } conflict ? request.Failed(conflict)
+            : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write));
+    }
+
+    /// <summary>A restore ends with an order to pause effects, which a node of an earlier release could not apply.</summary>
+    private int LevelFor(string machine) => setup.Machines.Find(machine) is { Effects.IsEmpty: false } ? FeatureLevels.Outbox : FeatureLevels.Restore;
+
+    private string? FindConflict(PendingMethods methods) => methods.FindConflict(setup.Machines.Find(methods.Machine)?.Contract);
 
     private CallResult Release(BackupRequest request)
     {
@@ -90,8 +99,14 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
                 return request.Failed($"a step has {call.Payload.Length} bytes, and this node takes {_running.MaxPayloadBytes}");
             }
 
+            // A client of release 0.2 has not asked beforehand.
+            if (step.Summary is { } summary && FindConflict(PendingMethods.Of(host.Core.Machine, [summary])) is { } conflict)
+            {
+                return request.Failed(conflict);
+            }
+
             Shortage? shortage = space.Of(host) ?? (call.Action == BackupAction.Load ? memory.Of(host) : null);
-            if ((setup.Features.Refuse(FeatureLevels.Restore) ?? shortage?.Reason) is { } reason)
+            if ((setup.Features.Refuse(LevelFor(host.Core.Machine)) ?? shortage?.Reason) is { } reason)
             {
                 return Answer.NoQuorum(request.Ticket, reason);
             }
@@ -164,11 +179,15 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private CallResult Status(BackupRequest request, Applier applier)
     {
-        RestoreStatus status = applier.Tables.Restore.StatusOf(applier);
+        RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with { IsPaused = request.KnowsOutbox && applier.Outbox.Head.IsPaused };
         setup.RestoreGate.Note(status);
         if (request.Call.Action == BackupAction.Open && status.Id == request.Call.Id && !status.IsClosed)
         {
             BackupLog.Restored(setup.Logger, setup.Identity.Name, applier.Description.Partition, applier.Description.Ring, status.Id);
+            if (applier.Outbox.Head.IsPaused)
+            {
+                BackupLog.EffectsPaused(setup.Logger, setup.Identity.Name, applier.Description.Partition, applier.Description.Ring);
+            }
         }
 
         return request.Done(Payloads.Encode(status.Write));

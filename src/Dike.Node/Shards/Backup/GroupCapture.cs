@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Backup;
 using Dike.Node.Replicated;
@@ -32,7 +33,7 @@ internal sealed class GroupCapture
             [.. RecordTable.Kinds.Select(kind => (kind.Capture(applier.Tables, out int count), count))];
         _frozen = _states.Dirty?.Freeze(applier.Applied);
         _others = kinds.SelectMany(kind => kind.Items).Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
-        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count));
+        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier));
         _writer = new WireWriter(_head);
         _cursor = new StateCursor(_states);
         _states.Changing += _frozen is null ? BeforeChange : null;
@@ -68,8 +69,8 @@ internal sealed class GroupCapture
         _frozen?.Release();
     }
 
-    /// <summary>The format counts keys, timers, and all other records.</summary>
-    private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys) => new(
+    /// <summary>The format counts keys, timers, the outbox, and all other records.</summary>
+    private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys, OutboxSummary? outbox) => new(
         applier.Description.Group.Value,
         node,
         applier.Applied.Value + applier.States.IndexOffset,
@@ -78,14 +79,28 @@ internal sealed class GroupCapture
         applier.Version.Number,
         applier.States.Count,
         applier.Timers.Count,
-        [
-            .. applier.Timers.Methods
-                .Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture)),
-        ],
-        besidesKeys - applier.Timers.Count)
+        NamesOf(applier.Timers.Methods, applier),
+        besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0))
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
+        Outbox = outbox,
     };
+
+    private static OutboxSummary? SummarizeOutbox(Applier applier)
+    {
+        OutboxTable table = applier.Outbox;
+        ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All)
+            .Where(item => item.Kind != WorkKind.Message).ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
+        return !table.Head.IsUsed ? null : new OutboxSummary(
+            table.Messages.Count + table.Inbox.Count,
+            table.Effects.Count,
+            table.DeadLetters.Count,
+            NamesOf(byIsEffect[false], applier),
+            NamesOf(byIsEffect[true], applier));
+    }
+
+    private static ImmutableArray<string> NamesOf(IEnumerable<uint> methods, Applier applier) =>
+        [.. methods.Distinct().Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture))];
 
     /// <summary>Records on disk stay as they were, so nothing is set aside, however slowly the client reads.</summary>
     private IEnumerable<BackupItem> StatesOf(FrozenRecords frozen)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Dike.Backup;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
@@ -33,9 +34,15 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
         }
 
         spool.UsedAtMs = nowMs;
-        return spool.Failure is { } failure
-            ? request.Failed(failure)
-            : request.Done(Payloads.Encode(spool.Capture(applier, setup.Identity.Name).WriteCaptured));
+        if (spool.Failure is { } failure)
+        {
+            return request.Failed(failure);
+        }
+
+        PartitionSummary summary = spool.Capture(applier, setup.Identity.Name);
+        return summary.NeedsFormat3 && !request.KnowsOutbox
+            ? request.Failed("it holds messages, effects or migrated results, which this client cannot back up. Use release 0.3 or later")
+            : request.Done(Payloads.Encode(summary.WriteCaptured));
     }
 
     /// <summary>Null while a shard exports. The answer must be sent before the next read, which reuses its buffer.</summary>

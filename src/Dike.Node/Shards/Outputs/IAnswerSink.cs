@@ -8,6 +8,9 @@ internal interface IAnswerSink
     /// <summary>What the caller's connection may hold on this node; null for one without a connection.</summary>
     ConnectionBudget? Budget => null;
 
+    /// <summary>The version of the wire that the caller speaks.</summary>
+    ushort Protocol => Protocols.Newest;
+
     /// <summary>Takes the answer; never blocks. A caller that is gone gets nothing.</summary>
     void Answer(Frame answer);
 }

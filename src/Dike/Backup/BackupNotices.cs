@@ -1,0 +1,25 @@
+using System.Collections.Immutable;
+
+namespace Dike.Backup;
+
+/// <summary>The texts of <see cref="BackupInfo.Notices"/>.</summary>
+internal static class BackupNotices
+{
+    private const string SomeRings = "Only the chosen rings are in this backup. After a restore, messages between them and other rings may be "
+        + "lost or repeated. Back up together the rings that send messages to each other.";
+
+    private const string OtherRings = "The cluster has rings that are not in this backup. Messages that they sent to the restored rings after the "
+        + "backup are not sent again. Messages that they received stay applied, and a restored timer or effect may send them once more.";
+
+    public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, BackupOptions options) =>
+        manifest.HasOutbox && options.Rings.Count > 0 ? info with { Notices = [SomeRings] } : info;
+
+    public static BackupInfo OfRestore(BackupInfo info, BackupManifest manifest, RoutingTable before, ImmutableArray<string> paused)
+    {
+        bool hasOthers = manifest.HasOutbox && before.Rings.ExceptBy(manifest.Rings.Select(ring => ring.Name), ring => ring.Name).Any();
+        string pause = $"Effects are paused in {string.Join(", ", paused)}, because the old cluster may have run them since the backup. "
+            + "Review them with 'dike outbox list', then run 'dike outbox resume' (in code: Admin.ResumeEffectsAsync).";
+        info = hasOthers ? info with { Notices = [OtherRings] } : info;
+        return paused.IsEmpty ? info : info with { PausedRings = paused, Notices = info.Notices.Add(pause) };
+    }
+}
