@@ -15,9 +15,12 @@ namespace Dike.Node.Runtime;
 /// </summary>
 internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQueue queue, ILogger logger, Action<Exception> onFailed) : ISnapshotRunner
 {
+    /// <summary>A small snapshot is mostly waiting for syncs, so a stop saves this many at once.</summary>
+    private const int RowsAtStop = 8;
+
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _isEnding = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _last = Task.CompletedTask;
+    private Task[] _last = [Task.CompletedTask];
     private Task _lastLong = Task.CompletedTask;
     private int _hurried;
 
@@ -58,7 +61,8 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
 
             int hurried = request is WriteSnapshotBlocks ? 0 : 1;
             Interlocked.Add(ref _hurried, hurried);
-            _last = Behind(_last, () =>
+            int row = group.Value % _last.Length;
+            _last[row] = Behind(_last[row], () =>
             {
                 Interlocked.Add(ref _hurried, -hurried);
                 Do(group, request);
@@ -66,8 +70,15 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         }
     }
 
-    /// <summary>The node stops, so no command needs the disk any more.</summary>
-    public void Hurry() => Interlocked.Increment(ref _hurried);
+    /// <summary>The node stops, so no command needs the disk any more. Each group's requests keep their order.</summary>
+    public void Hurry()
+    {
+        Interlocked.Increment(ref _hurried);
+        lock (_gate)
+        {
+            _last = [.. Enumerable.Range(0, RowsAtStop).Select(row => _last[row % _last.Length])];
+        }
+    }
 
     /// <summary>Waits for what has begun, and drops the rest: nothing may be written after the data directory is closed.</summary>
     public Task EndAsync()
@@ -75,7 +86,7 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
         _isEnding.TrySetResult();
         lock (_gate)
         {
-            return Task.WhenAll(_last, _lastLong);
+            return Task.WhenAll([.. _last, _lastLong]);
         }
     }
 

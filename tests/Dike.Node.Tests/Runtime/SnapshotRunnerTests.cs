@@ -69,6 +69,26 @@ public sealed class SnapshotRunnerTests
         await runner.EndAsync();
     }
 
+    [Fact]
+    public async Task Hurry_AGroupWaitsForTheDisk_OnlyOtherGroupsOvertakeIt()
+    {
+        var queue = new ShardQueue(16);
+        SnapshotRunner runner = new("n0", new MemorySnapshotStore(), queue, NullLogger.Instance, error => Assert.Fail(error.Message));
+        var held = new TaskCompletionSource();
+        var other = new GroupId(Group.Value + 1);
+        var read = new ReadSnapshotBlocks(new ReplicaId(2), new Slot(5), 5, 0, 1);
+
+        runner.Hurry();
+        runner.Run(Group, new HeldRequest(held.Task, TakesLong: false));
+        runner.Run(Group, read);
+        runner.Run(other, read);
+
+        Assert.True(queue.Wait(30_000));
+        Assert.Equal(other, Assert.IsType<SnapshotAnswered>(Assert.Single(queue.Take()!)).Group);
+        held.SetResult();
+        await runner.EndAsync();
+    }
+
     /// <summary>Where several groups write large snapshots at once, one of them always waits.</summary>
     [Theory]
     [InlineData(nameof(WriteSnapshotBlocks), true)]
