@@ -1,5 +1,6 @@
 using System.Reflection;
 using Dike.Node;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Dike.Release;
 
@@ -41,6 +42,16 @@ internal static class NodeHost
         using var log = new ProblemLog(Console.Error.WriteLine);
         await using DikeNode node = await DikeNode.StartAsync(Options(directory, DikeListener.Bind(address), seeds, log));
         Console.WriteLine(Versions);
-        await await Task.WhenAny(node.Completion, Task.Run(Console.In.ReadToEnd));
+        await await Task.WhenAny(node.Completion, Task.Run(() => AnswerProbes(node)));
+    }
+
+    /// <summary>Answers each line of input with the status of <c>dike_caught_up</c>, which is public only through a host.</summary>
+    private static void AnswerProbes(DikeNode node)
+    {
+        while (Console.ReadLine() is not null)
+        {
+            Type check = typeof(DikeNode).Assembly.GetType("Dike.Node.Hosting.CaughtUpHealthCheck", throwOnError: true)!;
+            Console.WriteLine(((HealthCheckResult)check.GetMethod("Judge")!.Invoke(null, [node])!).Status);
+        }
     }
 }

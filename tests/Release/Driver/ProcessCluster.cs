@@ -57,6 +57,15 @@ internal sealed class ProcessCluster(string directory) : IDisposable
         Console.WriteLine($"{NameOf(node)}: {versions}");
     }
 
+    /// <summary>Waits for the node's <c>dike_caught_up</c> check, as an operator does before stopping the next node.</summary>
+    public Task CaughtUpAsync(int node) => Expect.EventuallyAsync(
+        async () =>
+        {
+            await _running[node].StandardInput.WriteLineAsync();
+            return await _running[node].StandardOutput.ReadLineAsync().WaitAsync(Expect.Timeout) == "Healthy";
+        },
+        $"{NameOf(node)} to catch up");
+
     public async Task StopAsync(int node, bool kill)
     {
         Process process = _running[node];

@@ -27,6 +27,7 @@ internal static class RollingUpgrade
                 await cluster.StopAsync(node, kill: node == 1);
                 await ProgressAsync(callers, load);
                 await cluster.StartAsync(node, build);
+                await await Task.WhenAny(cluster.Problem, cluster.CaughtUpAsync(node));
 
                 // A later build is a deploy, during which some replicas stand by and have no hash.
                 if (build == laterBuilds[0] || node == ProcessCluster.Size - 1)
