@@ -72,7 +72,7 @@ public sealed class CleanCodeTests
         "public override string ToString() => DateTime.Now.ToString(); [Command] public void A() { }",
     ];
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Members))]
     public async Task Machine_WithLegitimateCode_IsQuiet(string members)
     {

@@ -19,7 +19,7 @@ public sealed class SortedStateTests
     [InlineData(Map + "[Query] public IReadOnlyList<Item> A() => x.GetViewFrom(1).Values;")]
     public async Task CorrectCode_HasNoWarning(string members) => Assert.Empty(await WarningsAsync(members));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly StateSortedSet<Item> x = [];", "DIKE0012", "keys must be immutable")]
     [InlineData("readonly StateSortedSet<(int, System.Text.Json.JsonElement)> x = [];", "DIKE0012", "keys must be immutable")]
     [InlineData("readonly StateSortedSet<Slot> x = [];", "DIKE0012", "implement IComparable<Slot>")]

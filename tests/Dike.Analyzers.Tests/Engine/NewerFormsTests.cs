@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Engine;
 /// <summary>To write something in the way of a newer C# or .NET changes no verdict.</summary>
 public sealed class NewerFormsTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("DIKE0052", "readonly Dictionary<int, Lane> all = []; [Query] public int A() => all[1].Take();", "public record struct Lane(Queue<int> Items) { public int Take() => Items.Dequeue(); }")]
     [InlineData("DIKE0052", "[Query] public int A() { var w = new Cursor(slots); w.Put(1); return 0; }", "ref struct Cursor { Span<int> all; int at; public Cursor(Span<int> s) { all = s; } public void Put(int n) => all[at++] = n; }")]
     [InlineData("DIKE0052", "readonly List<(int, List<int>)> all = []; [Query] public int A() { foreach (var one in all) one.Tidy(); return 0; }", "static class E { extension((int, List<int>) p) { public void Tidy() => p.Item2.Sort(); } }")]
@@ -34,7 +34,7 @@ public sealed class NewerFormsTests
         Assert.True(said.Contains(id), $"{members}: {string.Join(", ", said)}");
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly Dictionary<int, Lane> all = []; [Query] public int A() => all[1].Next();", "public record struct Lane(List<int> Items, int At) { public int Next() { Items = [.. Items]; return At++; } }")]
     [InlineData("[Query] public bool A(string s) => stock.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(s, out _);", "")]
     [InlineData("long last; [Command] public string A() => (++last).Id + numbers.Count.Text(1);", "static class E { extension(long n) { public string Id => $\"o{n}\"; } extension(int n) { public string Text(int of) => $\"{n}/{of}\"; } }")]

@@ -19,7 +19,7 @@ public sealed class OrderedDictionaryTests
 
     private const string First = " [Command] public int A() => d.First().Value;";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() { foreach (string tag in tags) [|line[tag] = 1|]; }")]
     [InlineData("[Command] public void A() { foreach (var (id, n) in stock) [|line[id] = line.GetValueOrDefault(id) + n|]; }")]
     [InlineData("[Command] public void A() { foreach (string tag in tags) [|line[tag] = line[name] + 1|]; }")]
@@ -45,7 +45,7 @@ public sealed class OrderedDictionaryTests
         "[Command] public void A() => [|Take(stock)|]; void Take(IDictionary<string, int> to) { foreach (string tag in tags) { if (to.Count >= 3) break; to[tag] = 1; } }",
         DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public string A(string id) { line[id] = 1; return line.First().Key + line.GetAt(0).Key + string.Join(',', line.Keys); }")]
     [InlineData("[Command] public void A() { foreach (var (id, n) in line) numbers.Add(n); slots = [.. line.Values]; }")]
     [InlineData("[Command] public void A() { foreach (string tag in tags) line.Remove(tag); }")]

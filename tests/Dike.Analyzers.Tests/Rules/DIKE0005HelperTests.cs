@@ -25,7 +25,7 @@ public sealed class DIKE0005HelperTests
 
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("foreach (Bill bill in bills.Values) if (TryPay(bill.Due)) bill.Paid = true;")]
     [InlineData("foreach (Bill bill in bills.Values) { if (!TryPay(bill)) continue; bill.Paid = true; }")]
     [InlineData("foreach (Bill bill in bills.Values) bill.Paid = TryPay(bill.Due);")]

@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0013Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public static void {|DIKE0013:Add|}(int n) { }")]
     [InlineData("[Command] public void {|DIKE0013:Add|}<T>(T n) { }")]
     [InlineData("[Command] public void {|DIKE0013:Add|}(ref int n) { }")]

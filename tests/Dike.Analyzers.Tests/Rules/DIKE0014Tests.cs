@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0014Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[StateMachine] public abstract partial class {|DIKE0014:M|} { [Command] public void A() { } }")]
     [InlineData("[StateMachine] public static partial class {|DIKE0014:M|} { [Command] public static void A() { } }")]
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|}<T> { [Command] public void A() { } }")]

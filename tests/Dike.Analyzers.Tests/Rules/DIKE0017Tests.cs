@@ -6,7 +6,7 @@ public sealed class DIKE0017Tests
 {
     private const string State = "private readonly Dictionary<int, HashSet<string>> rooms = []; private readonly List<SortedSet<string>> lists = []; ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => rooms[1] = {|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|};")]
     [InlineData("readonly List<OrderedDictionary<string, int>> all = []; [Command] public void A() => all.Add({|DIKE0017:new(StringComparer.OrdinalIgnoreCase)|});")]
     [InlineData("readonly List<SortedList<string, int>> all = []; [Command] public void A() => all.Add({|DIKE0017:{|DIKE0032:new()|}|});")]
@@ -23,7 +23,7 @@ public sealed class DIKE0017Tests
     [InlineData("readonly List<ImmutableDictionary<int, string>> all = []; [Command] public void A() => all.Add({|DIKE0017:ImmutableDictionary.Create<int, string>(null, StringComparer.OrdinalIgnoreCase)|});")]
     public Task StoredWithAnotherComparer_IsReported(string members) => Verify.MachineAsync(State + members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("private readonly HashSet<string> top = new(StringComparer.OrdinalIgnoreCase);")]
     [InlineData("[Command] public void A() { rooms[1] = new(); rooms[2] = new(StringComparer.Ordinal); lists.Add(new(StringComparer.Ordinal)); }")]
     [InlineData("[Command] public int A(string[] names) { var seen = new HashSet<string>(names, StringComparer.OrdinalIgnoreCase); return seen.Count; }")]

@@ -93,7 +93,7 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private int [|sent|]; void Note(int n) => sent = n; [Command] public Reply A(int n) { count = sent; Note(0); return Reply.Done.Then(reply => Note(n)); }")]
     public Task Member_ThatCarriesToACommandWhatOthersLack_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("sealed class Service(Order order) { public void Add() => order.Grow(); } [Transient] readonly Service [|service|]; public Auction() => service = new(current);")]
     [InlineData("[Transient] readonly List<string> [|notes|]; public Auction() => notes = current.Notes;")]
     [InlineData("[Transient] Memory<int> [|half|]; public Auction() => Make(); void Make() => half = slots.AsMemory(2);")]

@@ -6,7 +6,7 @@ public sealed class DIKE0028Tests
 {
     private const string Packable = "[MemoryPack.MemoryPackable] public partial ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class P { public List<int> Lines { get; } = []; }", "'held.Lines'", "setter")]
     [InlineData("class P { public string Status { get; } = \"new\"; [MemoryPack.MemoryPackConstructor] public P() { } public P(string status) => Status = status; }", "'held.Status'", "setter")]
     [InlineData("class P { public List<int> Lines { get; } = []; public P(List<int> lines) => Lines.AddRange(lines); [MemoryPack.MemoryPackConstructor] public P() { } }", "'held.Lines'", "setter")]
@@ -40,7 +40,7 @@ public sealed class DIKE0028Tests
         Assert.Contains(why, said.GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("record P(string Name, List<int> Lines, SortedSet<int> Numbers) { public int Count => Lines.Count; }")]
     [InlineData("class P { public int Visits { get; private set; } public string Name { get; init; } = \"\"; public int Version { get; } = 1; private static readonly int Limit = 2; }")]
     [InlineData("class P(List<int> lines) { public List<int> Lines { get; } = lines; }")]

@@ -18,7 +18,7 @@ public sealed class DIKE0030Tests
     [InlineData("record Hook(List<Step> Steps); record Step(DateTime? At); [Command] public int A(string json) => [|JsonSerializer.Deserialize<Hook>(json)|]!.Steps.Count;", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0030", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public DateTimeOffset A(CommandContext c) { DateTime day = c.Time.UtcDateTime.Date; return day.AddDays(1); }")]
     [InlineData("[Command] public DateTimeOffset A(DateTime d) => new DateTimeOffset(d, TimeSpan.Zero).ToUniversalTime();")]
     [InlineData("[Command] public DateTimeOffset A(DateTime d) => DateTime.SpecifyKind(d, DateTimeKind.Utc);")]

@@ -34,7 +34,7 @@ public sealed class DIKE0033Tests
     [InlineData("""[Command] public void A(int kind) { TextWriter text = kind switch { 0 => TextWriter.Null, _ => new StringWriter() }; [|text.WriteLine()|]; }""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0033", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Command] public string A() => name.ReplaceLineEndings("\n") + '\n';""")]
     [InlineData("""[Command] public void A() => throw new InvalidOperationException("a" + Environment.NewLine);""")]
     [InlineData("[Command] public int A(byte[] packed) => new System.IO.Compression.GZipStream(new MemoryStream(packed), System.IO.Compression.CompressionMode.Decompress).ReadByte();")]

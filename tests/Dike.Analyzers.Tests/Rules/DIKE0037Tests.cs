@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0037Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => [|Shared.Next|]++; private static class Shared { public static int Next; }")]
     [InlineData("[Command] public int A() => [|Shared.Limit|]; private static class Shared { public static int Limit { get; set; } }")]
     [InlineData("[Command] public void A() => [|Shared.Raise()|]; private static class Shared { public static event Action? Sold; public static void Raise() => Sold?.Invoke(); }")]
@@ -27,7 +27,7 @@ public sealed class DIKE0037Tests
     [InlineData("static readonly SHA256 Sha = SHA256.Create(); [Command] public byte[] A(byte[] data) => [|Sha.ComputeHash(data)|];")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0037", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("private const int Max = 3; private static readonly TimeSpan Span = TimeSpan.FromDays(Max); private static int Twice => 2 * Max; [Command] public int A() => Span.Days + Twice;")]
     [InlineData("""private static readonly Dictionary<string, int> Prices = new() { ["a"] = 1 }; [Command] public int A(string s) => Prices.GetValueOrDefault(s);""")]
     [InlineData("private static readonly List<int> Table = []; static Auction() => Fill(); private static void Fill() => Table.Add(1); [Command] public int A() => Table[0];")]

@@ -6,7 +6,7 @@ public sealed class DIKE0065Tests
 {
     private const string Members = "List<int> all = []; public IReadOnlyList<int> View { get; private set; } = []; public void Add(int n) => all.Add(n); ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { " + Members + "public T() => View = [|all.AsReadOnly()|]; }")]
     [InlineData("class T { " + Members + "public void Open() => this.View = [|new System.Collections.ObjectModel.ReadOnlyCollection<int>(this.all)|]; }")]
     [InlineData("class T { " + Members + "public T(List<int> all) { View = [|all.AsReadOnly()|]; this.all = all; } }")]
@@ -33,7 +33,7 @@ public sealed class DIKE0065Tests
         "public class T { " + Members + "public T() => View = all.AsReadOnly(); } "
         + "[StateMachine] public partial class M : ISnapshotState<int[]> { readonly T held = new(); public int[] Export() => [.. held.View]; public void Import(int[] all) => Array.ForEach(all, held.Add); }");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { " + Members + "public void Keep() => View = all.Select(n => n + 1).ToArray(); }")]
     [InlineData("class T { " + Members + "public void Keep() => View = all.ToList().AsReadOnly(); }")]
     [InlineData("class T { " + Members + "public void Keep() => View = [.. all.AsReadOnly()]; }")]

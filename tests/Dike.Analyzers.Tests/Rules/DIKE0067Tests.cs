@@ -15,7 +15,7 @@ public sealed class DIKE0067Tests
     [InlineData("List<string>", "Saved", "new([]) { All = [|all.Select(name => (name, 1)).ToDictionary()|] }", "all = [.. saved.All.Keys]")]
     public Task OnlyAsAHashCollection_IsFlagged(string field, string snapshot, string export, string import) => VerifyAsync(field, snapshot, export, import);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("List<int>", "int[]", "[.. all]", "all = [.. saved]")]
     [InlineData("List<int>", "int[]", "all.ToHashSet().ToArray()", "all = [.. saved]")]
     [InlineData("List<int>", "SortedSet<int>", "new(all)", "all = [.. saved]")]

@@ -20,7 +20,7 @@ public sealed class DIKE0073Tests
 
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => lines = [|new Marked()|];")]
     [InlineData("[Command] public void A() => index ??= [|new Index()|];")]
     [InlineData("[Command] public void A() => animals = [|animals.OfType<Dog>().ToArray()|];")]
@@ -44,7 +44,7 @@ public sealed class DIKE0073Tests
     [InlineData("private readonly Animal[] kennel = [|new Dog[2]|];")]
     public Task Collection_OfAnotherClass_IsReported(string members) => Shop.FlagsAsync("DIKE0073", Types + members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() { lines = [.. new Marked()]; animals = [.. new Dog[1]]; lines.AddRange(new Marked()); }")]
     [InlineData("[Command] public void A() { List<string> made = new Marked(); lines = new(made); count = made.Count; }")]
     [InlineData("[Command] public List<string> A() => new Marked();")]

@@ -13,7 +13,7 @@ public sealed class DIKE0076Tests
         [StateMachine] public partial class M { int a; int b; Kind kind; Payment? last; [Query] public int Read() => 1; }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Migrate("b")] static long F(int old) => old;""", "stores no member M.b")]
     [InlineData("""[Migrate("a")] long F(int old) => old;""", "is static")]
     [InlineData("""[Migrate("a")] static int F(short old) => old;""", "must return long")]

@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0078Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("return (1, QUERY);", 1)]
     [InlineData("return new { All = QUERY.Skip(1) };", 1)]
     [InlineData("var all = QUERY; return new Receipt(all);", 1)]

@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 /// <summary>A collection behind a sequence interface becomes an array, and loses its source, comparer and class.</summary>
 public sealed class SequenceInterfaceTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("public M() => held = map.Values;")]
     [InlineData("public M() => held = map.Keys;")]
     [InlineData("public M() => held = large.Values;")]
@@ -28,7 +28,7 @@ public sealed class SequenceInterfaceTests
     [InlineData("public sealed record Box(IEnumerable<string> All); Box? box; [Command] public void A() => box = new(list.Skip(1));")]
     public async Task LostSource_IsFlagged(string members) => Assert.Equal(["DIKE0065"], await SaidAsync(members));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly IReadOnlyCollection<string> own = new HashSet<string>(NOCASE) { \"a\" };")]
     [InlineData("public IEnumerable<string> Own { get; } = new SortedSet<string>(NOCASE);")]
     [InlineData("public M() => held = ImmutableHashSet.Create<string>(NOCASE).Add(\"a\");")]
@@ -44,7 +44,7 @@ public sealed class SequenceInterfaceTests
     [InlineData("[Command] public void A() { if (held is Queue<string> queue) queue.Clear(); }")]
     public async Task LostComparerOrClass_IsFlagged(string members) => Assert.Equal(["DIKE0073"], await SaidAsync(members));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public IEnumerable<string> All => map.Values; [Query] public IEnumerable<string> A() => list.Skip(1);")]
     [InlineData("[Command] public void A() { held = map.Values.ToList(); many[1] = [.. list.Skip(1)]; }")]
     [InlineData("[Command] public void A(string one) => held = held.Append(one).Take(limit);")]

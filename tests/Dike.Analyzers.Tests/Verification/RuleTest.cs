@@ -17,6 +17,9 @@ internal sealed class RuleTest<TFix> : CSharpCodeFixTest<HandlerDeterminismAnaly
         ReferenceAssemblies = new ReferenceAssemblies("net10.0");
         TestState.AdditionalReferences.AddRange(References.All);
         TestState.Sources.Add(source);
+
+        // Each of these checks compiles the source again.
+        TestBehaviors = Tier.Pick(quick: TestBehaviors.SkipGeneratedCodeCheck | TestBehaviors.SkipSuppressionCheck, full: TestBehaviors.None);
         if (fixedSource is not null)
         {
             FixedState.Sources.Add(fixedSource);
