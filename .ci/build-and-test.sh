@@ -50,12 +50,14 @@ export Lint=true
 start=$SECONDS
 dotnet restore --verbosity quiet || give_up "The restore failed."
 # A compiler that is started for one project ends before profiling its own code pays.
-DOTNET_TieredPGO=0 dotnet build --no-restore --verbosity quiet -warnaserror || give_up "The build failed."
+# The build keeps all cores busy, so rare collections in the foreground cost least.
+DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x10000000 \
+    dotnet build --no-restore --verbosity quiet -warnaserror || give_up "The build failed."
 echo "Built in $((SECONDS - start)) s."
 
 start=$SECONDS
 status=0
-$test_command 2>&1 | tee "$scratch/tests.txt" || status=$?
+$test_command --no-build 2>&1 | tee "$scratch/tests.txt" || status=$?
 echo "Tested in $((SECONDS - start)) s."
 
 # The runner closes with a summary of all test projects: its last figures count.
@@ -81,13 +83,15 @@ check() {
     echo "Ran $name in $((SECONDS - start)) s."
 }
 
+dike() { DOTNET_GCgen0size=0x10000000 dotnet src/Dike.Cli/bin/Debug/net10.0/Dike.Cli.dll "$@"; }
+
 # The same seeds every time: what fails here failed because of the change. Other seeds are for long runs.
 simulate() {
-    dotnet run --project src/Dike.Cli --no-build -- simulate --seeds "$1" --from 1 --shrink-runs 100 --trace "$scratch/simulation.trace"
+    dike simulate --seeds "$1" --from 1 --shrink-runs 100 --trace "$scratch/simulation.trace"
 }
 
 simulate_nodes() {
-    dotnet run --project src/Dike.Cli --no-build -- simulate "$1" --seeds "$2"
+    dike simulate "$1" --seeds "$2"
 }
 
 finish() {
