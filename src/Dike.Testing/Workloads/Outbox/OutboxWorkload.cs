@@ -114,7 +114,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
             nameof(Purse), nameof(Purse), TransactionPart.Command, Consistency.Linearizable, key, new OrderMessage(order).Encode(), null)
         {
             Timeout = TimeSpan.FromSeconds(30),
-        }).ConfigureAwait(true))));
+        }).ConfigureAwait(true), isIdempotent: true)));
 
     /// <summary>Dead letters would fill a tiny outbox for good.</summary>
     private bool MayBounce(int entry) => !IsTiny && entry > 0 && entry % 11 == 0;
