@@ -57,6 +57,7 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
     // What the error says of its outcome is true of this one call, and would mislead whoever reads it of the transaction.
     private static StoredResult ResultOf(Exception error, GroupCall call) => error is ContractMismatchException
         ? new StoredResult(CallStatus.ContractMismatch, 0, "", error.Message, default, false)
-        : call is DeliveryCall ? StoredResult.Aborted(Slot.None, error.Message)
+        : call is DeliveryCall && error is DikeException { Code: var code }
+            ? StoredResult.Aborted(Slot.None, $"There is no answer from {call.To} ({code}). See 'dike status'.")
         : StoredResult.Aborted(Slot.None, $"{call.To} gave no answer: {(error as DikeException)?.Code.ToString() ?? error.Message}");
 }

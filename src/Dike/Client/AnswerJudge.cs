@@ -59,6 +59,8 @@ internal static class AnswerJudge
     {
         CallResult { Status: CallStatus.Done } => Done(call),
         CallResult { Outcome: Outcome.Refused } when call.Request is KeyedRequest { TakesRefusals: true } => new Verdict(VerdictKind.End),
+        CallResult { Status: CallStatus.ContractMismatch or CallStatus.Overloaded, Message: not CallResult.NodeStops }
+            when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
         CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot, result.Value),
         AccessDenied denied => new Verdict(VerdictKind.End) { Error = Fail.Denied(call, denied.Reason, link) },
         RingCreated created => JudgeStatus(call, link, created.Status, created.Outcome, created.Code, created.Message, 0),

@@ -53,6 +53,9 @@ internal sealed record KeyedRequest(
     /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
     public bool TakesRefusals { get; init; }
 
+    /// <summary>Whether an outbox sends it, which shows a node's reason without the advice for callers, and retries by itself.</summary>
+    public bool IsDelivery => CallPurposes.Of(Method.Tag, Arguments.Span) is CallPurpose.Messages or CallPurpose.Results;
+
     public TransactionStep ToStep() => new(Method.Tag, Key, Arguments);
 }
 

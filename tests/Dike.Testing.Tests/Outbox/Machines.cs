@@ -35,7 +35,7 @@ internal sealed partial class Safe
     private string _content = "";
 
     [Command(Internal = true)]
-    public void Store(Bag bag) => _content += $"{bag.Cents} {bag.Label};";
+    public void Store(Bag bag) => _content += $"{checked((uint)bag.Cents)} {bag.Label};";
 
     [Command(Internal = true)]
     public void Knock() => _content += "knock;";

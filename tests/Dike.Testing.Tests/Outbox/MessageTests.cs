@@ -57,6 +57,21 @@ public sealed class MessageTests
     });
 
     [Fact]
+    public Task Target_ThatIsFullOfDeadLetters_LeavesMessagesWithTheirSender() => RunAsync(1, async run =>
+    {
+        for (int sent = 0; sent < 12; sent++)
+        {
+            await run.Client.Till("key").BankAsync("Safe", "key", -1);
+            await run.WaitAsync(0.2);
+        }
+
+        await run.WaitAsync(10);
+
+        await UntilErrorAsync(run, "ring 'Safe' is full");
+        Assert.Equal(12, run.Cluster.Replicas.Sum(replica => replica.Applier.Outbox.Count));
+    });
+
+    [Fact]
     public Task FullGroups_ThatSendToEachOther_DoNotDeadlock() => RunAsync(1, async run =>
     {
         await run.Client.Till("a").SpreadAsync(20, depth: 3);
@@ -89,6 +104,8 @@ public sealed class MessageTests
         await run.WaitAsync(2);
         await UntilErrorAsync(run, "it has no command Knock");
         Assert.Equal("coins 1;", await ContentAsync(run, "later"));
+        var till = run.Cluster.Replicas.Single(replica => replica.Applier.Outbox.Count > 0);
+        Assert.Matches("^It waits for an earlier message, Knock", till.Outbox.Describe(till.Applier.Outbox.Messages.All.Last()).Error);
 
         await DeployAsync(run, machines => machines.Add<Safe>());
         await DrainAsync(run);

@@ -11,7 +11,7 @@ namespace Dike.Node.Groups;
 internal sealed class CommandIntake(
     Applier applier, PendingCommands commands, Deliveries deliveries, Reader reader, Leadership leadership, GroupOptions options)
 {
-    private readonly OutboxThrottle _throttle = new(applier, options);
+    private readonly OutboxThrottle _throttle = new(applier, options, longestPauseMs: 5_000);
 
     /// <summary>The contracts of the members that run another build, as far as they were ever linked to this process.</summary>
     public BuildContracts[] OtherBuilds { get; set; } = [];
@@ -127,7 +127,8 @@ internal sealed class CommandIntake(
         }
 
         // A result takes the place of its effect.
-        return call.Purpose != CallPurpose.Results && !IsRepeat(call, time) && Growth.IsLikely(call, applier.States, pressure)
+        bool freesMemory = call.Purpose == CallPurpose.Results || (call.Purpose == CallPurpose.Messages && shortage.IsOfMessages);
+        return !freesMemory && !IsRepeat(call, time) && Growth.IsLikely(call, applier.States, pressure)
             ? Growth.Refuse(ticket, call, shortage.Reason)
             : null;
     }
@@ -140,7 +141,7 @@ internal sealed class CommandIntake(
     {
         CallPurpose.Messages or CallPurpose.Results or CallPurpose.OutboxOrder when options.ClusterLevel() < FeatureLevels.Outbox =>
             Answer.Of(ticket, StoredResult.TooEarly(default)),
-        CallPurpose.Messages when !_throttle.Admits(now.MonotonicMs) => Growth.Refuse(ticket, call, OutboxIsFull()),
+        CallPurpose.Messages when _throttle.IsFullOfOwnWork || !_throttle.Admits(now.MonotonicMs) => Growth.Refuse(ticket, call, OutboxIsFull()),
         CallPurpose.Application or CallPurpose.Transaction or CallPurpose.GroupWork
             when _throttle.IsFull && !IsRepeat(call, Math.Max(now.UtcTicks, applier.LogTime)) => Growth.Refuse(ticket, call, OutboxIsFull()),
         _ => null,

@@ -7,4 +7,7 @@ internal sealed record Shortage(string Reason, bool IsPassing)
 {
     /// <summary>Set if memory is short. Then only <see cref="Growth"/> is refused.</summary>
     public MemoryPressure? Memory { get; init; }
+
+    /// <summary>Whether undelivered messages take much of that memory, which only their delivery frees.</summary>
+    public bool IsOfMessages { get; init; }
 }

@@ -122,7 +122,7 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
             return;
         }
 
-        long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Sequence) / TimeSpan.TicksPerMillisecond;
+        long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Since) / TimeSpan.TicksPerMillisecond;
         queue.Running++;
         outputs.Attempts.Add(run.Attempt = new EffectAttempt
         {

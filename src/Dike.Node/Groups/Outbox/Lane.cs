@@ -31,6 +31,7 @@ internal sealed class Lane(TransactionMessageKind kind, string ownRing, int grou
 
     // After a refusal the batch shrinks, so that the messages before the refused one get through.
     private int _letters = MaxLetters;
+    private bool _isRefused;
 
     public int Count => _parcels.Count;
 
@@ -46,10 +47,23 @@ internal sealed class Lane(TransactionMessageKind kind, string ownRing, int grou
 
     public string? Error { get; private set; }
 
+    /// <summary>Why a message waits. A refusal is about the first one only, so that an operator discards no other.</summary>
+    public string? ErrorOf(long sequence) => _isRefused && _parcels.TryPeek(out Parcel first) && first.Item.Sequence != sequence
+        ? $"It waits for an earlier message, {first.Signature.Method} to key '{ErrorText.ShortKey(first.Item.PeerKey)}', which the target refuses."
+        : Error;
+
     public void Add(in Parcel parcel) => _parcels.Enqueue(parcel);
 
     /// <summary>Drops what an operator has discarded.</summary>
-    public void Keep(ItemList pending) => _parcels = new(_parcels.Where(parcel => pending.Find(parcel.Item.Sequence) is not null));
+    public void Keep(ItemList pending)
+    {
+        if (_isRefused && _parcels.TryPeek(out Parcel first) && pending.Find(first.Item.Sequence) is null)
+        {
+            (_isRefused, Error, Failures, DueMs) = (false, null, 0, 0);
+        }
+
+        _parcels = new(_parcels.Where(parcel => pending.Find(parcel.Item.Sequence) is not null));
+    }
 
     public DeliveryCall Send(long nowMs)
     {
@@ -85,11 +99,18 @@ internal sealed class Lane(TransactionMessageKind kind, string ownRing, int grou
     {
         Invariant.Require(IsUnderWay, $"an answer of group {group} without a batch");
         IsUnderWay = false;
+        _isRefused = result.Status == CallStatus.ContractMismatch;
+        if (_isRefused && delivery.Letters.Length > 1)
+        {
+            (_letters, _isRefused, Error) = (1, false, null);
+            return;
+        }
+
         if (result.Status != CallStatus.Done)
         {
             (Failures, Error) = (Failures + 1, result.Message);
             DueMs = nowMs + (long)Math.Min(LongestDelayMs, Math.ScaleB(FirstDelayMs, Failures - 1));
-            _letters = result.Status == CallStatus.ContractMismatch ? 1 : _letters;
+            _letters = _isRefused ? 1 : _letters;
             return;
         }
 

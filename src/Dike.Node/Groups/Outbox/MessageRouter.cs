@@ -29,7 +29,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
     public (int Attempts, string? Error) Describe(OutboxItem message) =>
         Find(message.PeerRing, table.Head.Signatures[message.SignatureId].Machine) is { } target
         && target.Lanes.TryGetValue(target.PartitionOf(message), out Lane? lane)
-            ? (lane.Failures, ErrorOf(target, lane))
+            ? (lane.Failures, lane.ErrorOf(message.Sequence) ?? ErrorOf(target, lane))
             : default;
 
     /// <param name="nowMs">The time.</param>

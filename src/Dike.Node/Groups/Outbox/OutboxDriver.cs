@@ -24,14 +24,15 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
 
     /// <summary>Why some pending work does not end, as far as this leader knows; or null.</summary>
     public string? Error =>
-        Current is { } term ? term.Router.Error ?? (term.Results.Count > 0 ? term.Results.Error : null) ?? term.Effects.Error : null;
+        Current is { } term ? term.Router.Error ?? term.Results.Error ?? term.Effects.Error : null;
 
     private Term? Current => replica.IsLeader && _epoch == (replica.Configuration, replica.Promised) && _term?.Table == applier.Outbox ? _term : null;
 
     /// <summary>How often this leader has tried a pending item, and its last error.</summary>
     public (int Attempts, string? Error) Describe(OutboxItem item) => item.Failure is not null || Current is not { } term ? (0, item.Failure)
         : item.Kind == WorkKind.Message ? term.Router.Describe(item)
-        : term.Effects.Describe(item);
+        : term.Effects.Describe(item) is { Attempts: > 0 } or { Error: not null } ? term.Effects.Describe(item)
+        : (0, term.Results.ErrorOf(item.Method));
 
     /// <summary>Notices a change of leader. Call it in every turn, before anything is proposed.</summary>
     public void Follow(GroupOutputs outputs)
@@ -72,21 +73,17 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
         term.FollowOrders(outputs);
         term.Router.Advance(now.MonotonicMs, isBusy: replica.Last > applier.Applied, outputs);
         term.Effects.Advance(now, outputs);
-        if (term.Results is { Count: > 0, IsUnderWay: false } results && results.DueMs <= now.MonotonicMs)
-        {
-            outputs.Calls.Add(results.Send(now.MonotonicMs));
-        }
-
+        term.Results.Advance(now.MonotonicMs, outputs);
         return Propose(term, now, outputs);
     }
 
     public void Answered(DeliveryCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
-        if (call.Lane == _term?.Results)
+        if (call.Delivery.Kind == TransactionMessageKind.Results)
         {
             call.Lane.Answered(call.Delivery, result, nowMs);
         }
-        else if (call.Delivery.Kind == TransactionMessageKind.Messages && Current is { } term)
+        else if (Current is { } term)
         {
             term.Router.Answered(call, result, nowMs, outputs);
             term.Done.AddRange(result.Status == CallStatus.Done ? call.Delivery.Letters.Select(letter => letter.Sequence) : []);
@@ -103,12 +100,7 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
         OutboxItem effect = attempt.Effect;
         if (outcome.Result is { } arguments)
         {
-            // As a call and not as an entry of this leader, it passes the checks of a deploy, and reaches a successor too.
-            MethodContract command = attempt.Policy.Handler.Result!;
-            term.Results.Add(new Parcel(
-                effect with { Method = command.Tag, Arguments = arguments, PeerRing = applier.Description.Ring, PeerKey = effect.Key },
-                Signature.Of(applier.Contract, command),
-                attempt.Trace is { } trace ? new(trace) : null));
+            term.Results.Add(attempt, arguments);
         }
         else if (outcome.Error is { } error)
         {
@@ -153,8 +145,7 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
 
         public EffectSchedule Effects { get; } = new(applier, options);
 
-        public Lane Results { get; } =
-            new(TransactionMessageKind.Results, applier.Description.Ring, applier.Description.Group.Value, options.MaxDeliveryBytes);
+        public ResultLanes Results { get; } = new(applier.Description, options);
 
         public List<long> Done { get; } = [];
 

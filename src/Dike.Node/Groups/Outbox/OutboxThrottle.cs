@@ -3,24 +3,27 @@ using Dike.Node.Replicated;
 namespace Dike.Node.Groups;
 
 /// <summary>Slows timers or deliveries while the outbox is full. To stop them would deadlock two full groups that send to each other.</summary>
-internal sealed class OutboxThrottle(Applier applier, GroupOptions options)
+internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int longestPauseMs = int.MaxValue)
 {
     private const int ShortestPauseMs = 50;
-    private const int LongestPauseMs = 5_000;
 
     private long _nextMs;
 
     public bool IsFull => applier.Outbox.Bytes >= options.MaxOutboxBytes;
+
+    /// <summary>Whether it would be full without its messages. The rest drains without other groups, so refusing those cannot deadlock.</summary>
+    public bool IsFullOfOwnWork => applier.Outbox.Bytes - applier.Outbox.Messages.Bytes >= options.MaxOutboxBytes;
 
     /// <summary>Whether one more batch may pass. The pause grows with the fourth power of the fill.</summary>
     public bool Admits(long nowMs)
     {
         if (!IsFull || nowMs < _nextMs)
         {
+            _nextMs = IsFull ? _nextMs : 0;
             return !IsFull;
         }
 
-        _nextMs = nowMs + (long)Math.Min(LongestPauseMs, ShortestPauseMs * Math.Pow((double)applier.Outbox.Bytes / options.MaxOutboxBytes, 4));
+        _nextMs = nowMs + (long)Math.Min(longestPauseMs, ShortestPauseMs * Math.Pow((double)applier.Outbox.Bytes / options.MaxOutboxBytes, 4));
         return true;
     }
 }

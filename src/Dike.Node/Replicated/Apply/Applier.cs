@@ -259,6 +259,7 @@ internal sealed class Applier
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Slot slot = States.Applying = at.Slot;
+        Outbox.Index = slot.Value + States.IndexOffset;
         UInt128? stateHash = null;
         switch (entry.Kind)
         {
@@ -450,7 +451,9 @@ internal sealed class Applier
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
         bool isHolder = entry.Holder == _self;
-        StoredResult result = outcome.Result;
+
+        // A waiter's session keeps its result, so a retry under its id could never succeed.
+        StoredResult result = outcome.Result.AwaitsLevel && held is Waiter ? outcome.Result with { Code = "" } : outcome.Result;
         if (result.TakeError() is { } thrown && isHolder)
         {
             outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));

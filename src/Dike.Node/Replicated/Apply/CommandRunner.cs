@@ -236,6 +236,7 @@ internal sealed class CommandRunner
         Math.Max(0, _at.Header.MaxTimers - _timers.Count))
     {
         Ring = _description.Ring,
+        Group = _description.Group.Value,
         Sender = (_held as OutboxItem)?.Sender,
         LacksOutbox = Level() < FeatureLevels.Outbox,
     };
@@ -495,6 +496,7 @@ internal sealed class CommandRunner
         command.Findings?.TimersLeft ?? int.MaxValue)
     {
         Ring = _description.Ring,
+        Group = _description.Group.Value,
         Sender = (command.Held as OutboxItem)?.Sender,
     };
 

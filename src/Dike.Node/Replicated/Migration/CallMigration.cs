@@ -12,6 +12,8 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class CallMigration
 {
+    private const string Pending = "pending effect or message", Dead = "dead letter";
+
     private static readonly ConditionalWeakTable<MachineType, ConcurrentDictionary<string, CallMigration?>> Plans = [];
 
     private readonly MachineCalls _stored;
@@ -62,6 +64,7 @@ internal sealed class CallMigration
         Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
         PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
         OutboxItem[] items = [.. table.Outbox.ToArray().Select(Convert)];
+        Array.ForEach(items, item => RequireReceivable(item, table.Outbox.Head));
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
         {
             throw new MigrationException($"Too many calls of {_contract.Name} wait for locks. Let the previous build finish their transactions.");
@@ -87,6 +90,8 @@ internal sealed class CallMigration
         {
             converted = entry.Kind switch
             {
+                LogEntryKind.Command when entry.Method == TransactionPart.Tag && TransactionMessage.Decode(entry.Arguments.Span) is Delivery batch =>
+                    entry with { Arguments = (batch with { Letters = [.. batch.Letters.SelectMany(ConvertOrDrop)] }).Encode() },
                 LogEntryKind.Command => entry with { Arguments = Convert(new(entry.Method, entry.Key, entry.Arguments), "logged call") },
 
                 // A decision does not say which commands its values belong to.
@@ -144,6 +149,19 @@ internal sealed class CallMigration
         StoredResult Mark(StoredResult result) => result with { PrintLayout = Next(result.PrintLayout), ValueLayout = Next(result.ValueLayout) };
     }
 
+    /// <summary>A message that a replay drops must not take the rest of its batch along.</summary>
+    private Letter[] ConvertOrDrop(Letter letter)
+    {
+        try
+        {
+            return [letter with { Step = letter.Step with { Arguments = ConvertStep(letter.Step, "message") } }];
+        }
+        catch (MigrationException)
+        {
+            return [];
+        }
+    }
+
     private PendingTimer Convert(PendingTimer timer) => timer with { Arguments = Convert(new(timer.Method, timer.Key, timer.Arguments), "timer") };
 
     // Not "with", which would keep the decoded message.
@@ -157,10 +175,19 @@ internal sealed class CallMigration
             Drafts = [.. output.Drafts.Select(draft => draft with { Item = Convert(draft.Item) })],
         });
 
+    /// <summary>A message to this very machine would block its lane under a build without its command.</summary>
+    private void RequireReceivable(OutboxItem item, OutboxHead head)
+    {
+        if (item.Kind == WorkKind.Message && _contract.Find(item.Method) is null && head.Signatures[item.SignatureId].Machine == _contract.Name)
+        {
+            ConvertStep(new(item.Method, item.PeerKey, item.Arguments), Pending);
+        }
+    }
+
     /// <summary>A message that has yet to leave keeps its signature, and its receiver converts it.</summary>
     private OutboxItem Convert(OutboxItem item) => item.Kind == WorkKind.Message ? item : item with
     {
-        Arguments = Convert(new(item.Method, item.Key, item.Arguments), item.Failure is null ? "pending effect or message" : "dead letter"),
+        Arguments = Convert(new(item.Method, item.Key, item.Arguments), item.Failure is null ? Pending : Dead),
     };
 
     private ReadOnlyMemory<byte> Convert(TransactionStep call, string kind) =>
@@ -178,7 +205,8 @@ internal sealed class CallMigration
         catch (MigrationException refusal)
         {
             throw new MigrationException(
-                $"A {kind} of {_contract.Name}.{method} for key '{ErrorText.ShortKey(step.Key)}' cannot be migrated. {refusal.Message}");
+                $"A {kind} of {_contract.Name}.{method} for key '{ErrorText.ShortKey(step.Key)}' cannot be migrated. {refusal.Message}"
+                + (kind is Pending or Dead ? " Under the previous build, 'dike outbox' lists it, and can retry or discard it." : ""));
         }
     }
 }

@@ -6,7 +6,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>One message or result of a <see cref="Delivery"/>.</summary>
 /// <param name="Sequence">That of the message in its outbox, or of the effect.</param>
-/// <param name="Sender">The key that sent it.</param>
+/// <param name="Sender">The key that sent the message, or the id of the effect.</param>
 /// <param name="Step">The command that it runs.</param>
 internal readonly record struct Letter(long Sequence, string Sender, TransactionStep Step);
 

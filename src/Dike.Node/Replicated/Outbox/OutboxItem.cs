@@ -32,8 +32,11 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>The objects of the table, and those that a leader adds.</summary>
     private const int OverheadBytes = 400;
 
-    /// <summary>Its name in the group, and about the log time at which it joined its list. 0 before its command commits.</summary>
+    /// <summary>Its name in the group, and its place in its list. 0 before its command commits.</summary>
     public long Sequence { get; init; }
+
+    /// <summary>The log time at which it joined its list.</summary>
+    public long Since { get; init; }
 
     /// <summary>The other end of a message, or empty.</summary>
     public string PeerRing { get; init; } = "";
@@ -61,6 +64,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>About how much memory it takes.</summary>
     public long Bytes => OverheadBytes + Arguments.Length + (sizeof(char) * (Key.Length + PeerKey.Length + (Failure?.Length ?? 0)));
 
+    /// <summary>Whether it is an effect or a result that its key still wants to hear of.</summary>
+    public bool IsAwaited => Kind is WorkKind.Effect or WorkKind.Result && !IsOrphan;
+
     public MessageSender? Sender => Kind == WorkKind.Received ? new(PeerRing, PeerKey) : null;
 
     /// <summary>The id under which a delivered item runs. No caller can have it, because the sessions of callers have a start.</summary>
@@ -72,6 +78,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         var item = new OutboxItem((WorkKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
         {
             Sequence = reader.Int64(),
+            Since = reader.Int64(),
             PeerRing = reader.String(FrameLimits.MaxNameBytes),
             PeerKey = reader.String(KeyRing.MaxKeyBytes),
             Source = (reader.UInt64(), reader.Int64()),
@@ -95,6 +102,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         writer.UInt32(hasCall ? Method : 0);
         writer.Bytes(hasCall ? Arguments.Span : []);
         writer.Int64(Sequence);
+        writer.Int64(Since);
         writer.String(PeerRing);
         writer.String(PeerKey);
         writer.UInt64(Source.Outbox);

@@ -35,9 +35,8 @@ internal static class OutboxRules
             if (sequence > mark)
             {
                 (mark, count) = (sequence, count + 1);
-                table.Add(new OutboxItem(WorkKind.Received, step.Key, step.Method, step.Arguments)
+                table.Append(new OutboxItem(WorkKind.Received, step.Key, step.Method, step.Arguments)
                 {
-                    Sequence = table.NextSequence(),
                     PeerRing = delivery.Ring,
                     PeerKey = sender,
                     Source = (delivery.Outbox, sequence),
@@ -57,18 +56,18 @@ internal static class OutboxRules
     /// <summary>The first result replaces its effect. Those of overlapping attempts find none.</summary>
     private static bool ReceiveResult(Letter letter, ulong outbox, OutboxTable table)
     {
-        if (table.Effects.Find(letter.Sequence) is not { } effect)
+        // After a replay by other code, the sequence may be that of another effect.
+        if (table.Effects.Find(letter.Sequence) is not { } effect || letter.Sender != $"{effect.EffectId:N}")
         {
             return false;
         }
 
         table.Remove(letter.Sequence);
-        table.Add(effect with
+        table.Append(effect with
         {
             Kind = WorkKind.Result,
             Method = letter.Step.Method,
             Arguments = letter.Step.Arguments,
-            Sequence = table.NextSequence(),
             Source = (outbox, letter.Sequence),
         });
         return true;
@@ -88,7 +87,7 @@ internal static class OutboxRules
         Array.ForEach(order.Action == OutboxAction.Discard ? [.. pending, .. dead] : dead, item => table.Remove(item.Sequence));
         if (order.Action == OutboxAction.Retry)
         {
-            Array.ForEach(dead, item => table.Add(item with { Sequence = table.NextSequence(), Failure = null }));
+            Array.ForEach(dead, item => table.Append(item with { Failure = null }));
             table.Orders = (table.Orders.All, table.Orders.Retries + Math.Sign(pending.Length));
         }
 

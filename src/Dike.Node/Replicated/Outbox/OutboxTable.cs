@@ -10,6 +10,7 @@ namespace Dike.Node.Replicated;
 internal sealed class OutboxTable
 {
     private const int MaxFailureLength = 500;
+    private const int SequencesPerSlot = 64;
 
     private readonly SortedDictionary<string, Queue<long>> _inboxes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<long>> _effectsByKey = new(StringComparer.Ordinal);
@@ -17,6 +18,9 @@ internal sealed class OutboxTable
     private ulong _seed;
 
     public OutboxHead Head { get; set; } = new();
+
+    /// <summary>The <see cref="CommandContext.Index"/> of the entry that is being applied.</summary>
+    public long Index { get; set; }
 
     public ItemList Messages { get; } = new();
 
@@ -64,11 +68,11 @@ internal sealed class OutboxTable
         }
 
         long sequence = NextSequence();
-        Add(draft.Item with { Sequence = sequence, Source = (Head.Id, sequence) });
+        Add(draft.Item with { Sequence = sequence, Since = _logTime, Source = (Head.Id, sequence) });
     }
 
-    /// <summary>It follows log time, so that a group which lost the end of its log does not use a delivered sequence again.</summary>
-    public long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence + 1, _logTime);
+    /// <summary>Adds an item to the end of its list, under a new sequence.</summary>
+    public void Append(OutboxItem item) => Add(item with { Sequence = NextSequence(), Since = _logTime });
 
     public void Add(OutboxItem item)
     {
@@ -79,13 +83,15 @@ internal sealed class OutboxTable
         {
             (_inboxes.GetValueOrDefault(item.Key) ?? (_inboxes[item.Key] = new())).Enqueue(item.Sequence);
         }
-        else if (list == Effects && !item.IsOrphan)
+
+        if (item.IsAwaited)
         {
-            (CollectionsMarshal.GetValueRefOrAddDefault(_effectsByKey, item.Key, out _) ??= new(1)).Add(item.Sequence);
+            List<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_effectsByKey, item.Key, out _) ??= new(1);
+            ofKey.Insert(~ofKey.BinarySearch(item.Sequence), item.Sequence);
         }
     }
 
-    public void AddDeadLetter(OutboxItem item, string reason) => Add(item with { Sequence = NextSequence(), Failure = Shorten(reason) });
+    public void AddDeadLetter(OutboxItem item, string reason) => Append(item with { Failure = Shorten(reason) });
 
     /// <summary>An error's text as it is stored: bounded, and valid UTF-16.</summary>
     public static string Shorten(string error) => string.Concat(error.EnumerateRunes().Take(MaxFailureLength));
@@ -94,13 +100,7 @@ internal sealed class OutboxTable
     public OutboxItem? Remove(long sequence)
     {
         OutboxItem? item = Messages.Remove(sequence) ?? Effects.Remove(sequence) ?? DeadLetters.Remove(sequence);
-        if (item is { Kind: WorkKind.Effect, Failure: null, IsOrphan: false })
-        {
-            List<long> ofKey = _effectsByKey[item.Key];
-            ofKey.RemoveAt(ofKey.BinarySearch(sequence));
-            _ = ofKey.Count == 0 && _effectsByKey.Remove(item.Key);
-        }
-
+        Unindex(item);
         if (Messages.Count == 0)
         {
             Head.Signatures.Clear();
@@ -121,6 +121,7 @@ internal sealed class OutboxTable
         }
 
         OutboxItem? item = Inbox.Remove(inbox.Dequeue());
+        Unindex(item);
         _ = inbox.Count == 0 && _inboxes.Remove(key);
         Invariant.Require(item?.Key == key && (Inbox.Count == 0) == (_inboxes.Count == 0), $"{Inbox.Count} items in {_inboxes.Count} inboxes");
         return item;
@@ -129,17 +130,26 @@ internal sealed class OutboxTable
     /// <summary>The key's effects still run, but their results must not reach a state that did not start them.</summary>
     public void Forget(string key)
     {
-        if (_effectsByKey.Remove(key, out List<long>? effects))
+        foreach (long sequence in _effectsByKey.Remove(key, out List<long>? awaited) ? awaited : Enumerable.Empty<long>())
         {
-            effects.ForEach(sequence => Effects.Replace(Effects.Find(sequence)! with { IsOrphan = true }));
+            OutboxItem item = (Effects.Find(sequence) ?? Inbox.Find(sequence) ?? DeadLetters.Find(sequence))!;
+            ListOf(item).Replace(item with { IsOrphan = true });
         }
+    }
 
-        foreach (long sequence in _inboxes.GetValueOrDefault(key) ?? Enumerable.Empty<long>())
+    /// <summary>
+    /// It follows log time, so that a group which lost the end of its log does not use a delivered sequence again. It follows the slot, so that
+    /// a skipped command, or one that other code replays, does not renumber the items of the next.
+    /// </summary>
+    private long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence + 1, _logTime + (Index * SequencesPerSlot));
+
+    private void Unindex(OutboxItem? item)
+    {
+        if (item is { IsAwaited: true })
         {
-            if (Inbox.Find(sequence) is { Kind: WorkKind.Result } result)
-            {
-                Inbox.Replace(result with { IsOrphan = true });
-            }
+            List<long> ofKey = _effectsByKey[item.Key];
+            ofKey.RemoveAt(ofKey.BinarySearch(item.Sequence));
+            _ = ofKey.Count == 0 && _effectsByKey.Remove(item.Key);
         }
     }
 }

@@ -18,6 +18,7 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
     private int _ticks;
     private long _overdueLogBytes;
     private bool _isAnyFull;
+    private bool _holdsMessages;
 
     /// <summary>What heartbeats say. Released nodes could not read it.</summary>
     public MemoryPressure Reported { get; private set; }
@@ -59,6 +60,8 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
         {
             _isAnyFull |= PressureAt(place) >= MemoryPressure.Full;
         }
+
+        _holdsMessages = _isAnyFull && groups.All.Sum(host => host.IsHalted ? 0 : host.Summary.MessageBytes) > setup.Heap?.Limit / 20;
     }
 
     /// <summary>Why the group must not grow, or null. The directory always may, because the remedies need it.</summary>
@@ -80,7 +83,11 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
 
         return worst < MemoryPressure.Full
             ? null
-            : new Shortage($"The memory of node '{node}' is full. {Refused(worst)} are refused. {Remedy}", IsPassing: false) { Memory = worst };
+            : new Shortage($"The memory of node '{node}' is full. {Refused(worst)} are refused. {Remedy}", IsPassing: false)
+            {
+                Memory = worst,
+                IsOfMessages = _holdsMessages,
+            };
     }
 
     private static string Refused(MemoryPressure pressure) => pressure == MemoryPressure.Critical

@@ -50,6 +50,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public int Version { get; } = core.Version.Number;
 
+    public long MessageBytes { get; } = core.Applier.Outbox.Messages.Bytes;
+
     public int OldestVersion { get; } = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None);
 
     /// <inheritdoc cref="GroupDeploy.Status"/>

@@ -29,6 +29,8 @@ public sealed partial class CommandContext
     /// <summary>Null in a unit test.</summary>
     internal string? Ring { get; init; }
 
+    internal int Group { get; init; }
+
     /// <summary>Whether the group is below <see cref="FeatureLevels.Outbox"/>.</summary>
     internal bool LacksOutbox { get; init; }
 
@@ -90,7 +92,7 @@ public sealed partial class CommandContext
         var request = new CommandRequest(kind, machine, method, bytes, arguments is ValueTuple ? null : arguments)
         {
             To = (to.Ring ?? (machine.Name == Kind ? Ring : null) ?? machine.Name, to.Key ?? ""),
-            Id = kind == RequestKind.Effect ? NextEffectId() : default,
+            Id = kind == RequestKind.Effect ? NextEffectId(method) : default,
         };
         if (kind == RequestKind.Cancellation)
         {
@@ -122,16 +124,20 @@ public sealed partial class CommandContext
         }
     }
 
-    /// <summary>Indexes repeat when a backup is restored twice, and groups can share a seed, so neither alone would do.</summary>
-    private Guid NextEffectId()
+    /// <summary>
+    /// Indexes repeat when a backup is restored twice, and groups can share a seed, so neither alone would do. Only earlier effects of the same
+    /// method count, so that an edited handler which replays the command gets the same id.
+    /// </summary>
+    private Guid NextEffectId(MethodContract method)
     {
         byte[] id = XxHash128.Hash(Payloads.Encode(writer =>
         {
             writer.UInt64(_seed);
             writer.Int64(Index);
             writer.Int64(Time.UtcTicks);
-            writer.Int32(Requests.Count);
-            writer.String(Ring ?? "");
+            writer.Int32(Group);
+            writer.UInt32(method.Tag);
+            writer.Guid(_requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id ?? default);
             writer.String(Key);
         }).Span);
 

@@ -111,6 +111,48 @@ public sealed class OutboxApplyTests
     }
 
     [Fact]
+    public void Replay_InWhichAnEarlierCommandLeavesNothing_KeepsTheSequencesOfLaterOnes()
+    {
+        Assert.Equal(LastItems(first: 1), LastItems(first: -1));
+
+        (long, Guid)[] LastItems(int first)
+        {
+            _applier = Make();
+            Apply([LogEntry.RaiseLevel(FeatureLevels.Outbox), .. new[] { Step("Post", first, "other"), Step("Post", 2) }
+                .Select(step => LogEntry.Command(CallOf(step), Self))]);
+            return [.. Table.ToArray().Where(item => item.Key == "key").Select(item => (item.Sequence, item.EffectId))];
+        }
+    }
+
+    [Fact]
+    public void Result_RunsOnce_AndOnlyForItsOwnEffect()
+    {
+        Run(Step("Post", 1));
+        OutboxItem effect = Table.Effects.Oldest!;
+
+        End(effect with { EffectId = Guid.Empty }, 1);
+        End(effect, 2);
+        End(effect, 3);
+
+        Assert.Equal(["/:2"], Seen().Skip(1));
+    }
+
+    [Fact]
+    public void DeadResult_OfAForgottenKey_IsDroppedByARetry()
+    {
+        Run(Step("Post", 1));
+        End(Table.Effects.Oldest!, -1);
+        Reload();
+        Assert.Equal(1, Table.DeadLetters.Count);
+
+        Table.Forget("key");
+        Run(new OrderMessage(new OutboxOrder(OutboxAction.Retry, OutboxLists.DeadLetters)));
+        Apply(LogEntry.Receive(Self, "key"));
+
+        Assert.Equal((0, 0), (Table.Inbox.Count, Table.DeadLetters.Count));
+    }
+
+    [Fact]
     public void Cancel_DropsOnlyEarlierTimersOfTheSameKeyAndArguments()
     {
         Array.ForEach([Step("PostLater", 1), Step("PostLater", 1), Step("PostLater", 2), Step("PostLater", 1, "other")], step => Run(step));
@@ -176,7 +218,7 @@ public sealed class OutboxApplyTests
         Run(new OrderMessage(new OutboxOrder(OutboxAction.Pause)));
         Prepare(Step("Post", 4), Step("Recall", 4));
         Deliver((1, 1));
-        Run(new Delivery(TransactionMessageKind.Results, 1, Table.Head.Id, "boxes", [new Letter(effects[1], "key", Step("Take", 2))]));
+        End(Table.Effects.Oldest!, 2);
 
         GoldenFile.Matches("OutboxLog.hex", _log.WrittenSpan);
         GoldenFile.Matches("OutboxSnapshot.hex", Reload());
@@ -188,7 +230,8 @@ public sealed class OutboxApplyTests
     private static Applier Make() => new(
         new GroupDescription(new GroupId(1), "boxes", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Postbox>(),
-        Self);
+        Self,
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
 
     private TransactionStep Step(string method, int number, string key = "key") =>
         new(_applier.Contract.Methods.Single(one => one.Name == method).Tag, key, BitConverter.GetBytes(number));
@@ -203,6 +246,13 @@ public sealed class OutboxApplyTests
         IEnumerable<Letter> all = letters.Select(letter => new Letter(letter.Sequence, "from", Step("Take", letter.Number)));
         Run(new Delivery(TransactionMessageKind.Messages, 1, 77, "far", [.. all]));
         Apply([.. letters.Select(_ => LogEntry.Receive(Self, "key"))]);
+    }
+
+    private void End(OutboxItem effect, int number)
+    {
+        var letter = new Letter(effect.Sequence, $"{effect.EffectId:N}", Step("Take", number));
+        Run(new Delivery(TransactionMessageKind.Results, 1, Table.Head.Id, "boxes", [letter]));
+        Apply(LogEntry.Receive(Self, "key"));
     }
 
     private Call CallOf(TransactionStep step) =>
