@@ -120,7 +120,7 @@ public sealed class DikeNodeOptions
     /// <inheritdoc cref="Replicated.CacheLimits.EvictsNow"/>
     internal Func<bool>? EvictsNow { get; set; }
 
-    /// <summary>Asked after an effect has succeeded. True drops that success, as a crash would, so that a simulation repeats effects.</summary>
+    /// <summary>Asked after an effect has succeeded. True drops that success and runs it again, as a new leader would.</summary>
     internal Func<bool>? RepeatsEffect { get; set; }
 
     /// <summary>After how many slots a snapshot is due. 1 or more, equal on all nodes.</summary>

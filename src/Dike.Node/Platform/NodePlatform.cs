@@ -35,6 +35,9 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <summary>Starts background work that must not depend on the host's thread pool. See <see cref="PinnedFlow"/>.</summary>
     public Task RunPinnedAsync(Func<Task> work) => HasThreads ? PinnedFlow.RunAsync(work) : RunAsync(work);
 
+    /// <summary>Starts the user's code of an effect. Once <paramref name="abandoned"/> is cancelled, the task need not end.</summary>
+    public virtual Task RunEffectAsync(Func<Task> attempt, CancellationToken abandoned) => RunAsync(attempt);
+
     /// <summary>A cheap random number, for jitter and seeds.</summary>
     public virtual ulong NextRandom() => unchecked((ulong)Random.Shared.NextInt64(long.MinValue, long.MaxValue));
 

@@ -35,6 +35,11 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
         long start = _platform.Time.GetTimestamp();
         (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
+        if (error is null && options.RepeatsEffect?.Invoke() == true)
+        {
+            (done, error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
+        }
+
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
             return null;
@@ -47,9 +52,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
 
         Duration.Record(_platform.Time.GetElapsedTime(start).TotalSeconds, tags);
-        return error is not null ? Fail(attempt, error)
-            : options.RepeatsEffect?.Invoke() == true ? new AttemptOutcome("the simulation dropped its success, as a crash would", IsFinal: false)
-            : End(attempt, done, null);
+        return error is not null ? Fail(attempt, error) : End(attempt, done, null);
     }
 
 #pragma warning disable CA1031 // User code may throw anything, and it is the outcome of the attempt.
@@ -60,7 +63,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         (Task? Done, Exception? Error) outcome = default;
 
         // A task of its own, so that the timeout also holds for an effect that blocks, or ignores its token.
-        Task body = _platform.RunAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(false));
+        Task body = _platform.RunEffectAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(true), token);
         Task wait = Task.WhenAny(body, cancelled).WaitAsync(attempt.Policy.Timeout, _platform.Time, stopping);
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (body.IsCompleted)
@@ -85,6 +88,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
     }
 
+    /// <summary>Its awaits keep the synchronization context, by which a virtual node holds the attempt on its thread.</summary>
     private async Task<(Task? Done, Exception? Error)> InvokeAsync(EffectAttempt attempt, CancellationToken token)
     {
         try
@@ -95,12 +99,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
                 (OutboxItem effect, ILogger own) = (attempt.Effect, loggers.CreateLogger(attempt.Policy.Machine.Name));
                 var context = new EffectContext(scope?.ServiceProvider ?? _services, effect.EffectId, effect.Key, attempt.Number, own, token);
                 Task task = attempt.Policy.Handler.InvokeAsync(effect.Arguments.Span, context);
-                await task.ConfigureAwait(false);
+                await task.ConfigureAwait(true);
                 return (task, null);
             }
             finally
             {
-                await (scope?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(false);
+                await (scope?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(true);
             }
         }
         catch (Exception error)

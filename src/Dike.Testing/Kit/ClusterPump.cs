@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Dike.Client;
 using Dike.Testing.Virtual;
 
@@ -18,6 +19,9 @@ internal sealed class ClusterPump : IAsyncDisposable
 
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>While the test advances the clock, an attempt that has run this long counts as hanging.</summary>
+    private static readonly TimeSpan LongAttempt = TimeSpan.FromSeconds(3);
+
     private readonly VirtualCluster _cluster;
     private readonly ClientShell _shell;
     private readonly Task _running;
@@ -27,6 +31,9 @@ internal sealed class ClusterPump : IAsyncDisposable
     private Task _operation = Task.CompletedTask;
     private TimeSpan _runUntil;
     private TimeSpan _graceAt;
+    private TimeSpan _hurryUntil;
+    private (TimeSpan Virtual, long Real)? _sliceStart;
+    private bool _isAdvancing;
     private bool _isSignaled;
     private volatile bool _isDisposed;
 
@@ -46,7 +53,7 @@ internal sealed class ClusterPump : IAsyncDisposable
     {
         if (_cluster.Loop.IsCurrentThread)
         {
-            throw new InvalidOperationException("A handler or reply delegate cannot control the test cluster. Do that in the test.");
+            throw new InvalidOperationException("A handler, reply delegate or effect cannot control the test cluster. Do that in the test.");
         }
 
         var ended = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -63,6 +70,19 @@ internal sealed class ClusterPump : IAsyncDisposable
 
         static async Task CaptureAsync(Func<Task> start) => await start().ConfigureAwait(false);
     }
+
+    public Task AdvanceAsync(TimeSpan time) => RunAsync(async () =>
+    {
+        _isAdvancing = true;
+        try
+        {
+            await _cluster.AdvanceAsync(time).ConfigureAwait(false);
+        }
+        finally
+        {
+            _isAdvancing = false;
+        }
+    });
 
     public ValueTask DisposeAsync()
     {
@@ -83,7 +103,7 @@ internal sealed class ClusterPump : IAsyncDisposable
         {
             while (!_isDisposed)
             {
-                if ((_cluster.Loop.HasWork || MayTimePass()) && !Step())
+                if (KeepsPace() && (_cluster.Loop.HasWork || MayTimePass()) && !Step())
                 {
                     Wait(Slice);
                 }
@@ -98,6 +118,32 @@ internal sealed class ClusterPump : IAsyncDisposable
         }
     }
 
+    /// <summary>An effect may await real I/O, so the clock is held to real time while one runs. False if it was ahead and has waited.</summary>
+    private bool KeepsPace()
+    {
+        if (_cluster.Attempts.Age is not { } age || (_isAdvancing && age > LongAttempt))
+        {
+            _sliceStart = null;
+            return true;
+        }
+
+        (TimeSpan start, long real) = _sliceStart ??= (_cluster.Loop.Elapsed, Stopwatch.GetTimestamp());
+        TimeSpan passed = _cluster.Loop.Elapsed - start, lead = passed - Stopwatch.GetElapsedTime(real);
+        if (passed < Slice || lead <= TimeSpan.Zero)
+        {
+            _sliceStart = passed < Slice ? _sliceStart : (_cluster.Loop.Elapsed, Stopwatch.GetTimestamp());
+            return true;
+        }
+
+        // The signal stays set for MayTimePass.
+        lock (_gate)
+        {
+            Monitor.Wait(_gate, (int)Math.Ceiling(lead.TotalMilliseconds));
+        }
+
+        return false;
+    }
+
     private bool Step()
     {
         // Takes the client's lock. A call that is beginning on another thread adds all its events first, so their order is repeatable.
@@ -109,6 +155,7 @@ internal sealed class ClusterPump : IAsyncDisposable
     private bool MayTimePass()
     {
         TimeSpan now = _cluster.Loop.Elapsed;
+        _hurryUntil = _shell.Pending == 0 ? now + (_cluster.Settings.Client.Timeout / 2) : _hurryUntil;
         if (Wait(TimeSpan.Zero) | Continue())
         {
             (_runUntil, _graceAt) = (now, now + LongWait);
@@ -127,9 +174,11 @@ internal sealed class ClusterPump : IAsyncDisposable
         }
 
         // A deferred reply waits for the test's next command, and a delegate for real time: neither may see its deadline rush by.
+        // But the reply may come from a message or a retried effect, so those get up to half of that deadline at full speed.
         int calls = _shell.Pending;
         TimeSpan pause = calls == 0 ? Timeout.InfiniteTimeSpan
-            : _cluster.RunsDelegates || calls <= _cluster.Replicas.Sum(replica => replica.View.Answers) ? Slice
+            : _cluster.RunsDelegates ? Slice
+            : calls <= _cluster.Replicas.Sum(replica => replica.View.Answers) ? (Hurries(now) ? TimeSpan.Zero : Slice)
             : now >= _graceAt ? Grace
             : TimeSpan.Zero;
         if (Wait(pause))
@@ -142,6 +191,8 @@ internal sealed class ClusterPump : IAsyncDisposable
         _runUntil = pause == Slice ? now + Slice : now;
         return true;
     }
+
+    private bool Hurries(TimeSpan now) => now < _hurryUntil && _cluster.UntilOutboxWork < _hurryUntil - now;
 
     private bool Continue()
     {

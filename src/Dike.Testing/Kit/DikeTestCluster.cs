@@ -37,7 +37,7 @@ public sealed class DikeTestCluster : IAsyncDisposable
     /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>
     /// <param name="nodes">1, 3 or 5.</param>
     /// <param name="seed">Decides delays and what handlers draw from their context.</param>
-    /// <param name="services">Where reply delegates get their services.</param>
+    /// <param name="services">Where reply delegates and effects get their services.</param>
     /// <returns>The cluster, ready for calls.</returns>
     public static Task<DikeTestCluster> StartAsync<T>(int nodes = 3, int seed = 1, IServiceProvider? services = null)
         where T : class, IStateMachine<T> =>
@@ -155,14 +155,24 @@ public sealed class DikeTestCluster : IAsyncDisposable
     /// <returns>A task that ends when every replica runs on a restored state.</returns>
     public Task SnapshotAndRestoreAsync() => _pump.RunAsync(() => Cluster.SnapshotAndRestoreAsync(Cluster.Nodes));
 
-    /// <summary>Moves the clock by <paramref name="time"/> and about one heartbeat more. Timers run in order, each at its time.</summary>
+    /// <summary>
+    /// Moves the clock by <paramref name="time"/> and about one heartbeat more. Timers and retries of effects run in order, each at its time.
+    /// An attempt of an effect gets three real seconds. After that, the clock runs on to its timeout.
+    /// </summary>
     /// <param name="time">Zero or more.</param>
     /// <returns>A task that ends when the timers that were due have run.</returns>
     public Task AdvanceTimeAsync(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        return _pump.RunAsync(() => Cluster.AdvanceAsync(time));
+        return _pump.AdvanceAsync(time);
     }
+
+    /// <summary>
+    /// Runs until no message, effect or result is pending, and skips the waits for retries. Future timers and dead letters do not count.
+    /// </summary>
+    /// <returns>A task that ends when all pending work is done, and the work that it has caused.</returns>
+    /// <exception cref="DikeTestException">Some work is stuck. The message names it and its last error.</exception>
+    public Task RunUntilIdleAsync() => _pump.RunAsync(() => new IdleWait(Cluster) { IsPaced = true }.RunAsync());
 
     /// <summary>Checks that the replicas of every group hold the same state, and that no node has reported a broken replica.</summary>
     /// <returns>A task that ends when all are compared.</returns>

@@ -35,7 +35,7 @@ public sealed class DikeTestClusterOptions
     /// <summary>Where the virtual clock starts. Default: 2025-01-01, midnight UTC.</summary>
     public DateTimeOffset StartTime { get; set; } = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Where reply delegates get their services. Default: none.</summary>
+    /// <summary>Where reply delegates and effects get their services. See also <see cref="SimulationContext.Services"/>. Default: none.</summary>
     public IServiceProvider? Services { get; set; }
 
     /// <summary>Where the nodes log. Default: nowhere.</summary>

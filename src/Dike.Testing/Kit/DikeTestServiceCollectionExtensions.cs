@@ -12,7 +12,7 @@ public static class DikeTestServiceCollectionExtensions
 {
     /// <summary>
     /// Replaces the application's node and <see cref="IDikeClient"/> by the cluster. Call it after the application's own registrations, as in
-    /// <c>ConfigureTestServices</c>. While the host runs, reply delegates get its services, unless the cluster has services of its own.
+    /// <c>ConfigureTestServices</c>. While the host runs, reply delegates and effects get its services, unless the cluster has its own.
     /// </summary>
     /// <param name="services">The application's services.</param>
     /// <param name="cluster">The cluster. The test disposes it.</param>

@@ -1,3 +1,4 @@
+using Dike.Client;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing;
@@ -9,8 +10,13 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
     private static readonly TimeSpan NodeLatency = TimeSpan.FromMilliseconds(15);
     private static readonly TimeSpan ClientLatency = TimeSpan.FromMilliseconds(80);
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
+    private static readonly TimeSpan LongIdleWait = TimeSpan.FromMinutes(1);
 
     private readonly FaultSource _faults = changesMembership ? new MembershipFaults(cluster) : new FaultInjector(cluster);
+    private FaultSource[] _sources = [];
+    private Task[] _running = [];
+    private TimeSpan _deadline = Longest;
+    private int _idleWaits;
     private string _phase = "the start";
     private volatile bool _hasEscaped;
 
@@ -18,7 +24,11 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
     public static async Task<IReadOnlyList<string>> RunAsync(
         DikeTestClusterOptions options, int seed, Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
     {
-        using var cluster = new VirtualCluster(options, seed, NodeLatency) { HasFaultyHardware = options.InjectsHardwareFaults };
+        using var cluster = new VirtualCluster(options, seed, NodeLatency)
+        {
+            HasFaultyHardware = options.InjectsHardwareFaults,
+            RepeatsEffects = true,
+        };
         var run = new SeededRun(cluster, options.ChangesMembership, options.IsCalm);
         await cluster.Loop.RunAsync(() => run.Run(workload, invariant)).ConfigureAwait(false);
         return cluster.Faults.ConvertAll(fault => fault.Kind);
@@ -32,21 +42,24 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
     {
         cluster.Loop.OnForeignEvent = () => _hasEscaped = true;
         var process = new VirtualProcess("client", cluster.Loop, cluster.Network) { Latency = ClientLatency };
-        var context = new SimulationContext(cluster, new DikeClient(cluster.CreateShell(process), process.Time), process.Time);
+        ClientShell shell = cluster.CreateShell(process);
+        var context = new SimulationContext(cluster, new DikeClient(shell, process.Time), process.Time, () => IdleAsync(shell, ignoresPaused: false));
         try
         {
             Finish("the start", cluster.StartAsync(cluster.Nodes));
-            FaultSource[] sources = isCalm ? [] : cluster.HasFaultyHardware ? [_faults, new HardwareFaults(cluster)] : [_faults];
-            Task[] faults = Array.ConvertAll(sources, source => source.RunAsync());
-            Array.ForEach(faults, cluster.Attend);
+            _sources = isCalm ? [] : cluster.HasFaultyHardware ? [_faults, new HardwareFaults(cluster)] : [_faults];
+            _running = Array.ConvertAll(_sources, source => source.RunAsync());
+            Array.ForEach(_running, cluster.Attend);
             Finish("the workload", Begin(workload));
-            Array.ForEach(sources, source => source.Stop());
-            Finish("the recovery from faults", Task.WhenAll(faults));
+            Array.ForEach(_sources, source => source.Stop());
+            Finish("the recovery from faults", Task.WhenAll(_running));
             Finish("the recovery from faults", _faults.SettleAsync());
             Finish("the comparison of replicas", cluster.VerifyReplicasAsync());
+            Drain(shell);
             Finish("the invariant", Begin(invariant));
             Finish("the restore of all replicas", cluster.SnapshotAndRestoreAsync(cluster.Nodes));
             Finish("the comparison of restored replicas", cluster.VerifyReplicasAsync());
+            Drain(shell);
             Finish("the invariant, after all replicas were restored from snapshots", Begin(invariant));
         }
         catch (Exception error)
@@ -72,36 +85,57 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
         }
     }
 
+    private void Drain(ClientShell shell)
+    {
+        if (cluster.Replicas.Any(replica => replica.Applier.Outbox.Head.IsUsed))
+        {
+            Finish("the wait for messages and effects", IdleAsync(shell, ignoresPaused: true));
+        }
+    }
+
+    private async Task IdleAsync(ClientShell shell, bool ignoresPaused)
+    {
+        TimeSpan calmAt = cluster.Loop.Elapsed + LongIdleWait;
+        _idleWaits++;
+        try
+        {
+            await new IdleWait(cluster) { IgnoresPaused = ignoresPaused, MaySkip = MaySkip }.RunAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _idleWaits--;
+        }
+
+        bool MaySkip()
+        {
+            Array.ForEach(cluster.Loop.Elapsed > calmAt ? _sources : [], source => source.Stop());
+            return shell.Pending == 0 && Array.TrueForAll(_running, faults => faults.IsCompleted);
+        }
+    }
+
     /// <summary>Runs the loop until a task has ended, or the cluster is broken.</summary>
     private void Finish(string phase, Task task)
     {
         _phase = phase;
         while (!task.IsCompleted)
         {
+            TimeSpan before = cluster.Loop.Elapsed;
             cluster.Loop.Step();
             cluster.ThrowIfBroken();
-            if (_hasEscaped || cluster.Loop.Elapsed > Longest)
+
+            // An idle wait has its own limits, and an effect may take days to give up.
+            _deadline += _idleWaits > 0 ? cluster.Loop.Elapsed - before : TimeSpan.Zero;
+            if (_hasEscaped || cluster.Loop.Elapsed > _deadline)
             {
                 throw new InvalidOperationException(
                     $"The run {(_hasEscaped ? "left its thread, so no seed can repeat it" : "did not end within an hour of virtual time")}. "
-                    + "Workloads and reply delegates must not use Task.Run, real delays or I/O; wait with Task.Delay(delay, context.Time).");
+                    + "Workloads, reply delegates and effects must not use Task.Run, real delays or I/O; wait with Task.Delay(delay, context.Time). "
+                    + "Code that is awaited with ConfigureAwait(false) must use it for its own awaits too.");
             }
         }
 
         task.GetAwaiter().GetResult();
     }
 
-    /// <summary>Only the user's code runs under this context: under it, the nodes' own awaits would continue on the thread pool.</summary>
-    private void Enter(Action code)
-    {
-        SetSynchronizationContext(this);
-        try
-        {
-            code();
-        }
-        finally
-        {
-            SetSynchronizationContext(null);
-        }
-    }
+    private void Enter(Action code) => EventLoop.RunUnder(this, code);
 }

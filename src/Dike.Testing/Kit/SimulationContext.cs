@@ -5,9 +5,11 @@ namespace Dike.Testing;
 /// <summary>What a workload and an invariant use during one seed of a <see cref="DikeSimulation"/>.</summary>
 public sealed class SimulationContext
 {
-    internal SimulationContext(VirtualCluster cluster, IDikeClient client, TimeProvider time)
+    private readonly Func<Task> _untilIdle;
+
+    internal SimulationContext(VirtualCluster cluster, IDikeClient client, TimeProvider time, Func<Task> untilIdle)
     {
-        (Cluster, Seed, Client, Time) = (cluster, cluster.Seed, client, time);
+        (Cluster, Seed, Client, Time, _untilIdle) = (cluster, cluster.Seed, client, time, untilIdle);
         Random = new DeterministicRandom(unchecked((ulong)Seed), 2);
     }
 
@@ -23,7 +25,17 @@ public sealed class SimulationContext
     /// <summary>Random numbers that the seed repeats.</summary>
     public DeterministicRandom Random { get; }
 
+    /// <summary>
+    /// Where effects and reply delegates get their services. Set it before the workload's first call, so that each seed has fresh fakes.
+    /// Default: <see cref="DikeTestClusterOptions.Services"/>.
+    /// </summary>
+    public IServiceProvider? Services { get => Cluster.Services; set => Cluster.Services = value; }
+
     internal VirtualCluster Cluster { get; }
+
+    /// <inheritdoc cref="DikeTestCluster.RunUntilIdleAsync"/>
+    /// <remarks>Time cannot be skipped during faults. If the wait takes over a virtual minute, this seed has no further faults.</remarks>
+    public Task RunUntilIdleAsync() => _untilIdle();
 
     internal void Require(bool holds, string failure)
     {

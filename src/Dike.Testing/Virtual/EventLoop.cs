@@ -27,6 +27,24 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
     /// <summary>Told when another thread has added an event.</summary>
     public Action? OnForeignEvent { get; set; }
 
+    /// <summary>How many events have run. Unlike virtual time, it grows about as real time does.</summary>
+    public long Steps { get; private set; }
+
+    /// <summary>Only the user's code may run under a context: under one, the nodes' own awaits would continue on the thread pool.</summary>
+    public static void RunUnder(SynchronizationContext? context, Action code)
+    {
+        SynchronizationContext? before = SynchronizationContext.Current;
+        SynchronizationContext.SetSynchronizationContext(context);
+        try
+        {
+            code();
+        }
+        finally
+        {
+            SynchronizationContext.SetSynchronizationContext(before);
+        }
+    }
+
     /// <summary>Runs the pump on a new thread, which owns the loop. Without a synchronization context awaits continue inline.</summary>
     public Task RunAsync(Action pump) => Task.Factory.StartNew(
         () =>
@@ -37,6 +55,9 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
         CancellationToken.None,
         TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
         TaskScheduler.Default);
+
+    /// <summary>No event runs any more, so every thread is foreign from now on.</summary>
+    public void End() => _thread = 0;
 
     public ulong NextRandom()
     {
@@ -89,6 +110,7 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
             _work -= next.IsWork ? 1 : 0;
         }
 
+        Steps++;
         next.Run();
         return true;
     }

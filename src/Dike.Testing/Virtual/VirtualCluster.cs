@@ -24,6 +24,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     private readonly string[] _founders;
     private readonly List<VirtualNode> _everyNode;
     private readonly DeterministicRandom _evictions;
+    private readonly DeterministicRandom _repeats;
 
     public VirtualCluster(DikeTestClusterOptions options, int seed, TimeSpan latency)
     {
@@ -36,7 +37,9 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         _problems = new ProblemLog(options.LoggerFactory ?? NullLoggerFactory.Instance, options.Log is { } log ? text => log(Stamp(text)) : null);
         Hardware = new DeterministicRandom(unchecked((ulong)seed), 6);
         _evictions = new DeterministicRandom(unchecked((ulong)seed), 17);
+        _repeats = new DeterministicRandom(unchecked((ulong)seed), 31);
         Loop = new EventLoop(options.StartTime, seed);
+        Attempts = new VirtualAttempts(Loop);
         Nodes = [.. Enumerable.Range(1, options.Nodes).Select(number => new VirtualNode(number, this))];
         (_founders, _everyNode) = ([.. Nodes.Select(node => node.Address)], [.. Nodes]);
         Settings = CreateOptions(Nodes[0]);
@@ -53,6 +56,11 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     public EventLoop Loop { get; }
 
     public VirtualNetwork Network { get; } = new();
+
+    public VirtualAttempts Attempts { get; }
+
+    /// <summary>Whether about every other effect that succeeds runs once more.</summary>
+    public bool RepeatsEffects { get; init; }
 
     /// <summary>Whether nodes run the real journal, lose power, and report to <see cref="Agreement"/>.</summary>
     public bool HasFaultyHardware { get; init; }
@@ -72,7 +80,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     /// <summary>The options that all nodes share.</summary>
     public DikeNodeOptions Settings { get; }
 
-    /// <summary>The services of reply delegates. A web host brings its own after the cluster has started.</summary>
+    /// <summary>The services of reply delegates and effects. A web host brings its own after the cluster has started.</summary>
     public IServiceProvider? Services { get; set; }
 
     public bool IsWhole => !Network.IsPartitioned && Nodes.All(node => node.Process is not null || node.IsRebooting);
@@ -84,13 +92,18 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     public ImmutableArray<RingRoute> Rings =>
         Nodes.Select(node => node.Shard?.Routes ?? RoutingTable.Empty).MaxBy(routes => (routes.Version, routes.Rings.Length))!.Rings;
 
+    /// <summary>The time until an effect is tried again: zero or less while outbox work is under way, and null if none is to come.</summary>
+    public TimeSpan? UntilOutboxWork => Attempts.Age is not null ? TimeSpan.Zero
+        : Nodes.Min(node => node.Replicas.Min(replica => replica.Outbox.NextDueMs) - node.Process?.MonotonicMs) * TimeSpan.FromMilliseconds(1);
+
     /// <summary>Enough for an election.</summary>
-    private TimeSpan Failover => 4 * Settings.ElectionTimeout;
+    public TimeSpan Failover => 4 * Settings.ElectionTimeout;
 
     public object? GetService(Type serviceType) => Services?.GetService(serviceType);
 
     public void Dispose()
     {
+        Loop.End();
         foreach (VirtualNode node in _everyNode)
         {
             node.Kill();
@@ -109,6 +122,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         options.Shards ??= DefaultShards;
         options.SimulatedRoundTime ??= () => Loop.Jitter(Latency / 4);
         options.EvictsNow ??= _options.EvictsAtRandom ? () => _evictions.Next(3) == 0 : null;
+        options.RepeatsEffect ??= RepeatsEffects ? () => _repeats.Next(2) == 0 : null;
 
         // The virtual network has no TLS, so a host's production settings must not ask for it.
         (options.Tls, options.Access) = (new(), new());
@@ -222,19 +236,25 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         }
     }
 
-    /// <summary>Lets time pass. Stretches without a timer are skipped, but for a margin in which the nodes get over the pause.</summary>
+    /// <summary>Skips to the next timer or retry, but for a margin in which the nodes get over the pause.</summary>
+    public void SkipAtMost(TimeSpan time)
+    {
+        long? timer = Replicas.Min(replica => replica.NextTimerDue) - Loop.Now.UtcTicks;
+        TimeSpan idle = new TimeSpan(new[] { time.Ticks, timer, UntilOutboxWork?.Ticks }.Min()!.Value) - (Failover * 0.75);
+        if (idle > Failover)
+        {
+            Loop.Skip(idle);
+        }
+    }
+
+    /// <summary>Lets time pass, and skips the stretches in which nothing is due.</summary>
     public async Task AdvanceAsync(TimeSpan time)
     {
         DateTimeOffset end = Loop.Now + time;
         while (end - Loop.Now > Failover)
         {
             await Loop.DelayAsync(Failover).ConfigureAwait(false);
-            long next = Replicas.Select(replica => replica.NextTimerDue).Append(end.UtcTicks).Min()!.Value;
-            TimeSpan idle = new TimeSpan(next - Loop.Now.UtcTicks) - (Failover * 0.75);
-            if (idle > Failover)
-            {
-                Loop.Skip(idle);
-            }
+            SkipAtMost(end - Loop.Now);
         }
 
         // A timer runs at its leader's next tick.

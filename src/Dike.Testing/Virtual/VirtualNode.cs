@@ -71,7 +71,13 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
 
         // Whoever starts a node makes space first.
         (Disk.Free, Disk.OnDeath) = (null, Die);
-        var process = new VirtualProcess(Name, cluster.Loop, cluster.Network, Clock) { Disk = Disk, Latency = cluster.Latency, Exit = Exit };
+        var process = new VirtualProcess(Name, cluster.Loop, cluster.Network, Clock)
+        {
+            Disk = Disk,
+            Latency = cluster.Latency,
+            Exit = Exit,
+            Attempts = cluster.Attempts,
+        };
         Options = cluster.CreateOptions(this);
         process.FakeHeap = Heap;
         Options.Platform = Process = process;
@@ -117,7 +123,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
     public void Kill()
     {
         Process?.Kill();
-        Runtime?.Member?.Abandon();
+        EventLoop.RunUnder(null, () => Runtime?.Member?.Abandon());
         (Process, Options, Runtime, IsRebooting) = (null, null, null, false);
         _kills++;
     }

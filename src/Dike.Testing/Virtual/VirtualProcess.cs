@@ -21,6 +21,9 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     /// <summary>Null for a client.</summary>
     public VirtualDisk? Disk { get; init; }
 
+    /// <summary>Null for a client.</summary>
+    public VirtualAttempts? Attempts { get; init; }
+
     /// <summary>How much longer than usual a sync of the journal may take.</summary>
     public TimeSpan SyncDelay { get; set; }
 
@@ -48,6 +51,8 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     public override ulong NextRandom() => loop.NextRandom();
 
     public override Guid NewGuid() => new([.. BitConverter.GetBytes(NextId()), .. BitConverter.GetBytes(NextId())]);
+
+    public override Task RunEffectAsync(Func<Task> attempt, CancellationToken abandoned) => Attempts!.RunAsync(this, attempt, abandoned);
 
     public override void OnRefused(Action stop) => Post(TimeSpan.Zero, Exit ?? Kill);
 

@@ -17,6 +17,10 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
     /// <summary>The last failure, while some effect waits for a retry; otherwise null.</summary>
     public string? Error { get => _failing > 0 ? field : null; private set; }
 
+    /// <summary>The monotonic time of the next attempt: 0 while one runs, and null if none will.</summary>
+    public long? NextDueMs => _table.Head.IsPaused ? null
+        : _queues.Min(queue => queue.Running > 0 ? 0 : queue.Due.TryPeek(out Run? run, out _) ? run.DueMs : (long?)null);
+
     public (int Attempts, string? Error) Describe(OutboxItem effect) =>
         _runs.TryGetValue(effect.Sequence, out Run? run) ? (run.Attempts, run.Error) : default;
 

@@ -26,6 +26,14 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
     public string? Error =>
         Current is { } term ? term.Router.Error ?? term.Results.Error ?? term.Effects.Error : null;
 
+    /// <summary>Whether it leads and has applied what earlier leaders logged, so that its table lacks no work.</summary>
+    public bool HasCaughtUp => replica.IsLeader && _epoch == (replica.Configuration, replica.Promised) && applier.Applied >= _inherited;
+
+    /// <summary>The monotonic time up to which a test may skip: 0 while work is under way, and null if all of it is done or stuck.</summary>
+    public long? NextDueMs => Current is not { } term ? null
+        : (term.Table.Messages.Count > 0 && term.Router.Error is null) || (!term.IsIdle && term.Results.Error is null) ? 0
+        : term.Effects.NextDueMs;
+
     private Term? Current => replica.IsLeader && _epoch == (replica.Configuration, replica.Promised) && _term?.Table == applier.Outbox ? _term : null;
 
     /// <summary>How often this leader has tried a pending item, and its last error.</summary>

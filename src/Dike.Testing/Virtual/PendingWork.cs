@@ -1,0 +1,36 @@
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+
+namespace Dike.Testing.Virtual;
+
+/// <summary>One reason why a group is not idle. Without an item it is a transaction or a timer, or the lack of a leader.</summary>
+internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader, OutboxItem? Item)
+{
+    /// <summary>Null unless the item is an effect that this build has.</summary>
+    public EffectPolicy? Policy => Item?.Kind == WorkKind.Effect
+        ? Leader!.Applier.Type.Effects.FirstOrDefault(policy => policy.Handler.Method.Tag == Item.Method)
+        : null;
+
+    public override string ToString() => $"Ring '{Ring}', partition {Partition}: " + (
+        Leader is null ? "it has no leader. Restart killed nodes and heal partitions."
+        : Item is null ? "a transaction is open or a timer is due."
+        : Describe(Leader, Item));
+
+    private static string Describe(GroupCore leader, OutboxItem item)
+    {
+        OutboxTable table = leader.Applier.Outbox;
+        string method = leader.Applier.Contract.Find(item.Method)?.Name ?? $"{item.Method:x8}";
+        string what = item.Kind switch
+        {
+            WorkKind.Message =>
+                $"message {table.Head.Signatures[item.SignatureId].Method} from key '{item.Key}' to key '{item.PeerKey}' of ring '{item.PeerRing}'",
+            WorkKind.Effect => $"effect {method} of key '{item.Key}'",
+            _ => $"delivered command {method} of key '{item.Key}'",
+        };
+        (int attempts, string? error) = leader.Outbox.Describe(item);
+        string why = item.Kind == WorkKind.Effect && table.Head.IsPaused
+            ? "Effects are paused, as they are after a restore. Call Client.Admin.Outbox.ResumeAsync()."
+            : $"Attempts: {attempts}. Last error: {error ?? (attempts == 0 ? leader.Outbox.Error : null) ?? "none."}";
+        return $"{what}, the oldest of {table.ListOf(item).Count}. {why}";
+    }
+}
