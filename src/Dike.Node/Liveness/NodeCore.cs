@@ -232,6 +232,9 @@ internal sealed class NodeCore
     /// <summary>Says what this node leads and has halted; told to the others with the next heartbeat if it changed.</summary>
     public void SetReport(GroupReport report) => _lists.SetGroups(report);
 
+    /// <inheritdoc cref="WorkWatch.ExpectsPause"/>
+    public void ExpectPause() => _work.ExpectsPause = true;
+
     /// <summary>Says what this node's build can run.</summary>
     public void SetBuild(BuildReport build) => _lists.SetBuild(build);
 

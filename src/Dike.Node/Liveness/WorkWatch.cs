@@ -18,8 +18,11 @@ internal sealed class WorkWatch(long electionTimeoutMs)
     /// <summary>Whether this node is stuck, or stood still within the last election timeout.</summary>
     public bool IsStalled { get; private set; }
 
+    /// <summary>Set by a test that skips time, so that the gap before the next tick is no stall and moves no leader.</summary>
+    public bool ExpectsPause { get; set; }
+
     /// <summary>Whether a heartbeat that leaves now must say so: the first ones after a long turn may leave before the tick that notices it.</summary>
-    public bool IsStalledAt(long nowMs) => IsStalled || nowMs - _tickedMs > electionTimeoutMs;
+    public bool IsStalledAt(long nowMs) => IsStalled || (nowMs - _tickedMs > electionTimeoutMs && !ExpectsPause);
 
     /// <summary>A tick. The shard gives none while a turn runs, so a long turn shows like a pause of the process.</summary>
     /// <param name="nowMs">The monotonic clock.</param>
@@ -30,14 +33,14 @@ internal sealed class WorkWatch(long electionTimeoutMs)
         long passedMs = nowMs - _tickedMs ?? 0;
         Invariant.Require(passedMs >= 0, $"the monotonic clock went from {_tickedMs} to {nowMs} ms");
         long missedMs = passedMs > electionTimeoutMs ? passedMs : 0;
-        IsStuck = nowMs - appendedMs > electionTimeoutMs;
-        if (IsStuck || missedMs > 0)
+        IsStuck = nowMs - appendedMs > electionTimeoutMs && !ExpectsPause;
+        if (IsStuck || (missedMs > 0 && !ExpectsPause))
         {
             _stalledMs = nowMs;
         }
 
         IsStalled = nowMs - _stalledMs <= electionTimeoutMs;
-        _tickedMs = nowMs;
+        (_tickedMs, ExpectsPause) = (nowMs, false);
         return missedMs;
     }
 }

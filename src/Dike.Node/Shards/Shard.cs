@@ -74,6 +74,9 @@ internal sealed class Shard
     /// <inheritdoc cref="NodeControl.Routes"/>
     public RoutingTable Routes => _control.Routes;
 
+    /// <summary>A test is about to skip time.</summary>
+    public void ExpectPause() => _node.Core.ExpectPause();
+
     /// <inheritdoc cref="NodeControl.NeedOf"/>
     public string? NeedOf(string node, IReadOnlySet<int>? groups) => _control.NeedOf(node, groups);
 

@@ -11,6 +11,9 @@ namespace Dike.Testing;
 /// </summary>
 internal sealed class ClusterPump : IAsyncDisposable
 {
+    /// <summary>After this many events in a row, the test continues although messages or effects are under way. They may never end.</summary>
+    private const int LongestBurst = 20_000;
+
     /// <summary>A call that has waited this long is not waiting for an election.</summary>
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(3);
 
@@ -33,6 +36,7 @@ internal sealed class ClusterPump : IAsyncDisposable
     private TimeSpan _graceAt;
     private TimeSpan _hurryUntil;
     private (TimeSpan Virtual, long Real)? _sliceStart;
+    private long _burst;
     private bool _isAdvancing;
     private bool _isSignaled;
     private volatile bool _isDisposed;
@@ -146,6 +150,13 @@ internal sealed class ClusterPump : IAsyncDisposable
 
     private bool Step()
     {
+        _burst = _cluster.Loop.HasWork ? _burst + 1 : 1;
+        if (_burst % LongestBurst == 0 && _cluster.Replicas.Any(replica => replica.Outbox.IsBusy))
+        {
+            Continue();
+            _operation = _operation.IsCompleted && _operations.TryDequeue(out Func<Task>? next) ? next() : _operation;
+        }
+
         // Takes the client's lock. A call that is beginning on another thread adds all its events first, so their order is repeatable.
         _ = _shell.Pending;
         return _cluster.Loop.Step();

@@ -10,7 +10,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
     private const int MostAttempts = 20;
 
     /// <summary>Ends work that keeps causing more work.</summary>
-    private const long MostSteps = 5_000_000;
+    private const long MostSteps = 3_000_000;
 
     private const int MostLines = 10;
 
@@ -58,8 +58,10 @@ internal sealed class IdleWait(VirtualCluster cluster)
         && (policy.GiveUpAfterMs is not null || leader.Outbox.Describe(item).Attempts <= MostAttempts)
         && !(IsPaced && cluster.Attempts.Age is not null);
 
-    private IEnumerable<PendingWork> Find() =>
-        cluster.Rings.SelectMany(ring => ring.Partitions.SelectMany((route, partition) => Find(ring.Name, partition, route.Group)));
+    /// <summary>While all nodes are down or starting, no ring is known, and that must not pass for idle.</summary>
+    private IEnumerable<PendingWork> Find() => cluster.Rings is { IsEmpty: false } rings
+        ? rings.SelectMany(ring => ring.Partitions.SelectMany((route, partition) => Find(ring.Name, partition, route.Group)))
+        : cluster.Settings.StateMachines.Names.Select(ring => new PendingWork(ring, 0, null, null));
 
     /// <summary>The oldest item of each list.</summary>
     private IEnumerable<PendingWork> Find(string ring, int partition, int group)
@@ -79,7 +81,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
         }
 
         // Both may still fill the outbox. A transaction's caller is answered before the participants commit.
-        if (!leader.Applier.Transactions.IsIdle || leader.NextTimerDue <= cluster.Loop.Now.UtcTicks)
+        if (leader.HasOpenTransactions || leader.NextTimerDue <= cluster.Loop.Now.UtcTicks)
         {
             yield return new PendingWork(ring, partition, leader, null);
         }

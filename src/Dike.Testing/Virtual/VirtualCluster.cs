@@ -243,6 +243,12 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         TimeSpan idle = new TimeSpan(new[] { time.Ticks, timer, UntilOutboxWork?.Ticks }.Min()!.Value) - (Failover * 0.75);
         if (idle > Failover)
         {
+            // A new leader would retry at once.
+            foreach (VirtualNode node in UntilOutboxWork is null ? [] : Nodes)
+            {
+                node.Shard?.ExpectPause();
+            }
+
             Loop.Skip(idle);
         }
     }
