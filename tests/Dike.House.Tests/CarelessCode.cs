@@ -43,6 +43,7 @@ internal static partial class CarelessCode
         MemberAccessExpressionSyntax member when member.ToString() == "Thread.Sleep" && file.Name != "SharingRetry"
             => "Thread.Sleep: wait on a condition.",
         MemberAccessExpressionSyntax member when member.ToString() == "Task.Delay" && file.Path.StartsWith("tests/", StringComparison.Ordinal)
+            && !(member.Parent is InvocationExpressionSyntax { ArgumentList.Arguments: [_, var clock, ..] } && clock.ToString() == "run.Time")
             => "Task.Delay in a test: wait on a condition, or use virtual time.",
         AttributeArgumentSyntax { NameEquals.Name.Identifier.ValueText: "Skip" } => "a skipped test.",
         CatchClauseSyntax { Block.Statements.Count: 0 } clause when !HasComment(clause) || IsCatchAll(clause) => "an empty catch.",
