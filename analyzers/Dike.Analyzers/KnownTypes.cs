@@ -74,7 +74,8 @@ internal sealed class KnownTypes
         : member is { IsStatic: false, IsImplicitlyDeclared: false } and (IFieldSymbol or IPropertySymbol);
 
     /// <summary>By its name alone, for who cannot bind it or will not yet.</summary>
-    public static bool SeemsToMarkAHandler(AttributeSyntax attribute) => attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "CommandAttribute" or "QueryAttribute";
+    public static bool SeemsToMarkAHandler(AttributeSyntax attribute) =>
+        attribute.Name.GetLastToken().ValueText is "Command" or "Query" or "Effect" or "CommandAttribute" or "QueryAttribute" or "EffectAttribute";
 
     private static bool IsOnRestored(IMethodSymbol method) => method is { Name: KnownNames.OnRestored, Parameters.IsEmpty: true };
 

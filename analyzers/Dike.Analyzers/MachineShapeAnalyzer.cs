@@ -22,7 +22,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
-        DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor,
+        DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -127,6 +127,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0026_PackableNotCanonical.Check(parts))
                 .Concat(DIKE0027_PackableNotBounded.Check(machine))
                 .Concat(DIKE0028_PackableLosesContent.Check(parts))
-                .Concat(DIKE0076_MigrationInvalid.Check(machine));
+                .Concat(DIKE0076_MigrationInvalid.Check(machine))
+                .Concat(DIKE0080_EffectInvalid.Check(machine));
     }
 }

@@ -22,7 +22,7 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
         new("DIKES001", "CA1822", "A handler cannot be static."),
         new("DIKES002", "CA1024", "A handler cannot be a property."),
         new("DIKES003", "CA1030", "A handler cannot be an event."),
-        new("DIKES004", ConfigureAwait, "A reply delegate runs without a synchronization context."),
+        new("DIKES004", ConfigureAwait, "A reply delegate or effect runs without a synchronization context."),
         new("DIKES005", NullCheck, "A node refuses null for a parameter that is not nullable, and always gives a context."),
         new("DIKES006", NeverMade, "A converter has static members alone, but cannot be static: it implements an interface."),
     ];
@@ -42,13 +42,16 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
             ISymbol? member = node is MethodDeclarationSyntax ? model.GetDeclaredSymbol(node, context.CancellationToken) : model.GetEnclosingSymbol(node.SpanStart, context.CancellationToken);
             if (diagnostic.Id == NeverMade ? types.Converters.All.Any(converter => converter.Class.OriginalDefinition.IsSame(model.GetDeclaredSymbol(node, context.CancellationToken)))
                 : member is IMethodSymbol method && types.IsPartOfMachine(method.ContainingType)
-                && (diagnostic.Id == ConfigureAwait ? DocumentationIds.Scopes(method).OfType<IMethodSymbol>().Any(types.IsReplyCode)
-                    : diagnostic.Id == NullCheck ? types.IsHandler(method) && IsNeverNull(node, model, context.CancellationToken)
+                && (diagnostic.Id == ConfigureAwait ? DocumentationIds.Scopes(method).OfType<IMethodSymbol>().Any(RunsOutsideLog)
+                    : diagnostic.Id == NullCheck
+                        ? (types.IsHandler(method) || EffectShapes.IsEffect(method)) && IsNeverNull(node, model, context.CancellationToken)
                     : types.IsRoot(method)))
             {
                 context.ReportSuppression(Suppression.Create(SupportedSuppressions.First(one => one.SuppressedDiagnosticId == diagnostic.Id), diagnostic));
             }
         }
+
+        bool RunsOutsideLog(IMethodSymbol method) => types.IsReplyCode(method) || EffectShapes.IsEffect(method);
     }
 
     private static bool IsNeverNull(SyntaxNode use, SemanticModel model, CancellationToken cancellation) =>

@@ -29,6 +29,8 @@ public sealed class IdentityGenerator : IIncrementalGenerator
     private static void Generate(SourceProductionContext output, Compilation compilation, ImmutableArray<AdditionalText> lists)
     {
         bool isEditor = compilation.DefinedSymbols().Contains(DesignTimeSymbol);
+        compilation = EffectStubs.AddTo(
+            compilation, MarkedTypes(compilation).Where(type => SymbolNames.HasAttribute(type, KnownNames.StateMachineAttribute)));
         var sources = new SourcePieces(compilation, output.CancellationToken);
         var libraries = new LibraryFiles(compilation, lists, isEditor);
         string[] classes =

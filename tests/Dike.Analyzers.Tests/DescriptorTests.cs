@@ -45,6 +45,13 @@ public sealed class DescriptorTests
     {
         string page = await File.ReadAllTextAsync(Repository.PathOf($"analyzers/rules/{id}.md"), TestContext.Current.CancellationToken);
         page = id == DIKE0074_LineEndingInLiteral.Id ? page.ReplaceLineEndings("\r\n") : page;
+        if (id is DIKE0081_HandlerCallsEffect.Id or DIKE0082_RequestIsLost.Id)
+        {
+            // These call generated methods.
+            await Task.WhenAll(page.Split("```csharp").Skip(1).Select(block => MarkedLines.AssertAsync(Verify.InMachine(block.Split("```")[0]))));
+            return;
+        }
+
         const string Generated = "partial void OnRestored();";
         foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => block.Split("```")[0])
             .Select(code => code.Contains("[assembly: S", StringComparison.Ordinal) ? Verify.WithUsings(code + "[StateMachine] partial class M;") : Verify.InMachine(Generated + code)))

@@ -123,6 +123,17 @@ public sealed class EffectTests
         Assert.Equal(["Charge", "Expire"], PublicMethodsOf("ShopScheduleExtensions"));
     }
 
+    [Fact]
+    public void Send_ToAnotherNamespace_NeedsAUsing()
+    {
+        const string Sender = "class Sender { void Pay(CommandContext c) => c.Send<Bank.Account>(\"k\").Deposit(); }";
+        const string Target = "namespace Bank; [StateMachine] partial class Account { [Command] public void Deposit() { } }";
+
+        var problem = Assert.Single(Consumer.Of(Target, "namespace A;" + Sender, "using Bank; namespace B;" + Sender).Problems);
+
+        Assert.Equal(("CS1061", "File2.cs"), (problem.Id, problem.Location.SourceTree!.FilePath));
+    }
+
     private static IEnumerable<string> PublicMethodsOf(string name) => Built.Value.ExportedTypes.Single(type => type.FullName == name)
         .GetMethods().Where(method => method.DeclaringType != typeof(object)).Select(method => method.Name);
 

@@ -25,7 +25,7 @@ internal sealed class Declarations(Projects projects)
             type.Name == "DeterministicAttribute" ? Verdict.Allowed : Verdict.Error,
             attribute.ConstructorArguments.FirstOrDefault().Value as string ?? "",
             Condition.Always,
-            SymbolNames.NamedArgument(attribute, "Reason", "move it into the reply delegate, or pass its result as an argument"));
+            SymbolNames.NamedArgument(attribute, "Reason", "move it into the reply delegate or an [Effect], or pass its result as an argument"));
     }
 
     public CatalogueRow? Find(ISymbol member)

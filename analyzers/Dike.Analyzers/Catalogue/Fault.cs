@@ -43,4 +43,6 @@ internal enum Fault
     SameObject,
     DerivedCollection,
     LineEnding,
+    EffectCall,
+    LostRequest,
 }

@@ -98,6 +98,7 @@ internal sealed class BodyHashes
 
     private static IEnumerable<(string Name, SyntaxNode Code)> BodiesOf(IEnumerable<INamedTypeSymbol> levels) =>
         from member in levels.SelectMany(level => level.GetMembers())
+        where !EffectShapes.IsEffect(member)
         from reference in ((member as IMethodSymbol)?.PartialImplementationPart ?? member).DeclaringSyntaxReferences
         from part in reference.GetSyntax().ChildNodes()
         where IsBody(part, member.Name)

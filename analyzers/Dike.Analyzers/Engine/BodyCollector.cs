@@ -35,7 +35,8 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
 
         TextWriters.AddCall(method, call, this);
         Formatting.AddObjects(method, call, this);
-        if (!HandlerCalls.TryJudge(method, call, this) && !FrameworkCalls.TryJudge(method, call, this) && !OwnClocks.AreAsked(method, call, Engine.Implementations))
+        if (!RequestCalls.TryJudge(method, call, this) && !HandlerCalls.TryJudge(method, call, this)
+            && !FrameworkCalls.TryJudge(method, call, this) && !OwnClocks.AreAsked(method, call, Engine.Implementations))
         {
             AddStep(method, call, constraint, isJudged: Judge(method, call));
         }

@@ -16,11 +16,6 @@ internal static class GeneratedMembers
     public static bool TryJudge(BodyCollector body) =>
         body.Member.ContainingType?.BaseType.Is("System.Text.Json.Serialization.JsonSerializerContext") == true || (body.Member is IMethodSymbol method && TryJudge(method, body));
 
-    /// <summary>Whether it is a generated method that schedules a command. Those only write their arguments.</summary>
-    public static bool IsSchedule(ISymbol member) =>
-        member is IMethodSymbol { IsExtensionMethod: true } method && SymbolNames.IsSchedule(method.Parameters[0].Type)
-        && SymbolNames.HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
-
     private static bool TryJudge(IMethodSymbol method, BodyCollector body)
     {
         if (method.GetDllImportData() is not null || SymbolNames.HasAttribute(method, "System.Runtime.InteropServices.LibraryImportAttribute"))
@@ -47,6 +42,6 @@ internal static class GeneratedMembers
         }
 
         body.Summary.IsIncomplete = method is { IsPartialDefinition: true, ReturnsVoid: false };
-        return IsSchedule(method);
+        return SymbolNames.IsOfSchedule(method);
     }
 }

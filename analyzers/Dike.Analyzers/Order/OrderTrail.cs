@@ -294,7 +294,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private ShownOrder? OfHelper(IOperation call, IParameterSymbol parameter)
     {
         var helper = (IMethodSymbol)((call.Symbol() as IPropertySymbol)?.GetMethod ?? call.Symbol()!).Definition();
-        if (helper.IsExtensionMethod && helper.Parameters[0].Type.Is(KnownNames.ScheduleOfT))
+        if (helper.IsExtensionMethod && SymbolNames.IsSchedule(helper.Parameters[0].Type))
         {
             return SequenceTypes.KeepsOrderOfArrival(parameter.Type) ? ShownOrder.At(call) : null;
         }

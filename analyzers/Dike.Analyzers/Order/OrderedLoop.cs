@@ -59,6 +59,12 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     {
         bool isLoop = call.TargetMethod.Name == "ForEach";
         IOperation[] given = [.. call.Arguments.Select(argument => argument.Value).OfType<IDelegateCreationOperation>().Select(made => made.Target)];
+        if (given.Skip(1).SelectMany(later => later.Descendants()).FirstOrDefault(use => use.Type.Is(KnownNames.EffectStarterOfT)) is { } start)
+        {
+            // As in ToDictionary(key => key, key => context.Start(this).Mail(key)).
+            return ShownOrder.At(start);
+        }
+
         return given.OfType<IAnonymousFunctionOperation>().FirstOrDefault() is { } lambda ? new OrderedLoop(engine, trail, lambda) { ReturnSkipsItem = isLoop }.Find()
             : isLoop && given.FirstOrDefault() is IMethodReferenceOperation named && (named.Instance?.IsThis() ?? true)
                 ? InHelper(engine, trail, named.Method, parameter => parameter is null, skips: () => true)?.Behind(named)
@@ -119,7 +125,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         bool isNumbered = (method.Name is "NewGuid" or "Complete" or "Reject" && method.ContainingType.Is(KnownNames.CommandContext))
             || (method.Name == "Defer" && method.ContainingType.Is(KnownNames.Reply))
             || (method.ContainingType.Is(KnownNames.DeterministicRandom) && call.Instance is not IPropertyReferenceOperation)
-            || (method.IsExtensionMethod && call.Subject()?.Type.Is(KnownNames.ScheduleOfT) == true);
+            || (method.IsExtensionMethod && SymbolNames.IsSchedule(call.Subject()?.Type));
         bool isOfSharedList = ListOf(call) is { } list && IsSequential(list.Type) && IsOutside(list);
         if (isNumbered || (isOfSharedList && method.Name is "Dequeue" or "TryDequeue" or "Pop" or "TryPop" && Draining(call) != scope))
         {

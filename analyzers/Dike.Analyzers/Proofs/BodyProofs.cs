@@ -1,5 +1,4 @@
 using Dike.Analyzers.Engine;
-using Dike.Analyzers.Faults;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -29,7 +28,8 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
     public int Depth { get; set; }
 
     /// <summary>Whether all that a member does can be read here.</summary>
-    public static bool HasBody(ISymbol member, Compilation compilation) => member.IsOf(compilation) && !member.IsNestedFunction() && !GeneratedMembers.IsSchedule(member)
+    public static bool HasBody(ISymbol member, Compilation compilation) =>
+        member.IsOf(compilation) && !member.IsNestedFunction() && !SymbolNames.IsOfSchedule(member)
         && member.Definition() is not (IMethodSymbol { IsExtern: true } or IMethodSymbol { IsPartialDefinition: true } or IPropertySymbol { IsPartialDefinition: true });
 
     public bool HasBody(ISymbol member) => HasBody(member, engine.Compilation);
@@ -85,7 +85,7 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
 
     private string? FlawOfUsing(ISymbol used, IOperation operation) => used switch
     {
-        _ when used.IsNestedFunction() || GeneratedMembers.IsSchedule(used) => null,
+        _ when used.IsNestedFunction() || SymbolNames.IsOfSchedule(used) => null,
         _ when FlawOfTouching(used) is { } why => why,
         IFieldSymbol when SymbolNames.HasAttribute(used, "System.Runtime.InteropServices.FieldOffsetAttribute") => Flaws.Unseen,
         IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy when ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,

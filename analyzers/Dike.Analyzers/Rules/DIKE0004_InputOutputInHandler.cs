@@ -15,6 +15,6 @@ internal static class DIKE0004_InputOutputInHandler
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A command is applied on every replica and again at replay, so console, files, network, databases and processes would be used many times, with results "
-            + "that differ. The reply delegate runs once, on the process that holds the caller's request.",
+            + "that differ. The reply delegate runs once, on the process that holds the caller's request. An effect is retried until it succeeds.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 }

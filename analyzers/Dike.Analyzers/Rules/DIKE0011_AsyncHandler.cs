@@ -11,11 +11,12 @@ internal static class DIKE0011_AsyncHandler
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Handler must be synchronous",
-        "Handler '{0}' must be synchronous: return a value or Reply, and move what waits into Reply.From or .Then",
+        "Handler '{0}' must be synchronous: return a value or Reply, and move what waits into Reply.From or .Then, or into an [Effect]",
         RuleCategory.Shape,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A handler runs to its end at one place in the log, on every replica. It cannot be async or return a task; work that waits belongs into the reply delegate, which runs after the command was applied.",
+        description: "A handler runs to its end at one place in the log, on every replica. It cannot be async or return a task; "
+            + "work that waits belongs in the reply delegate or an effect, which run after the command was applied.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>

@@ -79,7 +79,9 @@ internal static class DIKE0012_TypeNotSerializable
                 $"Parameter '{parameter.Name}'",
                 handler.Method.Name,
                 FaultPath.Of(parameter.Name, parameter.Type, inState: false, machine.Types),
-                handler.Detail);
+                handler.IsEffect && ServiceAdvice.For(parameter.Type).Length > 0
+                    ? handler.Detail + "; if it is a service, take an EffectContext and get it from effect.Services"
+                    : handler.Detail);
     }
 
     private static Diagnostic Create(Location at, string what, string owner, string where, string problem, ImmutableDictionary<string, string?>? fix = null) =>

@@ -42,6 +42,7 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.NotAccessible => "generated code must be able to call it; make it public or internal",
         HandlerProblem.Outranked => "an overload with a higher [OverloadResolutionPriority] would be called in its place; rename one of them",
         HandlerProblem.Conditional => "it is [Conditional], so some builds would answer without running it; remove that attribute",
+        HandlerProblem.NamedLikeObject when handler.IsEffect => $"starting it would call object.{handler.Method.Name} instead; rename it",
         HandlerProblem.NamedLikeObject => $"a timer for it would call object.{handler.Method.Name} instead; rename it, and keep its wire name with [Command(\"{handler.WireName}\")]",
         HandlerProblem.NotOrdinary => "it is no ordinary method; give it a name",
         HandlerProblem.ReturnsByReference => "it returns a reference, and references do not travel; return the value",
@@ -51,8 +52,9 @@ internal static class DIKE0013_HandlerSignature
         HandlerProblem.SeveralContexts => "it takes more than one context; keep one",
         HandlerProblem.ParameterModifier => $"parameter '{handler.Detail}' is ref, out or in, and arguments travel as values; take a plain value",
         HandlerProblem.WireName => $"'{handler.WireName}' is no wire name; use 1 to {WireNames.LongestName} letters, digits, '-', '_' and '.'",
-        HandlerProblem.DuplicateWireName => $"another handler has the wire name '{handler.WireName}'; "
-            + $"each overload needs its own, as in [{(handler.IsQuery ? "Query" : handler.IsEffect ? "Effect" : "Command")}(\"{handler.WireName}2\")]",
+        HandlerProblem.DuplicateWireName => $"another command, query or effect has the wire name '{handler.WireName}'; "
+            + $"each overload needs its own, as in [{(handler.IsQuery ? "Query" : handler.IsEffect ? "Effect" : "Command")}"
+            + $"(\"{handler.WireName}2\")]",
         HandlerProblem.DuplicateClientMethod => "another handler has the same client method; rename one of them",
         HandlerProblem.EffectSignature or HandlerProblem.EffectResult => null,
         HandlerProblem.None or HandlerProblem.Asynchronous or HandlerProblem.ParameterType or HandlerProblem.ResultType => null,

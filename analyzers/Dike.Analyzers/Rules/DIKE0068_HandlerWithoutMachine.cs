@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -16,7 +17,7 @@ internal static class DIKE0068_HandlerWithoutMachine
         RuleCategory.Shape,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,
-        description: "[Command] and [Query] count in a class with [StateMachine], and in the abstract classes that one derives from.",
+        description: "[Command], [Query] and [Effect] count in a class with [StateMachine], and in the abstract classes that one derives from.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     /// <summary>The first handler of each such type. Projects without machines are searched too, so only what has the looks of one is bound.</summary>
@@ -24,7 +25,7 @@ internal static class DIKE0068_HandlerWithoutMachine
     [
         .. from type in compilation.Assembly.GlobalNamespace.AllTypes()
            where !type.IsAbstract && type.DeclaringSyntaxReferences.Any(part => SeemsToHaveHandlers(part.GetSyntax())) && !type.Levels().OfType<INamedTypeSymbol>().Any(types.IsPartOfMachine)
-           from handler in type.GetMembers().OfType<IMethodSymbol>().Where(types.IsHandler).Take(1)
+           from handler in type.GetMembers().OfType<IMethodSymbol>().Where(one => types.IsHandler(one) || EffectShapes.IsEffect(one)).Take(1)
            where !types.MachinesIn(compilation.Assembly.GlobalNamespace).Any(machine => Implementations.IsBelow(machine, type))
            select handler,
     ];

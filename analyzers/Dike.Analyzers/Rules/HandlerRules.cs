@@ -49,6 +49,8 @@ internal static class HandlerRules
         Fault.SameObject => DIKE0063_PlacesComparedByIdentity.Descriptor,
         Fault.DerivedCollection => DIKE0073_DerivedCollectionIsStored.Descriptor,
         Fault.LineEnding => DIKE0074_LineEndingInLiteral.Descriptor,
+        Fault.EffectCall => DIKE0081_HandlerCallsEffect.Descriptor,
+        Fault.LostRequest => DIKE0082_RequestIsLost.Descriptor,
     };
 
     public static DiagnosticSeverity SeverityOf(Verdict verdict) =>

@@ -15,7 +15,8 @@ internal static class ServiceAdvice
         "TimeProvider" => "; for the time, remove it and read context.Time of a CommandContext or QueryContext parameter",
         _ when SequenceTypes.IsCollection(type) || type is { ContainingAssembly.Name: "Dike", TypeKind: TypeKind.Class } => "",
         _ when type.TypeKind == TypeKind.Interface || Array.Exists(Suffixes, suffix => type.Name.EndsWith(suffix, StringComparison.Ordinal)) =>
-            $"; if it is a service, remove it and call reply.Services.GetRequiredService<{NameOf(type)}>() in Reply.Then or Reply.From",
+            $"; if it is a service, remove it and call reply.Services.GetRequiredService<{NameOf(type)}>() in Reply.Then or Reply.From, "
+            + "or use effect.Services in an [Effect]",
         _ => "",
     };
 

@@ -63,7 +63,8 @@ internal sealed class EffectFinder(BodyCollector body)
     private void AddAssignment(IOperation place)
     {
         ISymbol? member = place.Symbol();
-        if (member is { Name: "Random" or "NewGuid" or "Forget" or "After" or "Complete" or "Reject" } && member.ContainingType.Is(KnownNames.CommandContext)
+        if (member is { Name: "Random" or "NewGuid" or "Forget" or "After" or "Complete" or "Reject" or "Send" or "Start" or "Cancel" }
+            && member.ContainingType.Is(KnownNames.CommandContext)
             || (place.Receiver() is ILocalReferenceOperation { Type: var drawn } && drawn.Is(KnownNames.DeterministicRandom)))
         {
             body.Summary.Effects.Add(new Effect(EffectKind.ContextUse, Alias.This, new Step(member, place.Syntax), place));

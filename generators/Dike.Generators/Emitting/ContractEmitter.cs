@@ -16,7 +16,8 @@ internal static class ContractEmitter
         {
             writer.Line($"internal static readonly global::Dike.MethodContract Method_{Suffix(handler.Tag)} = new(");
             string query = handler.IsQuery ? "true" : "false";
-            writer.Part($"    {Number(handler.Tag)}, {Text(handler.WireName)}, {query}, (global::Dike.Consistency){Number(handler.Consistency)}, {Text(handler.Signature)})");
+            writer.Part($"    {Number(handler.Tag)}, {Text(handler.WireName)}, {query}, ");
+            writer.Part($"(global::Dike.Consistency){Number(handler.Consistency)}, {Text(handler.Signature)})");
             writer.Line(handler.Effect is not null ? " { IsInternal = true, IsEffect = true };"
                 : handler.IsInternal ? " { IsInternal = true };" : ";");
         }

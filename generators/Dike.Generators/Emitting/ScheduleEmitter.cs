@@ -45,7 +45,8 @@ internal static class ScheduleEmitter
         if (command.IsValid)
         {
             (_, string arguments, string encode) = ClientEmitter.ArgumentsOf(machine, command, codecs);
-            writer.Line($"    {schedule}.{call}({machine.ContractClass}.Machine, {machine.ContractClass}.Method_{Suffix(command.Tag)}, {arguments}, {encode});").Line();
+            writer.Part($"    {schedule}.{call}({machine.ContractClass}.Machine, ");
+            writer.Line($"{machine.ContractClass}.Method_{Suffix(command.Tag)}, {arguments}, {encode});").Line();
         }
         else
         {

@@ -23,7 +23,8 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     private readonly SortedSet<string> _implicit = new(StringComparer.Ordinal);
     private readonly HashSet<ISymbol?> _symbols = new(SymbolEqualityComparer.Default);
     private readonly HashSet<IOperation> _operations = [];
-    private readonly List<string> _unbound = [];
+    private readonly List<Request> _requests = [];
+    private bool _hasUnboundNames;
     private SyntaxNode[] _delegates = [];
 
     public SourcePiece Read(ISymbol owner)
@@ -42,12 +43,14 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
             }
         }
 
-        return new(WireNames.HexHashOf(_text + string.Join("\n", _implicit)), [.. _symbols.OfType<ISymbol>()], [.. _unbound]);
+        return new(WireNames.HexHashOf(_text + string.Join("\n", _implicit)), [.. _symbols.OfType<ISymbol>()], [.. _requests], _hasUnboundNames);
     }
 
     private bool IsIncluded(SyntaxNode node) => node == declaration || node switch
     {
         BaseTypeDeclarationSyntax or DelegateDeclarationSyntax => false,
+        MethodDeclarationSyntax { AttributeLists.Count: > 0 } method =>
+            model.GetDeclaredSymbol(method, cancellation) is not { } declared || !EffectShapes.IsEffect(declared),
         VariableDeclaratorSyntax => node.Parent!.Parent != _root,
         AttributeArgumentSyntax { NameEquals.Name: { Identifier.Text: "Version" or "MinVersion" or "ClientName" or "Proven" } name } =>
             model.GetSymbolInfo(name, cancellation).Symbol?.ContainingAssembly.Name != "Dike",
@@ -101,9 +104,9 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
         ISymbol[] meanings = MeaningsOf(name);
         if (meanings.All(symbol => symbol is IErrorTypeSymbol) && MustBind(name))
         {
-            bool isScheduled = name.Parent is MemberAccessExpressionSyntax access
-                && model.GetTypeInfo(access.Expression, cancellation).Type is { } receiver && SymbolNames.Is(receiver, KnownNames.ScheduleOfT);
-            _unbound.Add((isScheduled ? SourcePiece.Scheduled : "") + name.Identifier.ValueText);
+            Request[] requests = RequestsOf(name);
+            _requests.AddRange(requests);
+            _hasUnboundNames |= requests.Length == 0;
         }
 
         foreach (string meaning in meanings.Select(Describe).Where(text => text.Length > 0).Distinct().OrderBy(text => text, StringComparer.Ordinal))
@@ -112,9 +115,17 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
         }
 
         // Of a constant only the value counts, and of a qualifier only the member after it.
-        _symbols.UnionWith(meanings.Where(symbol => symbol is ITypeSymbol ? !IsQualifier(name) : IsMember(symbol)));
+        _symbols.UnionWith(meanings.Where(symbol => symbol is ITypeSymbol ? !IsQualifier(name) && !IsTarget(name) : IsMember(symbol)));
         _symbols.UnionWith(meanings.OfType<IFieldSymbol>().Select(field => field.Type));
     }
+
+    private Request[] RequestsOf(SimpleNameSyntax name) => name.Parent is MemberAccessExpressionSyntax access
+        ? [.. Request.Named(model.GetTypeInfo(access.Expression, cancellation).Type, name.Identifier.ValueText)]
+        : [];
+
+    private bool IsTarget(SyntaxNode name) => name.Parent is QualifiedNameSyntax or AliasQualifiedNameSyntax
+        ? IsTarget(name.Parent)
+        : name.Parent is TypeArgumentListSyntax { Parent: GenericNameSyntax generic } && MeaningsOf(generic).Any(Request.ChoosesTarget);
 
     private void ReadOperation(IOperation operation)
     {

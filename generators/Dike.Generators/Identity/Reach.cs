@@ -52,10 +52,10 @@ internal sealed class Reach(MachineShape machine, SourcePieces sources)
     {
         AddFact(piece.Hash);
         AddAll(piece.Symbols);
+        AddRequests(piece.Requests);
 
-        // Generators do not see each other's output. Dike's method that schedules a command is covered by that command's part.
-        // Any other generated code is covered only by the id of the finished module.
-        if (piece.UnboundNames.Any(name => !machine.Handlers.Any(handler => name == SourcePiece.Scheduled + handler.Method.Name)))
+        // Generators do not see each other's output, so it is covered only by the id of the finished module.
+        if (piece.HasUnboundNames)
         {
             _libraries.Add(machine.Type.ContainingAssembly.Name);
         }
@@ -73,10 +73,25 @@ internal sealed class Reach(MachineShape machine, SourcePieces sources)
         return new(name, hash.Substring(0, CodePart.HashDigits), [.. libraries.Select(library => (library.Name, library.Module))]);
     }
 
+    /// <summary>The machine's own commands are covered by their parts.</summary>
+    private void AddRequests(IEnumerable<Request> requests)
+    {
+        foreach (Request request in requests.Where(one => !_levels.Contains(one.Machine) || EffectShapes.IsEffect(one.Method)))
+        {
+            AddFact(request.Signature);
+            AddData(request.Parameters.Select(one => one.Type).Where(type => machine.Types.FindProblem(type, inState: false) is null));
+        }
+    }
+
     private void Visit(ISymbol symbol)
     {
         switch (symbol)
         {
+            case not null when Request.ChoosesTarget(symbol):
+                break;
+            case IMethodSymbol generated when SymbolNames.IsOfSchedule(generated):
+                AddRequests(Request.Of(generated));
+                break;
             case IArrayTypeSymbol array:
                 Add(array.ElementType);
                 break;
@@ -129,6 +144,12 @@ internal sealed class Reach(MachineShape machine, SourcePieces sources)
         if (sources.Declares(member) && (member.IsAbstract || member.IsVirtual || member.IsOverride))
         {
             AddOverrides(member);
+        }
+
+        // A whole class is read without its effects.
+        if (member is IMethodSymbol { IsStatic: true } && sources.Declares(member) && EffectShapes.IsEffect(member))
+        {
+            AddDeclarations(member.OriginalDefinition);
         }
 
         if (member.ContainingType?.OriginalDefinition is not { } type || !(_levels.Contains(type) || IsPlainStaticClass(type)))

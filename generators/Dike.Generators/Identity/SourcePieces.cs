@@ -8,12 +8,9 @@ namespace Dike.Generators.Identity;
 /// <summary>One declaration in the project.</summary>
 /// <param name="Hash">Of its tokens and what they bind to.</param>
 /// <param name="Symbols">The types and members that it uses.</param>
-/// <param name="UnboundNames">The names in it that only generated code declares.</param>
-internal sealed record SourcePiece(string Hash, ISymbol[] Symbols, string[] UnboundNames)
-{
-    /// <summary>The prefix of an unbound name that is called on a <c>Schedule</c>.</summary>
-    public const string Scheduled = "Schedule.";
-}
+/// <param name="Requests">The commands and effects that it schedules, sends, cancels or starts.</param>
+/// <param name="HasUnboundNames">Whether it has other names that only generated code declares.</param>
+internal sealed record SourcePiece(string Hash, ISymbol[] Symbols, Request[] Requests, bool HasUnboundNames);
 
 /// <summary>Reads each declaration of a compilation once, for all machines and parts that reach it. Thread-safe.</summary>
 internal sealed class SourcePieces(Compilation compilation, CancellationToken cancellation)

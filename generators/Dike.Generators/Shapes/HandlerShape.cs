@@ -41,7 +41,8 @@ internal enum HandlerProblem
 }
 
 /// <summary>
-/// A method marked as command, query or effect, as generator and analyzers understand it. Valid when <see cref="Problem"/> is <see cref="HandlerProblem.None"/>;
+/// A method marked as command, query or effect, as generator and analyzers understand it.
+/// Valid when <see cref="Problem"/> is <see cref="HandlerProblem.None"/>;
 /// then every parameter but the context and the result has a codec.
 /// </summary>
 /// <param name="Method">The method that carries the attribute, of the machine's own class or a base class; it may be overridden.</param>

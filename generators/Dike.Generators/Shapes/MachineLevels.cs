@@ -99,7 +99,8 @@ internal static class MachineLevels
             || (member.DeclaredAccessibility is Accessibility.Internal or Accessibility.ProtectedOrInternal && level.ContainingAssembly.GivesAccessTo(machine.ContainingAssembly));
     }
 
-    private static bool IsMarked(IMethodSymbol method) => SymbolNames.HasAttribute(method, KnownNames.CommandAttribute) || SymbolNames.HasAttribute(method, KnownNames.QueryAttribute)
+    private static bool IsMarked(IMethodSymbol method) =>
+        SymbolNames.HasAttribute(method, KnownNames.CommandAttribute) || SymbolNames.HasAttribute(method, KnownNames.QueryAttribute)
         || EffectShapes.IsEffect(method);
 
     private static bool IsOnRestored(IMethodSymbol method) => method is { Name: KnownNames.OnRestored, Parameters.IsEmpty: true, Arity: 0, IsStatic: false };

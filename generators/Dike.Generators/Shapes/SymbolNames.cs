@@ -28,6 +28,10 @@ internal static class SymbolNames
     public static bool IsSchedule(ITypeSymbol? type) =>
         type is not null && (Is(type, KnownNames.ScheduleOfT) || Is(type, KnownNames.EffectStarterOfT));
 
+    /// <summary>Whether it is one of those methods. They only write their arguments.</summary>
+    public static bool IsOfSchedule(ISymbol? member) => member is IMethodSymbol { IsExtensionMethod: true } method
+        && IsSchedule((method.ReducedFrom ?? method).Parameters[0].Type) && HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
+
     /// <summary>The full name; empty for none and for the global one. Asked for every type after every keystroke, and many times as fast as the compiler's own display.</summary>
     public static string NameOf(INamespaceSymbol? space) =>
         space?.ContainingNamespace is { IsGlobalNamespace: false } outer ? NameOf(outer) + "." + space.Name : space?.Name ?? "";

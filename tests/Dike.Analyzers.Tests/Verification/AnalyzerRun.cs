@@ -20,6 +20,14 @@ internal static class AnalyzerRun
         references,
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true, nullableContextOptions: NullableContextOptions.Enable));
 
+    /// <summary>The project with its generated code.</summary>
+    public static CSharpCompilation Generate(CSharpCompilation project)
+    {
+        CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], parseOptions: Parse)
+            .RunGeneratorsAndUpdateCompilation(project, out Compilation generated, out _, TestContext.Current.CancellationToken);
+        return (CSharpCompilation)generated;
+    }
+
     /// <summary>As a build has it in which marks count. Only there commands draw the hint to mark them.</summary>
     public static CSharpCompilation CompileWithProofs(params IEnumerable<string> sources) =>
         Compile().AddSyntaxTrees(sources.Select((source, index) => CSharpSyntaxTree.ParseText(source, WithProofs, $"File{index}.cs")));

@@ -1,0 +1,53 @@
+using Dike.Analyzers.Catalogue;
+using Dike.Analyzers.Engine;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers.Faults;
+
+/// <summary>Calls that ask for a message, effect, timer or cancellation, and the ways to get them wrong.</summary>
+internal static class RequestCalls
+{
+    /// <returns>Whether the call is not to be followed.</returns>
+    public static bool TryJudge(IMethodSymbol method, IOperation call, BodyCollector body)
+    {
+        if (method.IsStatic && !method.IsOfFramework() && EffectShapes.IsEffect(method))
+        {
+            body.Add(Fault.EffectCall, Verdict.Error, $"in a command, write context.Start(this).{method.Name}(...)", new Step(method, call.Syntax));
+            return true;
+        }
+
+        if (FindLoss(method, call) is { } advice)
+        {
+            body.Add(Fault.LostRequest, Verdict.Warning, advice, new Step(method, call.Syntax));
+        }
+
+        // Facts do not cover generated code, so it would count as unknown.
+        return SymbolNames.IsOfSchedule(method) && !method.IsOf(body.Engine.Compilation);
+    }
+
+    private static string? FindLoss(IMethodSymbol method, IOperation call)
+    {
+        if (!SymbolNames.IsSchedule(call.Type) || !method.ContainingType.Is(KnownNames.CommandContext))
+        {
+            return null;
+        }
+
+        if (call.Parent is IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation })
+        {
+            return $"{method.Name} alone does nothing, so call {(method.Name == "Start" ? "an effect" : "a command")} on its result";
+        }
+
+        return method.Name != "After" && IsAlwaysRejected(call)
+            ? "the rejection that follows rolls it back, so return a value that reports the failure"
+            : null;
+    }
+
+    /// <summary>Whether its block runs straight on to <c>return Reply.Reject(...)</c>.</summary>
+    private static bool IsAlwaysRejected(IOperation call) =>
+        call.Ancestors().FirstOrDefault(outer => outer.Parent is IBlockOperation) is { } statement
+        && statement.Parent!.ChildOperations.SkipWhile(one => one != statement)
+            .FirstOrDefault(one => one is not (IExpressionStatementOperation or IVariableDeclarationGroupOperation)) is IReturnOperation exit
+        && exit.ReturnedValue is IConversionOperation { Operand.Type: var returned } && returned.Is(KnownNames.Rejection);
+}
