@@ -39,6 +39,7 @@ internal static class WalletHost
             nameof(MarkedRenamedWallet) => dike.AddStateMachine<MarkedRenamedWallet>(),
             nameof(RichWallet) => dike.AddStateMachine<RichWallet>(),
             nameof(ClosingWallet) => dike.AddStateMachine<ClosingWallet>(),
+            nameof(CardWallet) => dike.AddStateMachine<CardWallet>(),
             _ => throw new BenchmarkException($"There is no build '{build}'."),
         });
         using IHost host = builder.Build();
