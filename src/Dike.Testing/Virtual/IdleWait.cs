@@ -35,7 +35,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
             watched = oldest.Item?.Sequence;
             if (stalled > patience || cluster.Loop.Steps > lastStep)
             {
-                string what = stalled > patience ? "This work is stuck:" : "Its work does not end. Look for a cycle of messages or effects:";
+                string what = stalled > patience ? "This work is stuck:" : "Look for a cycle of messages or effects, or weeks of retries:";
                 string[] lines = [$"The cluster did not become idle. {what}", .. Find().Take(MostLines).Select(pending => $"  {pending}")];
                 throw new DikeTestException(cluster.Seed, string.Join(Environment.NewLine, lines));
             }

@@ -29,7 +29,7 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
         };
         (int attempts, string? error) = leader.Outbox.Describe(item);
         string why = item.Kind == WorkKind.Effect && table.Head.IsPaused
-            ? "Effects are paused, as they are after a restore. Call Client.Admin.Outbox.ResumeAsync()."
+            ? "Effects are paused, as they are after a restore. Call Client.Admin.ResumeEffectsAsync()."
             : $"Attempts: {attempts}. Last error: {error ?? (attempts == 0 ? leader.Outbox.Error : null) ?? "none."}";
         return $"{what}, the oldest of {table.ListOf(item).Count}. {why}";
     }
