@@ -14,11 +14,15 @@ namespace Dike.Node.Replies;
 /// <summary>Runs one attempt of an effect, in a scope of the host's services and within its timeout. Thread-safe.</summary>
 internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory loggers, ILogger logger, CancellationToken stopping)
 {
+    /// <summary>An attempt that ignores its token frees its place at the timeout, but keeps its scope and perhaps a thread.</summary>
+    private const int MaxAbandoned = 256;
+
     private static readonly Histogram<double> Duration = Instrumentation.Duration("dike.effect.duration", "One attempt of an effect.");
 
     private readonly IServiceProvider _services = options.Services ?? ReplyRunner.NoServices.Instance;
     private readonly NodePlatform _platform = options.Platform;
     private readonly ConcurrentDictionary<(EffectPolicy, Type, bool), long> _nextLineMs = new();
+    private readonly ConcurrentDictionary<EffectPolicy, int> _abandoned = new();
 
     /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
     public async Task<AttemptOutcome?> TryAsync(EffectAttempt attempt, Task cancelled)
@@ -26,6 +30,11 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
             return null;
+        }
+
+        if (_abandoned.GetValueOrDefault(attempt.Policy) >= MaxAbandoned)
+        {
+            return new AttemptOutcome($"{MaxAbandoned} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
         }
 
         // The attempt that made room for this one has left its span behind.
@@ -55,7 +64,6 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         return error is not null ? Fail(attempt, error) : End(attempt, done, null);
     }
 
-#pragma warning disable CA1031 // User code may throw anything, and it is the outcome of the attempt.
     private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(EffectAttempt attempt, Task cancelled)
     {
         using var source = new CancellationTokenSource();
@@ -71,8 +79,16 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return outcome;
         }
 
+        _ = CountAsAbandonedAsync(attempt.Policy, body);
         Exception? inCallback = Cancel(source);
         return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Handler.Options.Timeout}.", inCallback));
+    }
+
+    private async Task CountAsAbandonedAsync(EffectPolicy effect, Task body)
+    {
+        _abandoned.AddOrUpdate(effect, 1, static (_, count) => count + 1);
+        await body.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _abandoned.AddOrUpdate(effect, 0, static (_, count) => count - 1);
     }
 
     private static AggregateException? Cancel(CancellationTokenSource source)
@@ -107,7 +123,9 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
                 await (scope?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(true);
             }
         }
+#pragma warning disable CA1031 // User code may throw anything, and it is the outcome of the attempt.
         catch (Exception error)
+#pragma warning restore CA1031
         {
             return (null, error);
         }
@@ -129,14 +147,15 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
                 : attempt.Policy.Machine.Check(command.Tag, result) == Fit.No ? Unstored("it has a null where its type allows none.")
                 : new AttemptOutcome(error, IsFinal: true, result);
         }
+#pragma warning disable CA1031 // Writing a value runs the getters and converters of its type.
         catch (Exception refusal)
+#pragma warning restore CA1031
         {
             return Unstored(refusal.Message);
         }
 
         static AttemptOutcome Unstored(string why) => new(OutboxTable.Shorten($"It ran, but its result cannot be stored: {why}"), IsFinal: true);
     }
-#pragma warning restore CA1031
 
     private AttemptOutcome Fail(EffectAttempt attempt, Exception error)
     {

@@ -86,6 +86,7 @@ public sealed class MessageTests
     {
         var many = await Assert.ThrowsAsync<CommandFailedException>(() => run.Client.Till("a").SpreadAsync(10_001, depth: 1));
         var empty = await Assert.ThrowsAsync<CommandFailedException>(() => run.Client.Till("a").BankAsync("Safe", "", 1));
+        await Assert.ThrowsAsync<CommandFailedException>(() => run.Client.Till("a").BankAsync(new string('r', 600), "key", 1));
 
         Assert.Contains("may leave 10,000 messages", many.Message, StringComparison.Ordinal);
         Assert.Contains("A key must not be empty", empty.Message, StringComparison.Ordinal);

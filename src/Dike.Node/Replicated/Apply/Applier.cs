@@ -267,12 +267,7 @@ internal sealed class Applier
                 ApplyCommand(entry, at, applied, outputs);
                 break;
             case LogEntryKind.StateCheck:
-                Chain.Advance(slot, entry.Kind, (long)entry.Number);
-                stateHash = StateHash.Compute(this);
-                var check = new StateCheckResult(entry.Number, slot.Value, stateHash.Value.ToString("x32", CultureInfo.InvariantCulture));
-                Checks.Add(check);
-                Evidence.Pin(slot);
-                outputs.StateChecks.Add(check);
+                stateHash = ApplyStateCheck(entry.Number, slot, outputs);
                 break;
             case LogEntryKind.RaiseVersion:
                 Chain.Advance(slot, entry.Kind, entry.Version);
@@ -316,6 +311,17 @@ internal sealed class Applier
 
         Pass(slot, stateHash);
         _evictor.Trim();
+    }
+
+    private UInt128 ApplyStateCheck(ulong id, Slot slot, ApplyOutputs outputs)
+    {
+        Chain.Advance(slot, LogEntryKind.StateCheck, (long)id);
+        UInt128 hash = StateHash.Compute(this);
+        var check = new StateCheckResult(id, slot.Value, hash.ToString("x32", CultureInfo.InvariantCulture));
+        Checks.Add(check);
+        Evidence.Pin(slot);
+        outputs.StateChecks.Add(check);
+        return hash;
     }
 
     private void ApplyRevision(RevisionChange change, Slot slot)

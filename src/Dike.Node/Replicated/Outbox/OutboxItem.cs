@@ -79,7 +79,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         {
             Sequence = reader.Int64(),
             Since = reader.Int64(),
-            PeerRing = reader.String(FrameLimits.MaxNameBytes),
+            PeerRing = reader.String(KeyRing.MaxKeyBytes),
             PeerKey = reader.String(KeyRing.MaxKeyBytes),
             Source = (reader.UInt64(), reader.Int64()),
             EffectId = reader.Guid(),

@@ -1,5 +1,6 @@
+using System.Globalization;
 using System.IO.Hashing;
-using Dike.Wire;
+using System.Text;
 
 namespace Dike;
 
@@ -31,7 +32,7 @@ public sealed partial class CommandContext
 
     internal int Group { get; init; }
 
-    /// <summary>Whether the group is below <see cref="FeatureLevels.Outbox"/>.</summary>
+    /// <summary>Whether the group is below the feature level of outboxes.</summary>
     internal bool LacksOutbox { get; init; }
 
     /// <summary>A context for unit tests of a command that arrives as a message.</summary>
@@ -56,7 +57,7 @@ public sealed partial class CommandContext
     {
         ArgumentNullException.ThrowIfNull(key);
         return KeyRing.Invalid(key) is { } wrongKey ? throw new ArgumentException(wrongKey, nameof(key))
-            : ring is not null && FrameLimits.InvalidName(ring, "ring name") is { } wrongRing ? throw new ArgumentException(wrongRing, nameof(ring))
+            : ring is not null && KeyRing.Invalid(ring) is not null ? throw new ArgumentException("No ring can have this name.", nameof(ring))
             : new Schedule<T>(this, RequestKind.Message, (ring, key));
     }
 
@@ -130,16 +131,9 @@ public sealed partial class CommandContext
     /// </summary>
     private Guid NextEffectId(MethodContract method)
     {
-        byte[] id = XxHash128.Hash(Payloads.Encode(writer =>
-        {
-            writer.UInt64(_seed);
-            writer.Int64(Index);
-            writer.Int64(Time.UtcTicks);
-            writer.Int32(Group);
-            writer.UInt32(method.Tag);
-            writer.Guid(_requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id ?? default);
-            writer.String(Key);
-        }).Span);
+        Guid? previous = _requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id;
+        string origin = string.Create(CultureInfo.InvariantCulture, $"{_seed} {Index} {Time.UtcTicks} {Group} {method.Tag} {previous} {Key}");
+        byte[] id = XxHash128.Hash(Encoding.UTF8.GetBytes(origin));
 
         // Some services take only version 4 as an idempotency key.
         (id[6], id[8]) = ((byte)((id[6] & 0x0F) | 0x40), (byte)((id[8] & 0x3F) | 0x80));

@@ -3,14 +3,6 @@ using MemoryPack;
 
 namespace Dike;
 
-/// <summary>Decodes the arguments of an effect and calls it. Generated code.</summary>
-/// <typeparam name="TTask">The task that it returns.</typeparam>
-/// <param name="arguments">The arguments.</param>
-/// <param name="effect">The attempt's context.</param>
-/// <returns>The running attempt.</returns>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public delegate TTask InvokeEffect<out TTask>(ref MemoryPackReader arguments, EffectContext effect);
-
 /// <summary>An effect with its codecs, so that a node can run it without knowing its types. Made by generated code.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EffectHandler
