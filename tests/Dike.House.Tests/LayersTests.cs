@@ -8,7 +8,8 @@ namespace Dike.House.Tests;
 public sealed class LayersTests
 {
     [Theory]
-    [InlineData("src/Dike", "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Divergence Client Backup Locks Hosting")]
+    [InlineData(
+        "src/Dike", "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Divergence Client Backup Locks Outboxes Hosting")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Options Identity Directory "

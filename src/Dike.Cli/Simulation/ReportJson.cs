@@ -19,6 +19,8 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(StatusDocument))]
 [JsonSerializable(typeof(BackupInfo))]
 [JsonSerializable(typeof(TransactionReport))]
+[JsonSerializable(typeof(OutboxReport))]
+[JsonSerializable(typeof(OutboxChange))]
 [JsonSerializable(typeof(RecoveryReport))]
 [JsonSerializable(typeof(ContractDocument[]))]
 [JsonSerializable(typeof(ChangeDocument[]))]
@@ -36,7 +38,10 @@ internal sealed partial class ReportJson : JsonSerializerContext
     public static ReportJson Readable { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        Converters = { new JsonStringEnumConverter<GroupRole>(), new JsonStringEnumConverter<NodeState>() },
+        Converters =
+        {
+            new JsonStringEnumConverter<GroupRole>(), new JsonStringEnumConverter<NodeState>(), new JsonStringEnumConverter<OutboxEntryKind>(),
+        },
         WriteIndented = true,
         NewLine = "\n",
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

@@ -22,6 +22,9 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// <summary>A deploy is a finding only while a replica switches or refuses.</summary>
     public IReadOnlyList<RingDeploy> Deploys => RingDeploy.AllOf(Nodes);
 
+    /// <summary>The rings that have pending work, dead letters or paused effects.</summary>
+    public IReadOnlyList<RingOutbox> Outboxes => [.. RingOutbox.Sum(Nodes.SelectMany(node => node.Outboxes))];
+
     /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>
     public int MovesLeft { get; init; }
 

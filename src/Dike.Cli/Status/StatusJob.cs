@@ -127,7 +127,8 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             terminal.Output.WriteLine($"Moves left: {Number(status.MovesLeft)}. 'dike rebalance status' lists them.");
         }
 
-        IEnumerable<string> notes = status.Deploys.SelectMany(deploy => deploy.Lines()).Concat(status.Warnings.Select(text => $"Warning: {text}"));
+        IEnumerable<string> notes = status.Deploys.SelectMany(deploy => deploy.Lines()).Concat(status.Outboxes.Select(OutboxText.LineOf))
+            .Concat(status.Warnings.Select(text => $"Warning: {text}"));
         foreach (string finding in notes.Concat(status.Findings.Take(rows)))
         {
             terminal.Output.WriteLine(PlainText.Escape(finding));

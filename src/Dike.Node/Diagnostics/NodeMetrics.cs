@@ -35,6 +35,9 @@ internal static class NodeMetrics
     public static Counter<long> LossyRestarts { get; } =
         Meter.CreateCounter<long>("dike.groups.lossy_restarts", "{restart}", "Groups that went on with what was left after too many of their replicas had crashed with entries that were not synced.");
 
+    public static Counter<long> FailedDeliveries { get; } =
+        Meter.CreateCounter<long>("dike.outbox.deliveries.failed", "{delivery}", "Batches of messages or results that must be sent again.");
+
     /// <summary>Connections closed because of what arrived on them.</summary>
     public static Counter<long> HostileConnections { get; } =
         Meter.CreateCounter<long>("dike.connections.hostile", "{connection}", "Connections closed because of what arrived on them.");

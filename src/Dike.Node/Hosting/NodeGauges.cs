@@ -21,6 +21,13 @@ internal static class NodeGauges
         Create("dike.idempotency.usage", "%", "The fullest idempotency table that the node leads.", node => node.Replicas?.Idempotency.Percent);
         Create("dike.moves.active", "{move}", "Groups of the cluster that are changing their members.", node => node.Moves);
         Create("dike.certificate.time_left", "s", "Time until the node's certificate or one of its CAs expires.", SecondsLeft);
+        CreateByRing("dike.outbox.messages", "{message}", "Messages that are not delivered, or have not run.", ring => ring.Messages);
+        CreateByRing("dike.outbox.effects", "{effect}", "Effects that have not ended.", ring => ring.Effects);
+        CreateByRing("dike.outbox.dead_letters", "{entry}", "Dead letters.", ring => ring.DeadLetters);
+        CreateByRing("dike.outbox.oldest_age", "s", "The age of the oldest pending message or effect.", ring => (long)ring.OldestAge.TotalSeconds);
+        CreateByRing("dike.outbox.paused", "{partition}", "Partitions whose effects are paused.", ring => ring.PausedPartitions);
+        CreateByRing("dike.outbox.failing", "1", "1 while a pending message or effect has an error.", ring => ring.LastError is null ? 0 : 1);
+        CreateByRing("dike.outbox.usage", "%", "The fullest outbox.", ring => ring.UsagePercent);
     }
 
     public static void Add(NodeMonitor node, TlsContext? tls, Task completion)
@@ -33,6 +40,15 @@ internal static class NodeGauges
 
     private static void Create(string name, string unit, string description, Func<NodeMonitor, long?> read) =>
         Instrumentation.Meter.CreateObservableGauge(name, () => Measure(read), unit, description);
+
+    private static void CreateByRing(string name, string unit, string description, Func<RingOutbox, long> read) =>
+        Instrumentation.Meter.CreateObservableGauge(name, () => MeasureRings(read), unit, description);
+
+    private static IEnumerable<Measurement<long>> MeasureRings(Func<RingOutbox, long> read) =>
+        from node in Nodes
+        where !node.Value.Completion.IsCompleted
+        from ring in node.Key.Replicas?.Outboxes.Rings ?? []
+        select new Measurement<long>(read(ring), new(Instrumentation.NodeTag, node.Key.Name), new(Instrumentation.RingTag, ring.Ring));
 
     private static IEnumerable<Measurement<long>> Measure(Func<NodeMonitor, long?> read)
     {

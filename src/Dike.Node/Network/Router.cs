@@ -45,6 +45,9 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
             case ListTransactions list:
                 queue.Post(new TransactionsAsked(sink, list));
                 break;
+            case ListOutbox list:
+                queue.Post(new OutboxAsked(sink, list));
+                break;
             default:
                 throw new InvalidFrameException($"a {frame.Kind} frame does not belong on a client's connection");
         }

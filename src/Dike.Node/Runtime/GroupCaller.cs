@@ -30,7 +30,16 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
             Extras = telemetry.TraceOf(from.Value, call.Origin) is { } trace ? new() { Trace = trace } : null,
         };
         begin(WithPlan(request, call), (answer, error) =>
-            queue.Post(new GroupCallEnded(from, call, error is null ? ResultOf((CallResult)answer!) : ResultOf(error, call))));
+        {
+            StoredResult result = error is null ? ResultOf((CallResult)answer!) : ResultOf(error, call);
+            if (call is DeliveryCall && result.Status != CallStatus.Done)
+            {
+                string kind = error?.GetType().FullName ?? "refused";
+                NodeMetrics.FailedDeliveries.Add(1, telemetry.Tag, new(Instrumentation.RingTag, to.Ring), new(Instrumentation.ErrorTag, kind));
+            }
+
+            queue.Post(new GroupCallEnded(from, call, result));
+        });
     }
 
     /// <summary>Lets the client convert a part for a participant of another build. If it cannot, the mismatch is a vote against.</summary>

@@ -12,7 +12,7 @@ internal static class AccessRules
     {
         FrameKind.Hello or FrameKind.Call or FrameKind.GetRoutes => DikeRole.Client,
 
-        FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus => DikeRole.Admin,
+        FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus or FrameKind.ListOutbox => DikeRole.Admin,
         FrameKind.BackupCall or FrameKind.ListTransactions or FrameKind.ClusterOrder or FrameKind.ReadEvidence => DikeRole.Admin,
 
         // Answers.
@@ -26,17 +26,18 @@ internal static class AccessRules
         _ => null,
     };
 
-    /// <summary>A client may begin a transaction. The rest of two-phase commit, and the directory, are for nodes.</summary>
+    /// <summary>A client may begin a transaction. The rest of two-phase commit, deliveries and the directory are for nodes.</summary>
     public static DikeRole RoleFor(Call call) =>
         call.Group == GroupId.Directory.Value
         || call.Machine == DirectoryMachine.WireName
-        || call.Purpose is not (CallPurpose.Application or CallPurpose.Transaction)
+        || call.Purpose is not (CallPurpose.Application or CallPurpose.Transaction or CallPurpose.OutboxOrder)
             ? DikeRole.Node
-            : DikeRole.Client;
+            : call.Purpose == CallPurpose.OutboxOrder ? DikeRole.Admin : DikeRole.Client;
 
     /// <summary>Status reads and the inner steps of a backup or restore, which come in great numbers. They are logged at Debug.</summary>
     public static bool IsRoutine(Frame request) => request is GetStatus
         or ListTransactions
+        or ListOutbox
         or ReadEvidence { Offset: not 0 }
         or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect }
         or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };

@@ -22,7 +22,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         DikeRole needed = AccessRules.RoleFor(kind) ?? DikeRole.Node;
         Frame? request = caller.Role >= needed ? FrameCodec.Read(kind, body) : null;
         string? ring = null;
-        if (_rule is not null && caller.Role != DikeRole.Node && request is Call judged && AccessRules.RoleFor(judged) <= caller.Role)
+        if (_rule is not null && caller.Role != DikeRole.Node && request is Call judged && AccessRules.RoleFor(judged) == DikeRole.Client)
         {
             ring = RingOf(judged.Group);
             if (ring is null)
@@ -50,10 +50,9 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
             return null;
         }
 
-        if (needed == DikeRole.Admin)
+        if (needed == DikeRole.Admin || request is Call { Purpose: CallPurpose.OutboxOrder })
         {
-            bool isRoutine = AccessRules.IsRoutine(request!) || (caller.Role == DikeRole.Node && request is CreateRing made && IsDeclared(made));
-            SecurityLog.AdminAction(logger, isRoutine ? LogLevel.Debug : LogLevel.Information, _node, caller, connection.RemoteAddress, request!);
+            Audit(caller, connection, request!);
         }
 
         return request;
@@ -67,6 +66,15 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         }
     }
 
+    private void Audit(Principal caller, IConnection connection, Frame request)
+    {
+        bool isRoutine = AccessRules.IsRoutine(request) || (caller.Role == DikeRole.Node && request is CreateRing made && IsDeclared(made));
+        object action = request is Call call
+            ? PlainText.Escape($"{Payloads.Decode(call.Arguments[1..], OutboxOrder.Read)} for group {call.Group} of ring '{RingOf(call.Group)}'")
+            : request;
+        SecurityLog.AdminAction(logger, isRoutine ? LogLevel.Debug : LogLevel.Information, _node, caller, connection.RemoteAddress, action);
+    }
+
     // The groups of a ring have consecutive numbers, which are never reused.
     private string? RingOf(int group) =>
         routes().Rings.FirstOrDefault(ring => group >= ring.Partitions[0].Group && group <= ring.Partitions[^1].Group)?.Name;
@@ -77,9 +85,12 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
 
     private string? Refuse(Principal caller, Call call, string? ring)
     {
-        if (AccessRules.RoleFor(call) > caller.Role)
+        if (AccessRules.RoleFor(call) is not DikeRole.Client and var needed)
         {
-            return "directory calls and two-phase-commit messages need the role Node";
+            // These name no method or key that the host's rule could judge.
+            return needed <= caller.Role ? null
+                : needed == DikeRole.Admin ? "an outbox order needs the role Admin"
+                : "directory calls, deliveries and two-phase-commit messages need the role Node";
         }
 
         if (call.Purpose == CallPurpose.Transaction)

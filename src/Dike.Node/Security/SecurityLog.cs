@@ -1,6 +1,5 @@
 using System.Net;
 using Dike.Transport;
-using Dike.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Security;
@@ -29,7 +28,7 @@ internal static partial class SecurityLog
     public static partial void Denied(ILogger logger, LogLevel level, string node, Principal caller, string remote, string reason);
 
     [LoggerMessage(EventId = 2713, Message = "Node {Node}: {Caller} at {Remote} requests {Action}")]
-    public static partial void AdminAction(ILogger logger, LogLevel level, string node, Principal caller, string remote, Frame action);
+    public static partial void AdminAction(ILogger logger, LogLevel level, string node, Principal caller, string remote, object action);
 
     [LoggerMessage(EventId = 2714, Message = "Node {Node}: the host's rule (Access.Authorize) threw, so the call was denied")]
     public static partial void RuleFailed(ILogger logger, LogLevel level, string node, Exception error);

@@ -223,7 +223,7 @@ internal sealed class Shard
                 _orders.Begin(asked.Sink, asked.Order, shared);
                 break;
             case StatusAsked asked:
-                NodeNotices? notices = asked.Notices is { } own ? own with { Findings = [.. own.Findings, .. Health.Findings()] } : null;
+                NodeNotices? notices = asked.Notices is { } own ? Health.AddTo(own) : null;
                 asked.Sink.Answer(StatusPages.Make(asked.Question, _setup, _groups, _opener, _space.Reason) with { Notices = notices });
                 break;
             case BackupRequest request:
@@ -231,6 +231,9 @@ internal sealed class Shard
                 break;
             case TransactionsAsked asked:
                 asked.Reply(_groups, _setup.TargetFrameBytes);
+                break;
+            case OutboxAsked asked:
+                asked.Reply(_groups, _setup, shared.UtcTicks);
                 break;
             case EvidenceAsked asked:
                 asked.Reply(_groups.Find(asked.Question.Group), _setup.TargetFrameBytes, shared);
@@ -424,6 +427,7 @@ internal sealed class Shard
         _checkpoints.Tick(_journal.Records, shared);
         _memory.Tick(shared);
         Health.Idempotency.Tick(shared);
+        Health.Outboxes.Tick(shared);
         if (_space.Tick(shared))
         {
             _control.MarkChanged();

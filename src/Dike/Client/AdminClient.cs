@@ -100,7 +100,8 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time, TimeSpan
                 if (!page.HasMore)
                 {
                     FeatureLevelStatus level = page.FeatureLevel ?? new(FeatureLevels.Initial, FeatureLevels.Initial, null);
-                    status = status with { Findings = page.Notices?.Findings ?? [], Warnings = page.Notices?.Warnings ?? [] };
+                    NodeNotices notices = page.Notices ?? NodeNotices.None;
+                    status = status with { Findings = notices.Findings, Warnings = notices.Warnings, Outboxes = notices.Outboxes };
                     return status with { Boot = page.Boot, Shortage = page.Shortage, FeatureLevel = level, Groups = [.. groups] };
                 }
             }

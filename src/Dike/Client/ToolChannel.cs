@@ -29,7 +29,7 @@ internal sealed class ToolChannel(ClientShell shell, TimeProvider time)
     /// <summary>Random, and never 0.</summary>
     public ulong NewId() => shell.Platform.NextId() | 1;
 
-    public async Task<CallResult> CallAsync(ToolRequest request, CancellationToken cancellationToken) =>
+    public async Task<CallResult> CallAsync(CallRequest request, CancellationToken cancellationToken) =>
         (CallResult)await shell.CallAsync(request, cancellationToken).ConfigureAwait(false);
 
     /// <summary>Runs a bounded number of calls at once. After a failure it starts no more, and throws when the running ones have ended.</summary>

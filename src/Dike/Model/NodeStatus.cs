@@ -22,6 +22,9 @@ public sealed record NodeStatus(string Name, string Address)
     /// <summary>What does no harm yet but needs an operator, each with its remedy.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>The pending work of the partitions that it leads, sampled about once a second. Of very many rings, those with the oldest.</summary>
+    public ImmutableArray<RingOutbox> Outboxes { get; init; } = [];
+
     /// <summary>The cluster's feature level as this node sees it; null if it did not answer.</summary>
     public FeatureLevelStatus? FeatureLevel { get; init; }
 

@@ -22,6 +22,7 @@ internal enum FrameKind : ushort
     BackupCall = 18,
     ListTransactions = 19,
     ReadEvidence = 20,
+    ListOutbox = 21,
     AccessDenied = 24,
     PeerMessages = 64,
     Heartbeat = 65,

@@ -30,6 +30,8 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     /// <summary>For each of the two lists, so that a page fits the smallest frame.</summary>
     private const int MaxNotices = 8;
 
+    private const int MaxOutboxesBytes = 8 << 10;
+
     private const int MaxRevisionBytes = 16;
 
     private const int DeployBytes = (2 * (sizeof(uint) + MaxRevisionBytes)) + sizeof(byte);
@@ -82,7 +84,8 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             groups[index] = ReadDeploy(ref reader, groups[index]);
         }
 
-        return page with { Groups = groups.MoveToImmutable() };
+        NodeNotices? notices = reader.Remaining == 0 ? page.Notices : page.Notices! with { Outboxes = reader.List(RingOutboxCodec.Read) };
+        return page with { Groups = groups.MoveToImmutable(), Notices = notices };
     }
 
     public override Frame ForProtocol(ushort protocol) => this with
@@ -124,6 +127,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
                 WriteTexts(writer, notices.Findings);
                 WriteTexts(writer, notices.Warnings);
                 WriteDeploys(writer);
+                WriteOutboxes(writer, notices.Outboxes);
             }
         }
     }
@@ -164,6 +168,15 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
             writer.String(group.Revision ?? "");
             writer.String(group.BuildRevision ?? "");
             writer.Byte((byte)group.Deploy);
+        }
+    }
+
+    private static void WriteOutboxes(WireWriter writer, ImmutableArray<RingOutbox> rings)
+    {
+        int room = MaxOutboxesBytes;
+        if (!rings.IsEmpty)
+        {
+            writer.List<RingOutbox>([.. rings.TakeWhile(ring => (room -= Payloads.Encode(ring.Write).Length) >= 0)], ring => ring.Write(writer));
         }
     }
 

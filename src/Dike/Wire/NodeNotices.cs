@@ -6,4 +6,7 @@ namespace Dike.Wire;
 internal sealed record NodeNotices(ImmutableArray<string> Findings, ImmutableArray<string> Warnings)
 {
     public static NodeNotices None { get; } = new([], []);
+
+    /// <inheritdoc cref="NodeStatus.Outboxes"/>
+    public ImmutableArray<RingOutbox> Outboxes { get; init; } = [];
 }

@@ -27,6 +27,9 @@ internal enum OutboxLists : byte
 /// <param name="Ring">Only messages to or from this ring, unless it is empty.</param>
 internal sealed record OutboxOrder(OutboxAction Action, OutboxLists Lists = OutboxLists.None, long Sequence = 0, string Ring = "")
 {
+    /// <summary>What it is sent as.</summary>
+    public static MethodContract Command { get; } = TransactionPart.Command with { Name = nameof(OutboxOrder) };
+
     public static OutboxOrder Read(ref WireReader reader)
     {
         var order = new OutboxOrder((OutboxAction)reader.Byte(), (OutboxLists)reader.Byte(), reader.Int64(), reader.String(FrameLimits.MaxNameBytes));

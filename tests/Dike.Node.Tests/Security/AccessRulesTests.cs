@@ -15,7 +15,7 @@ public sealed class AccessRulesTests : IDisposable
     private static readonly FrameKind[] AdminKinds =
     [
         FrameKind.CreateRing, FrameKind.CompareReplicas, FrameKind.OrderSlot, FrameKind.GetStatus,
-        FrameKind.BackupCall, FrameKind.ListTransactions, FrameKind.ClusterOrder, FrameKind.ReadEvidence,
+        FrameKind.BackupCall, FrameKind.ListTransactions, FrameKind.ClusterOrder, FrameKind.ReadEvidence, FrameKind.ListOutbox,
     ];
 
     private readonly TestAuthority _ca = new();
@@ -98,6 +98,7 @@ public sealed class AccessRulesTests : IDisposable
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
             .. Enum.GetValues<TransactionMessageKind>()
                 .Except([TransactionMessageKind.Begin, TransactionMessageKind.BeginWithValues, TransactionMessageKind.Described])
+                .Where(kind => kind != TransactionMessageKind.OutboxOrder)
                 .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];
 
@@ -126,6 +127,37 @@ public sealed class AccessRulesTests : IDisposable
         IReadOnlyList<LogLine> lines = cluster.Logs[0].Lines;
         Assert.Matches("'ops'.*CreateRing.*allowed", lines.First(line => line is { EventId: 2713, Level: LogLevel.Information }).Text);
         Assert.DoesNotContain("0123456789", string.Concat(lines) + RawCaller.ClientHello(TestAuthority.AdminToken), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OutboxOrder_NeedsTheAdminRole_SkipsTheHostRule_AndIsLogged()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = _ => false);
+        await cluster.Client.Tally("k").AddAsync(1);
+        await using DikeClient ops = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.AdminToken));
+        await using RawCaller shop = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
+        await shop.AskAsync(RawCaller.ClientHello(TestAuthority.ClientToken));
+
+        Frame? answer = await shop.AskAsync(Transaction("Tally") with { Arguments = new OrderMessage(new(OutboxAction.Pause)).Encode() });
+
+        Assert.Matches("role Admin", Assert.IsType<AccessDenied>(answer).Reason);
+        Assert.Empty((await ops.Admin.PauseEffectsAsync("Tally")).Problems);
+        Assert.Matches("'ops'.*Pause.*ring 'Tally'", cluster.Logs[0].Lines.Last(line => line is { EventId: 2713, Level: LogLevel.Information }).Text);
+    }
+
+    [Fact]
+    public async Task BackupOfAnOutbox_ByAClientOfAnEarlierRelease_IsRefused()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1);
+        await cluster.Client.Tally("k").AddAsync(1);
+        await cluster.Client.Admin.PauseEffectsAsync();
+        await using RawCaller old = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
+        Hello hello = RawCaller.ClientHello(TestAuthority.AdminToken);
+        await old.AskAsync(hello with { Extensions = hello.Extensions with { Protocol = Protocols.Extras } });
+
+        Frame? answer = await old.AskAsync(new BackupCall(1, 1, BackupAction.Capture, 1, 4 << 20, 30_000, new byte[4]));
+
+        Assert.Matches("Use release 0.3", Assert.IsType<CallResult>(answer).Message);
     }
 
     [Fact]

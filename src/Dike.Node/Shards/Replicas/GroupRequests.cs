@@ -13,6 +13,7 @@ internal static class GroupRequests
     {
         SlotOrderAsked asked => asked.Order.Group,
         TransactionsAsked asked => asked.Question.Group,
+        OutboxAsked asked => asked.Question.Group,
         EvidenceAsked asked => asked.Question.Group,
         ComparisonAsked asked => asked.Request.Group,
         StateCheckAsked asked => asked.Question.Group,
@@ -32,6 +33,9 @@ internal static class GroupRequests
                 break;
             case TransactionsAsked asked:
                 Refer(new CallTicket(asked.Sink, asked.Question.Correlation));
+                break;
+            case OutboxAsked asked:
+                Refer(asked.Ticket);
                 break;
             case BackupRequest asked:
                 Refer(new CallTicket(asked.Client, asked.Call.Correlation));

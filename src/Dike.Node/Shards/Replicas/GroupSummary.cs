@@ -48,6 +48,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
 
+    public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed;
+
     public int Version { get; } = core.Version.Number;
 
     public long MessageBytes { get; } = core.Applier.Outbox.Messages.Bytes;

@@ -4,6 +4,7 @@ using Dike.Node.Liveness;
 using Dike.Node.Replicated;
 using Dike.Node.Shards.Scaling;
 using Dike.Storage;
+using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
@@ -25,6 +26,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
     public IdempotencyWatch Idempotency { get; } = new(setup, groups);
 
+    public OutboxWatch Outboxes { get; } = new(setup, groups);
+
     public void MarkChanged() => _untilLook = 0;
 
     public void EndTurn(bool isTick)
@@ -37,6 +40,11 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
             Lag = Lag is null ? null : Lags().FirstOrDefault();
         }
     }
+
+    public NodeNotices AddTo(NodeNotices own) => new([.. own.Findings, .. Findings()], [.. own.Warnings, .. Outboxes.Warnings])
+    {
+        Outboxes = [.. Outboxes.Rings.Where(ring => !ring.IsIdle).OrderByDescending(ring => ring.OldestAge)],
+    };
 
     /// <summary>What needs an operator although every replica may work.</summary>
     public IEnumerable<string> Findings()
@@ -64,7 +72,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
         foreach (LayoutRing ring in control.Map?.Layout.Rings.Where(ring => ring.IsDeleting && control.LeaderOf(0) == setup.Identity.Name) ?? [])
         {
-            yield return $"Ring '{ring.Name}' is being deleted, and waits for its transactions. If that lasts, repeat the order with --force.";
+            yield return $"Ring '{ring.Name}' is being deleted, and waits for its transactions, its effects and its messages to other rings. "
+                + "If that lasts, see 'dike transactions' and 'dike outbox list', or repeat the order with --force to drop them.";
         }
     }
 

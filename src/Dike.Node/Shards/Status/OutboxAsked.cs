@@ -1,0 +1,68 @@
+using System.Globalization;
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Outboxes;
+using Dike.Wire;
+
+namespace Dike.Node.Shards;
+
+/// <summary>An operator asks for the outbox of a group. Only reads, and needs no quorum.</summary>
+internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : ShardInput
+{
+    public CallTicket Ticket => new(Sink, Question.Correlation);
+
+    public void Reply(GroupTable groups, ShardSetup setup, long utcTicks)
+    {
+        GroupCore? core = groups.Find(Question.Group) is { IsHalted: false } host ? host.Core : null;
+        Sink.Answer(core switch
+        {
+            not { IsLeader: true } => Answer.NotLeader(Ticket, core?.LeaderNode),
+            { HasCaughtUp: false } or { Deploy.IsWaiting: true } => Answer.NoQuorum(Ticket, "it has not caught up with its group"),
+            _ => Answer.Of(Ticket, StoredResult.Done(core.Applied, Payloads.Encode(List(core, setup, utcTicks).Write))),
+        });
+    }
+
+    private static OutboxEntry Describe(OutboxItem item, GroupCore core, long utcTicks)
+    {
+        (int attempts, string? error) = core.Outbox.Describe(item);
+        string? method = item.Kind == WorkKind.Message
+            ? core.Applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId)?.Method
+            : core.Applier.Contract.Find(item.Method)?.Name;
+        OutboxEntryKind kind = item.Kind switch
+        {
+            WorkKind.Message => OutboxEntryKind.Message,
+            WorkKind.Effect => OutboxEntryKind.Effect,
+            WorkKind.Received => OutboxEntryKind.Received,
+            _ => OutboxEntryKind.Result,
+        };
+        string id = new OutboxEntryId(core.Description.Group.Value, item.Sequence).ToString();
+        return new OutboxEntry(id, kind, core.Description.Ring, item.Key, method ?? item.Method.ToString("x8", CultureInfo.InvariantCulture))
+        {
+            IsDeadLetter = item.Failure is not null,
+            PeerRing = item.PeerRing,
+            PeerKey = item.PeerKey,
+            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result ? item.EffectId : null,
+            Age = OutboxWatch.AgeOf(item, utcTicks),
+            Attempts = attempts,
+            LastError = error,
+        };
+    }
+
+    private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
+    {
+        (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes);
+        IEnumerable<OutboxItem>[] lists =
+        [
+            Select(table.Messages, OutboxLists.Messages), Select(table.Inbox, OutboxLists.Messages),
+            Select(table.Effects, OutboxLists.Effects), Select(table.DeadLetters, OutboxLists.DeadLetters),
+        ];
+        IEnumerable<OutboxEntry> first = lists.SelectMany(list => list.Take(Question.MaxItems))
+            .OrderBy(item => (item.Failure is null, item.Sequence)).Take(Question.MaxItems)
+            .Select(item => Describe(item, core, utcTicks))
+            .TakeWhile(entry => (room -= Payloads.Encode(writer => OutboxPage.Write(writer, entry)).Length) >= 0);
+        return new OutboxPage(OutboxWatch.TotalsOf(core, setup.GroupOptions, utcTicks), lists.Sum(list => list.Count()), [.. first]);
+    }
+
+    private IEnumerable<OutboxItem> Select(ItemList list, OutboxLists flag) =>
+        Question.Lists.HasFlag(flag) ? list.All.Where(item => Question.PeerRing.Length == 0 || item.PeerRing == Question.PeerRing) : [];
+}

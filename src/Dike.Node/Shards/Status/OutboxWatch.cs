@@ -1,0 +1,80 @@
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using static System.FormattableString;
+
+namespace Dike.Node.Shards;
+
+/// <summary>Samples the outboxes of the groups that a node leads, for metrics and status. Owned by the shard.</summary>
+internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
+{
+    private const int WarningPercent = 80;
+    private const int LookTicks = 20;
+
+    private static readonly TimeSpan WarningAge = TimeSpan.FromMinutes(1);
+
+    private Dictionary<GroupHost, RingOutbox?> _samples = [];
+    private int _ticks;
+
+    /// <summary>The totals of the rings that have used their outboxes. Safe from any thread.</summary>
+    public IReadOnlyList<RingOutbox> Rings { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = [];
+
+    /// <summary>One for each ring that needs an operator. They are not findings, because the remedy is often a deploy.</summary>
+    public IEnumerable<string> Warnings =>
+        Rings.Where(ring => TroublesOf(ring).Any()).Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}");
+
+    public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Sequence) ?? 0));
+
+    public static RingOutbox TotalsOf(GroupCore core, GroupOptions options, long utcTicks)
+    {
+        OutboxTable table = core.Applier.Outbox;
+        return new RingOutbox(core.Description.Ring, table.Messages.Count + table.Inbox.Count, table.Effects.Count, table.DeadLetters.Count)
+        {
+            PausedPartitions = table.Head.IsPaused ? 1 : 0,
+            UsagePercent = int.CreateSaturating(100 * table.Bytes / options.MaxOutboxBytes),
+            OldestAge = new[] { table.Messages, table.Inbox, table.Effects }.Max(list => AgeOf(list.Oldest, utcTicks)),
+            LastError = core.Outbox.Error,
+        };
+    }
+
+    public void Tick(in Moment now)
+    {
+        if (++_ticks % LookTicks != 0)
+        {
+            return;
+        }
+
+        // A group that is on its apply shard keeps its previous sample until it is back.
+        GroupHost[] led = [.. groups.All.Where(static host => host is { IsHalted: false, Summary: { IsLeader: true, UsesOutbox: true } })];
+        _samples = led.ToDictionary(host => host, _samples.GetValueOrDefault);
+        foreach (GroupHost host in led.Where(static host => !host.IsBlocked))
+        {
+            host.WhenFree(later => _samples[host] = host.IsHalted ? null : TotalsOf(host.Core, setup.GroupOptions, later.UtcTicks), now);
+        }
+
+        Rings = [.. RingOutbox.Sum(_samples.Values.OfType<RingOutbox>())];
+    }
+
+    private static IEnumerable<string> TroublesOf(RingOutbox ring)
+    {
+        if (ring.PausedPartitions > 0)
+        {
+            yield return "Effects are paused. Run 'dike outbox resume'.";
+        }
+
+        if (ring.DeadLetters > 0)
+        {
+            yield return Invariant($"Dead letters: {ring.DeadLetters}. See 'dike outbox list', then retry or discard them.");
+        }
+
+        if (ring.UsagePercent >= WarningPercent)
+        {
+            yield return Invariant($"A partition is at {ring.UsagePercent}% of Dike:Limits:MaxOutboxBytes, and refuses commands from 100%. ")
+                + "Clear the backlog, or raise the limit.";
+        }
+
+        if (ring.LastError is { } error && ring.OldestAge >= WarningAge)
+        {
+            yield return Invariant($"Work is failing, and the oldest has waited {(long)ring.OldestAge.TotalMinutes} min. Last error: {error}");
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+using Dike.Client;
+using Dike.Wire;
+
+namespace Dike.Outboxes;
+
+/// <summary>Takes one request of an operator to the leaders of partitions. A partition that fails does not stop the others.</summary>
+internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, CancellationToken cancellationToken)
+{
+    private readonly ToolChannel _tools = ToolChannel.Of(admin);
+    private readonly Lock _gate = new();
+
+    public async Task<OutboxReport> ListAsync(int maxEntries)
+    {
+        (List<RingOutbox> totals, ImmutableArray<OutboxEntry> first, long selected) = ([], [], 0);
+        ImmutableArray<string> problems = await VisitAsync(group: null, async (at, _) =>
+        {
+            OutboxPage page = await ReadAsync(at, (OutboxLists)filter.Parts, maxEntries).ConfigureAwait(false);
+            lock (_gate)
+            {
+                totals.Add(page.Totals);
+                selected += page.Selected;
+                first = [.. first.Concat(page.Entries).OrderByDescending(entry => (entry.IsDeadLetter, entry.Age)).Take(maxEntries)];
+            }
+        }).ConfigureAwait(false);
+        return new OutboxReport([.. RingOutbox.Sum(totals)], first, selected - first.Length, problems);
+    }
+
+    public async Task<OutboxChange> OrderAsync(OutboxAction action, OutboxEntryId? id = null)
+    {
+        (long entries, int partitions) = (0, 0);
+        var order = new OutboxOrder(action, (OutboxLists)filter.Parts, id?.Sequence ?? 0, filter.PeerRing ?? "");
+        ImmutableArray<string> problems = await VisitAsync(id?.Group, async (at, machine) =>
+        {
+            CallResult answer = await SendAsync(order, at, machine).ConfigureAwait(false);
+            Interlocked.Add(ref entries, Payloads.Decode(answer.Value, static (ref reader) => reader.Int32()));
+            Interlocked.Increment(ref partitions);
+        }).ConfigureAwait(false);
+        return new OutboxChange(entries, partitions, problems);
+    }
+
+    /// <summary>Calls <paramref name="visit"/> with each partition and its machine, and returns the problems.</summary>
+    private async Task<ImmutableArray<string>> VisitAsync(int? group, Func<RingPartition, string, Task> visit)
+    {
+        Dictionary<string, RingRoute> rings = (await ReadRingsAsync().ConfigureAwait(false)).ToDictionary(ring => ring.Name);
+        RingPartition[] partitions =
+            Array.FindAll(RingPartition.AllOf(rings.Values), at => group is null || rings[at.Ring].Partitions[at.Partition].Group == group);
+        string?[] problems = await _tools.ForEachAsync(partitions, TryAsync).ConfigureAwait(false);
+        return [.. partitions.Zip(problems, (at, problem) => problem is null ? null : $"In {at}: {problem}").OfType<string>()];
+
+        async Task<string?> TryAsync(RingPartition at)
+        {
+            try
+            {
+                await visit(at, rings[at.Ring].Machine).ConfigureAwait(false);
+                return null;
+            }
+            catch (Exception error) when (error is InvalidFrameException or (DikeException and not DikeAccessDeniedException))
+            {
+                return error.Message;
+            }
+        }
+    }
+
+    private async Task<ImmutableArray<RingRoute>> ReadRingsAsync()
+    {
+        RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        if (table.Version == RoutingTable.Empty.Version)
+        {
+            // Otherwise a pause of no ring at all would count as a success.
+            throw new DikeUnavailableException("The node does not know the cluster's rings yet. Nothing was changed. Try again.", CommandId.None);
+        }
+
+        string names = string.Join(", ", table.Rings.Select(ring => ring.Name).DefaultIfEmpty("none"));
+        return filter.Ring is null ? table.Rings
+            : table.Rings.FirstOrDefault(ring => ring.Name == filter.Ring) is { } named ? [named]
+            : throw new DikeConfigurationException($"There is no ring '{filter.Ring}'. Nothing was changed. Rings: {names}.", CommandId.None);
+    }
+
+    private async Task<OutboxPage> ReadAsync(RingPartition at, OutboxLists lists, int most)
+    {
+        var request = new ToolRequest("The outbox request", (number, group, _) => new ListOutbox(number, group, lists, filter.PeerRing ?? "", most))
+        {
+            Ring = at.Ring,
+            Partition = at.Partition,
+            Timeout = _tools.Settings.Timeout,
+            LeastProtocol = Protocols.Outbox,
+        };
+        return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, OutboxPage.Read);
+    }
+
+    private async Task<CallResult> SendAsync(OutboxOrder order, RingPartition at, string machine)
+    {
+        // This fails clearly at a node of an earlier release, which would take the order for a malformed transaction.
+        await ReadAsync(at, OutboxLists.None, 0).ConfigureAwait(false);
+        byte[] arguments = [(byte)TransactionMessageKind.OutboxOrder, .. Payloads.Encode(order.Write).Span];
+        var request = new KeyedRequest(at.Ring, machine, OutboxOrder.Command, Consistency.Linearizable, "outbox", arguments, null)
+        {
+            Aim = new Aim(null, at.Partition, null),
+            Timeout = _tools.Settings.Timeout,
+        };
+        return await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false);
+    }
+}
