@@ -53,6 +53,9 @@ internal sealed record GroupOptions
     /// <summary>The node's routes. Only a leader reads them, to sort its messages.</summary>
     public Func<RoutingTable> Routes { get; init; } = static () => RoutingTable.Empty;
 
+    /// <summary>Whether a group's ring is being deleted. Its leader then runs no timers, because they could refill the outbox.</summary>
+    public Func<int, bool> IsDeleting { get; init; } = static _ => false;
+
     /// <summary>Every how many slots the replicas compare what the log came to. 1 or more. Default: 1,024.</summary>
     public int CheckpointEverySlots { get; init; } = 1_024;
 

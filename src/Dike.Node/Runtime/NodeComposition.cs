@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
 using Dike.Node.Network;
 using Dike.Node.Replicated;
 using Dike.Node.Replies;
@@ -81,7 +82,8 @@ internal static class NodeComposition
     {
         var groups = new GroupTable();
         var control = new NodeControl(setup, groups);
-        return new Shard(setup with { GroupOptions = setup.GroupOptions with { Routes = () => control.Routes } }, groups, control);
+        GroupOptions wired = setup.GroupOptions with { Routes = () => control.Routes, IsDeleting = group => control.Map?.IsDeleting(group) == true };
+        return new Shard(setup with { GroupOptions = wired }, groups, control);
     }
 
     /// <summary>Each shard has its own watch, but a node reports each finding once.</summary>

@@ -47,7 +47,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     public void AddSkip(Slot slot) => _skips.Add(slot.Value);
 
     /// <summary>Whether this replica leads and a timer is due: the group must be stepped, although nobody calls.</summary>
-    public bool HasDueTimer(in Moment now) => _timers.IsDue(LogTimeAt(now));
+    public bool HasDueTimer(in Moment now) => _timers.IsDue(LogTimeAt(now)) && !options.IsDeleting(applier.Description.Group.Value);
 
     /// <summary>Proposes everything that was gathered.</summary>
     /// <param name="now">The time.</param>

@@ -6,12 +6,16 @@ using Dike.Wire;
 
 namespace Dike.Node.Shards.Scaling;
 
-/// <summary>Lets transactions end that involve a ring which is deleted, so that they leave no locks in other rings.</summary>
+/// <summary>Lets the work of a ring that is deleted end, so that it leaves no locks in other rings and drops no message to them.</summary>
 internal static class DeletedRings
 {
-    /// <summary>A ring that is being deleted takes only the messages that end its open transactions.</summary>
-    public static bool Refuses(ClusterMap? map, Call call) =>
-        map?.IsDeleting(call.Group) == true && call.Purpose is not (CallPurpose.GroupDecision or CallPurpose.GroupQuestion);
+    /// <summary>A ring that is being deleted takes only the calls that end its open transactions and empty its outbox.</summary>
+    public static bool Refuses(ClusterMap? map, Call call) => map?.IsDeleting(call.Group) == true
+        && call.Purpose is not (CallPurpose.GroupDecision or CallPurpose.GroupQuestion or CallPurpose.Results or CallPurpose.OutboxOrder);
+
+    /// <summary>Whether a group may have work for the world outside its ring. Messages within the ring and dead letters go with its data.</summary>
+    public static bool OwesWork(GroupHost host) => host.Summary.UsesOutbox && (host.IsBusy || (host.Core.Applier.Outbox is var outbox
+        && (outbox.Effects.Count + outbox.Inbox.Count > 0 || outbox.Messages.All.Any(message => message.PeerRing != host.Description.Ring))));
 
     /// <summary>Answers for a group that is gone. It had no open transaction, so it knows of none and has finished all.</summary>
     public static GroupCallEnded Settle(ClusterMap? map, GroupCallEnded ended)

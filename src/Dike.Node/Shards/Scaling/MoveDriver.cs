@@ -54,7 +54,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
                 host.WhenFree(later => Drive(host, placement, map, later), now);
             }
 
-            if (map.IsDeleting(group) && core.IsDrained && host.Loan is not { Held.Count: > 0 })
+            if (map.IsDeleting(group) && core.IsDrained && host.Loan is not { Held.Count: > 0 } && !DeletedRings.OwesWork(host))
             {
                 quiesced.Add(group);
             }
