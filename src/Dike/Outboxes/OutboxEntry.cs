@@ -1,21 +1,5 @@
 namespace Dike;
 
-/// <summary>What an <see cref="OutboxEntry"/> is.</summary>
-public enum OutboxEntryKind
-{
-    /// <summary>A message that its target has not acknowledged.</summary>
-    Message = 0,
-
-    /// <summary>An effect.</summary>
-    Effect = 1,
-
-    /// <summary>A message that has arrived. Unless it is a dead letter, it runs as soon as no transaction locks its key.</summary>
-    Received = 2,
-
-    /// <summary>The result of an effect, likewise.</summary>
-    Result = 3,
-}
-
 /// <summary>A pending message or effect, or a dead letter.</summary>
 /// <param name="Id">Names it for a retry or a discard. It changes when the entry becomes a dead letter or stops being one.</param>
 /// <param name="Kind">What it is.</param>

@@ -65,7 +65,8 @@ public sealed class OutboxCommandTests
     /// <summary>Repeats a verb, because status is sampled and a new cluster takes a moment to reach its feature level.</summary>
     private static async Task<string> UntilAsync(int code, string pattern, string[] arguments)
     {
-        for (int attempt = 0; ; attempt++)
+        long start = TimeProvider.System.GetTimestamp();
+        while (true)
         {
             using var cli = new RecordedCommandLine(_ => null);
             if (await cli.RunAsync(arguments) == code && Record.Exception(() => Assert.Matches(pattern, cli.Output)) is null)
@@ -73,8 +74,7 @@ public sealed class OutboxCommandTests
                 return cli.Output;
             }
 
-            Assert.True(attempt < 200, $"{pattern}: {cli.Output}{cli.Error}");
-            await Task.Delay(100, Token);
+            Assert.True(TimeProvider.System.GetElapsedTime(start) < TimeSpan.FromSeconds(30), $"{pattern}: {cli.Output}{cli.Error}");
         }
     }
 

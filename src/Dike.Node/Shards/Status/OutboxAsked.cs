@@ -17,7 +17,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         Sink.Answer(core switch
         {
             not { IsLeader: true } => Answer.NotLeader(Ticket, core?.LeaderNode),
-            { HasCaughtUp: false } or { Deploy.IsWaiting: true } => Answer.NoQuorum(Ticket, "it has not caught up with its group"),
+            { Outbox.HasCaughtUp: false } or { Deploy.IsWaiting: true } => Answer.NoQuorum(Ticket, "it has not caught up with its group"),
             _ => Answer.Of(Ticket, StoredResult.Done(core.Applied, Payloads.Encode(List(core, setup, utcTicks).Write))),
         });
     }

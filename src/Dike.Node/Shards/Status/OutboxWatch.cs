@@ -22,7 +22,7 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
     public IEnumerable<string> Warnings =>
         Rings.Where(ring => TroublesOf(ring).Any()).Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}");
 
-    public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Sequence) ?? 0));
+    public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Since) ?? 0));
 
     public static RingOutbox TotalsOf(GroupCore core, GroupOptions options, long utcTicks)
     {
