@@ -54,6 +54,17 @@ public sealed class EffectSimulationTests
         async (_, results) => Assert.Equal("gave up: System.IO.IOException: down", results));
 
     [Fact]
+    public Task PausedEffect_DoesNotHoldUpTheInvariant() => DikeSimulation.RunAsync(
+        new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Purchase>(),
+        1,
+        async run =>
+        {
+            await PayAsync(run, Way.Card, 1);
+            await run.Client.Admin.PauseEffectsAsync();
+        },
+        async run => Assert.Equal("Card", Assert.Single((await run.Client.Admin.GetOutboxAsync()).Entries).Method));
+
+    [Fact]
     public async Task MissingService_FailsBeforeTheInvariant()
     {
         var error = await Assert.ThrowsAsync<DikeTestException>(() => DikeSimulation.RunAsync(

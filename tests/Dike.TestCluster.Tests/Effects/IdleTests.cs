@@ -62,6 +62,32 @@ public sealed class IdleTests : PurchaseCluster
     }
 
     [Fact]
+    public async Task DeadLetter_IsNotPending_AndIsListed()
+    {
+        await StartAsync(effect => effect.Key == "order" ? throw new PermanentEffectException("no such address") : Ok(effect));
+        await Order.PayAsync(Way.Mail);
+        await Cluster.Client.Purchase("other").PayAsync(Way.Mail);
+
+        await Cluster.RunUntilIdleAsync();
+
+        OutboxEntry entry = Assert.Single((await Cluster.Client.Admin.GetOutboxAsync()).Entries);
+        Assert.Equal((true, "order", "no such address"), (entry.IsDeadLetter, entry.Key, entry.LastError));
+    }
+
+    [Fact]
+    public async Task PausedEffect_IsCancelled_AndNamedWithTheRemedy()
+    {
+        await StartAsync(effect => Calls.Count == 1 ? Hang(effect) : Ok(effect), nodes: 1);
+        await Order.PayAsync(Way.Card);
+        await Cluster.Client.Admin.PauseEffectsAsync();
+
+        await AssertStuckAsync("effect Card of key 'order'.*paused.*ResumeEffectsAsync");
+        Assert.True(Assert.Single(Calls).Effect.CancellationToken.IsCancellationRequested);
+        await Cluster.Client.Admin.ResumeEffectsAsync();
+        Assert.Equal("ok", await ResultsWhenIdleAsync());
+    }
+
+    [Fact]
     public async Task MissingRing_IsNamed()
     {
         await StartAsync(Ok, nodes: 1);
