@@ -35,7 +35,7 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <summary>Starts background work that must not depend on the host's thread pool. See <see cref="PinnedFlow"/>.</summary>
     public Task RunPinnedAsync(Func<Task> work) => HasThreads ? PinnedFlow.RunAsync(work) : RunAsync(work);
 
-    /// <summary>Starts the user's code of an effect. Once <paramref name="abandoned"/> is cancelled, the task need not end.</summary>
+    /// <summary>Starts the user's code of an effect. <paramref name="abandoned"/> is cancelled if the node stops waiting for it.</summary>
     public virtual Task RunEffectAsync(Func<Task> attempt, CancellationToken abandoned) => RunAsync(attempt);
 
     /// <summary>A cheap random number, for jitter and seeds.</summary>

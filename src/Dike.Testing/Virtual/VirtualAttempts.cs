@@ -26,6 +26,11 @@ internal sealed class VirtualAttempts(EventLoop loop)
                 // In an event of its own, because the node must not continue under the attempt's context.
                 process.Post(TimeSpan.Zero, (Action)End + ended.SetResult);
             }
+            else
+            {
+                // The node only counts these, which any thread may do.
+                EventLoop.RunUnder(null, ended.SetResult);
+            }
         }
     });
 

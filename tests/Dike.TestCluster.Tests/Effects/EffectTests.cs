@@ -50,6 +50,23 @@ public sealed class EffectTests : PurchaseCluster
     }
 
     [Fact]
+    public async Task AbandonedAttempts_AreBounded_UntilTheyEnd()
+    {
+        var gate = new TaskCompletionSource<string>();
+        await StartAsync(_ => gate.Task, nodes: 1);
+        await Task.WhenAll(Enumerable.Range(0, 256).Select(key => Cluster.Client.Purchase($"{key}").PayAsync(Way.Express)));
+        await Cluster.RunUntilIdleAsync();
+
+        await Order.PayAsync(Way.Express);
+        await Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(3));
+
+        Assert.Equal(256, Calls.Count);
+        Assert.InRange(Assert.Single((await Cluster.Client.Admin.GetOutboxAsync()).Entries).Attempts, 1, 6);
+        gate.SetResult("ok");
+        Assert.Equal("ok", await ResultsWhenIdleAsync());
+    }
+
+    [Fact]
     public async Task PermanentFailure_GivesUpAtOnce()
     {
         await StartAsync(_ => throw new PermanentEffectException("declined"));

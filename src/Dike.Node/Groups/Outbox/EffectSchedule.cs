@@ -58,7 +58,10 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
         }
 
         Fail(run, $"{attempt.Policy.Name}: {outcome.Error}");
-        Enqueue(run, Math.Min(attempt.GiveUpAtMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence)));
+
+        // An attempt that the node could not start is never the last, and must not be repeated without a pause.
+        long latestMs = attempt.GiveUpAtMs > now.MonotonicMs ? attempt.GiveUpAtMs : now.MonotonicMs + TimeSpan.MillisecondsPerSecond;
+        Enqueue(run, Math.Min(latestMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence)));
         return false;
     }
 
