@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Testing.Tests.Outbox;
 
 namespace Dike.Testing.Tests.Memory;
 
@@ -126,6 +127,23 @@ public sealed class FullMemoryTests : IAsyncDisposable
         await StartAsync(node => node.Limits.MaxMemoryPercent = 100);
         await UseAsync(Leader, 99);
         Assert.Equal((300, 0), (await Client.Page("old").AppendAsync(Large), Leader.Node.Heap!.LastFull.Number));
+    }
+
+    [Fact]
+    public async Task Messages_WaitForMemory_UnlessTheyAreWhatFillsIt()
+    {
+        await StartAsync(node => node.StateMachines.Add<Till>().Add<Safe>());
+        await Client.Till("key").SpreadAsync(0, 0);
+        await UseAsync(Leader, 72);
+        await Client.Till("key").BankAsync("Safe", "new", 1);
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
+        Assert.Equal("", await Client.Safe("new").ContentAsync());
+
+        await Client.Till("key").HoardAsync(3 << 20);
+        await Client.Till("key").HoardAsync(3 << 20);
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(3));
+
+        Assert.Equal("1 coins;", await Client.Safe("new").ContentAsync());
     }
 
     [Fact]

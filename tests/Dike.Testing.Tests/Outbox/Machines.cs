@@ -15,6 +15,9 @@ internal sealed partial class Till
     [Command]
     public void Knock(string ring, CommandContext context) => context.Send<Safe>("key", ring).Knock();
 
+    [Command]
+    public void Hoard(int bytes, CommandContext context) => context.Send<Safe>("key", "later").Store(new Safe.Bag(0, new string('x', bytes)));
+
     /// <summary>Sends so many messages, each of which sends two more until the depth is used up.</summary>
     [Command]
     public void Spread(int count, int depth, CommandContext context)
