@@ -120,7 +120,10 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             }
             finally
             {
-                await (scope?.DisposeAsync() ?? ValueTask.CompletedTask).ConfigureAwait(true);
+                if (scope is { } opened)
+                {
+                    await opened.DisposeAsync().ConfigureAwait(true);
+                }
             }
         }
 #pragma warning disable CA1031 // User code may throw anything, and it is the outcome of the attempt.

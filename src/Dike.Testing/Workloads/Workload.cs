@@ -69,7 +69,7 @@ internal abstract class Workload
     }
 
     /// <summary>Repeats what may be repeated until it ends with a result or a lasting error.</summary>
-    protected static async Task<T> RetryAsync<T>(SimulationContext run, Func<int, Task<T>> attempt, bool isIdempotent = false)
+    protected static async Task<T> RetryAsync<T>(SimulationContext run, Func<int, Task<T>> attempt)
     {
         TimeSpan deadline = run.Cluster.Loop.Elapsed + TimeSpan.FromMinutes(3);
         for (int number = 1; ; number++)
@@ -78,8 +78,7 @@ internal abstract class Workload
             {
                 return await attempt(number).ConfigureAwait(true);
             }
-            catch (DikeException error) when ((error.IsTransient || (isIdempotent && error is SessionExpiredException))
-                && run.Cluster.Loop.Elapsed < deadline)
+            catch (DikeException error) when (error.IsTransient && run.Cluster.Loop.Elapsed < deadline)
             {
                 await PauseAsync(run, 100).ConfigureAwait(true);
             }

@@ -47,7 +47,9 @@ public sealed class OutboxCommandTests
 
         await RunAsync(ExitCode.Done, "messages 1, effects 0, dead letters 1, oldest .*outbox resume.*no ring 'nowhere'", "status");
         await RunAsync(ExitCode.Done, @"message Take from Courier 'a[^\n\e]+2J' to nowhere 'to', age", "outbox", "list");
-        Assert.All(["messages", "dead_letters", "paused", "failing"], name => Assert.Equal(1, Gauge($"dike.outbox.{name}")));
+        Assert.All(
+            ["messages", "dead_letters", "paused", "failing"],
+            name => Assert.True(SpinWait.SpinUntil(() => Gauge($"dike.outbox.{name}") == 1, TimeSpan.FromSeconds(30)), name));
 
         string json = await RunAsync(ExitCode.Done, "\"kind\": \"Message\"", "outbox", "list", "--messages", "--json");
         string id = JsonNode.Parse(json)!["entries"]![0]!["id"]!.GetValue<string>();

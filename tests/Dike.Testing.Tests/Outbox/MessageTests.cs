@@ -4,6 +4,8 @@ using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Outbox;
 
+#pragma warning disable xUnit1051 // Virtual time bounds every call.
+
 public sealed class MessageTests
 {
     [Fact]

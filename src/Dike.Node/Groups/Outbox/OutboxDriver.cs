@@ -34,7 +34,9 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
         : (term.Table.Messages.Count > 0 && term.Router.Error is null) || (!term.IsIdle && term.Results.Error is null) ? 0
         : term.Effects.NextDueMs;
 
-    private Term? Current => replica.IsLeader && _epoch == (replica.Configuration, replica.Promised) && _term?.Table == applier.Outbox ? _term : null;
+    // A restore brings items with sequences that a term may have passed.
+    private Term? Current =>
+        replica.IsLeader && !applier.IsClosed && _epoch == (replica.Configuration, replica.Promised) && _term?.Table == applier.Outbox ? _term : null;
 
     /// <summary>How often this leader has tried a pending item, and its last error.</summary>
     public (int Attempts, string? Error) Describe(OutboxItem item) => item.Failure is not null || Current is not { } term ? (0, item.Failure)

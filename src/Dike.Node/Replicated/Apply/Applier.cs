@@ -259,7 +259,7 @@ internal sealed class Applier
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Slot slot = States.Applying = at.Slot;
-        Outbox.Index = slot.Value + States.IndexOffset;
+        Outbox.BeginSlot();
         UInt128? stateHash = null;
         switch (entry.Kind)
         {

@@ -15,12 +15,10 @@ internal sealed class OutboxTable
     private readonly SortedDictionary<string, Queue<long>> _inboxes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<long>> _effectsByKey = new(StringComparer.Ordinal);
     private long _logTime;
+    private long _slotStart;
     private ulong _seed;
 
     public OutboxHead Head { get; set; } = new();
-
-    /// <summary>The <see cref="CommandContext.Index"/> of the entry that is being applied.</summary>
-    public long Index { get; set; }
 
     public ItemList Messages { get; } = new();
 
@@ -57,7 +55,17 @@ internal sealed class OutboxTable
 
     /// <param name="logTime">That of the batch.</param>
     /// <param name="seed">Random, and different for each group.</param>
-    public void BeginBatch(long logTime, ulong seed) => (_logTime, _seed) = (logTime, seed);
+    public void BeginBatch(long logTime, ulong seed) => (_logTime, _slotStart, _seed) = (logTime, logTime, seed);
+
+    /// <summary>
+    /// Gives each slot its own range of sequences, so that a skipped command, or one that other code replays, does not renumber the items of the
+    /// next. The ranges follow log time, so that a group which lost the end of its log does not use a delivered sequence again.
+    /// </summary>
+    public void BeginSlot()
+    {
+        _slotStart = (Math.Max(_slotStart, Head.LastSequence) | (SequencesPerSlot - 1)) + 1;
+        Head.LastSequence = Head.LastSequence == 0 ? 0 : _slotStart;
+    }
 
     public void Commit(in OutboxDraft draft)
     {
@@ -137,11 +145,7 @@ internal sealed class OutboxTable
         }
     }
 
-    /// <summary>
-    /// It follows log time, so that a group which lost the end of its log does not use a delivered sequence again. It follows the slot, so that
-    /// a skipped command, or one that other code replays, does not renumber the items of the next.
-    /// </summary>
-    private long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence + 1, _logTime + (Index * SequencesPerSlot));
+    private long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence, _slotStart) + 1;
 
     private void Unindex(OutboxItem? item)
     {

@@ -86,7 +86,10 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>The command used the outbox before its group could. No session keeps this result, so that a retry runs.</summary>
     public static StoredResult TooEarly(Dike.Paxos.Slot slot) => Aborted(
-        slot, "messages, effects and cancelling timers need feature level 5. 'dike status' shows which node holds it back") with { Code = LevelCode };
+        slot, "messages, effects and cancelling timers need feature level 5. 'dike status' shows which node holds it back") with
+    {
+        Code = LevelCode,
+    };
 
     /// <summary>What a command has answered a ticket with.</summary>
     public static StoredResult Of(Completion completion) =>

@@ -1,7 +1,5 @@
-using Dike.Client;
 using Dike.Node;
 using Dike.Node.Replicated;
-using Dike.Wire;
 
 namespace Dike.Testing.Workloads;
 
@@ -109,12 +107,10 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
             && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last);
     }
 
-    private static Task OrderAsync(SimulationContext run, OutboxOrder order) => Task.WhenAll(Keys.Select(key => RetryAsync(run, async _ =>
-        await ((DikeClient)run.Client).CallAsync(new KeyedRequest(
-            nameof(Purse), nameof(Purse), TransactionPart.Command, Consistency.Linearizable, key, new OrderMessage(order).Encode(), null)
-        {
-            Timeout = TimeSpan.FromSeconds(30),
-        }).ConfigureAwait(true), isIdempotent: true)));
+    private static Task<bool> OrderAsync(SimulationContext run, Func<IDikeAdmin, Task<OutboxChange>> order) => RetryAsync(run, async _ =>
+        (await order(run.Client.Admin).ConfigureAwait(true)).Problems is not [var problem, ..]
+            ? true
+            : throw new DikeUnavailableException(problem, CommandId.None));
 
     /// <summary>Dead letters would fill a tiny outbox for good.</summary>
     private bool MayBounce(int entry) => !IsTiny && entry > 0 && entry % 11 == 0;
@@ -126,7 +122,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         await RetryAsync(run, _ => DikeBackup.RestoreAsync(run.Client, new MemoryStream(file))).ConfigureAwait(true);
         await PauseAsync(run, 500).ConfigureAwait(true);
         run.Require(_requests.Count == requests, "A restored cluster has run an effect before it was resumed.");
-        await OrderAsync(run, new OutboxOrder(OutboxAction.Resume)).ConfigureAwait(true);
+        await OrderAsync(run, admin => admin.ResumeEffectsAsync()).ConfigureAwait(true);
     }
 
     private async Task AuditAsync(SimulationContext run, int certainCalls, int firstRequest)
@@ -135,7 +131,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         if (run.Cluster.Replicas.Any(replica => replica.Applier.Outbox.DeadLetters.Count > 0))
         {
             await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).OpenAsync())).ConfigureAwait(true);
-            await OrderAsync(run, new OutboxOrder(OutboxAction.Retry, OutboxLists.DeadLetters)).ConfigureAwait(true);
+            await OrderAsync(run, admin => admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters))).ConfigureAwait(true);
             await DrainAsync(run).ConfigureAwait(true);
         }
 

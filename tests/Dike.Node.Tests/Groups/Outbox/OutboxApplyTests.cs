@@ -49,6 +49,7 @@ public sealed class OutboxApplyTests
     private readonly List<AppliedCommand> _applied = [];
     private readonly ArrayBufferWriter<byte> _log = new();
     private Applier _applier = Make();
+    private long _time = Start;
     private ulong _calls;
 
     public OutboxApplyTests() => Apply(LogEntry.RaiseLevel(FeatureLevels.Outbox));
@@ -122,6 +123,18 @@ public sealed class OutboxApplyTests
                 .Select(step => LogEntry.Command(CallOf(step), Self))]);
             return [.. Table.ToArray().Where(item => item.Key == "key").Select(item => (item.Sequence, item.EffectId))];
         }
+    }
+
+    [Fact]
+    public void Sequences_ReturnToLogTime_HoweverLongTheLogIs()
+    {
+        Run(Step("Post", 1));
+        Apply([.. Enumerable.Repeat(LogEntry.Receive(Self, "key"), 1000)]);
+
+        _time += TimeSpan.TicksPerSecond;
+        Run(Step("Post", 2));
+
+        Assert.InRange(Table.Messages.All.Last().Sequence - _time, 1, 65);
     }
 
     [Fact]
@@ -268,7 +281,7 @@ public sealed class OutboxApplyTests
 
     private void Apply(params LogEntry[] entries)
     {
-        byte[] payload = BatchCodec.Encode(new BatchHeader(1, Start, 42, TimeSpan.TicksPerHour, 9), entries);
+        byte[] payload = BatchCodec.Encode(new BatchHeader(1, _time, 42, TimeSpan.TicksPerHour, 9), entries);
         _log.Write(payload);
         _applier.Apply(new EntryBatch(_applier.Applied + 1, entries.Length, EntryKind.Commands, payload), _applied, new GroupOutputs());
     }
