@@ -42,9 +42,10 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         await run.CloseAsync().ConfigureAwait(false);
         await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
         await run.RequireSameBuildsAsync().ConfigureAwait(false);
+        string[] others = await run.PauseOthersAsync(table).ConfigureAwait(false);
         await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
         IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
-        return BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused]);
+        return BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused, .. others]);
     }
 
     private async Task<RoutingTable> CheckAsync(int level)
@@ -123,6 +124,9 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             return known;
         }
     }
+
+    private Task<string[]> PauseOthersAsync(RoutingTable table) => new OtherRings(admin, calls with { Timeout = RecheckTimeout }).PauseIfUnusedAsync(
+        _targets.Any(target => target.Status.IsClosed) ? table.Rings.ExceptBy(manifest.Rings.Select(ring => ring.Name), ring => ring.Name) : []);
 
     private async Task CreateRingsAsync(RoutingTable table, int? replicas)
     {

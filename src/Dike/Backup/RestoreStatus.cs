@@ -10,13 +10,17 @@ namespace Dike.Backup;
 /// <param name="Failure">Why it takes no more, or empty.</param>
 internal sealed record RestoreStatus(ulong Id, bool IsClosed, bool HasData, long Offset, string Failure)
 {
-    /// <summary>Whether its effects are paused. Sent only if true, and only to a client that knows outboxes.</summary>
+    /// <summary>Whether its effects are paused. Sent only to a client that knows outboxes.</summary>
     public bool IsPaused { get; init; }
+
+    /// <summary>Whether its machine has effects. Likewise.</summary>
+    public bool HasEffects { get; init; }
 
     public static RestoreStatus Read(ref WireReader reader) =>
         new(reader.UInt64(), reader.Bool(), reader.Bool(), reader.Int64(), reader.String(FrameLimits.MaxMessageBytes))
         {
             IsPaused = reader.Remaining > 0 && reader.Bool(),
+            HasEffects = reader.Remaining > 0 && reader.Bool(),
         };
 
     public void Write(WireWriter writer)
@@ -26,9 +30,10 @@ internal sealed record RestoreStatus(ulong Id, bool IsClosed, bool HasData, long
         writer.Bool(HasData);
         writer.Int64(Offset);
         writer.String(FrameLimits.Shorten(Failure, FrameLimits.MaxMessageBytes));
-        if (IsPaused)
+        if (IsPaused || HasEffects)
         {
-            writer.Bool(true);
+            writer.Bool(IsPaused);
+            writer.Bool(HasEffects);
         }
     }
 }

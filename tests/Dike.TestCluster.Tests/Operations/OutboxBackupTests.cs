@@ -88,6 +88,24 @@ public sealed class OutboxBackupTests
         Assert.Matches("not sent again", (await target.Client.RestoreAsync(file.ToArray())).Notices[0]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task RingThatTheBackupLacks_IsPausedToo_UnlessTheClusterIsInUse(bool isInUse)
+    {
+        var supplier = new Supplier();
+        await using DikeTestCluster cluster = await supplier.StartAsync(node => node.Cluster.WaitForRestore = !isInUse);
+        await cluster.Client.Admin.CreateRingAsync("Depot", 1, 3, "far");
+        IDepot far = cluster.Client.Depot("b", new() { Ring = "far" });
+        await (isInUse ? far.ShutAsync(false) : Task.CompletedTask);
+
+        BackupInfo info = await cluster.Client.RestoreAsync(Stored);
+        await far.OrderAsync(1);
+        await SettleAsync(cluster);
+
+        Assert.Equal(isInUse ? ("Depot", 1) : ("Depot far", 0), (string.Join(' ', info.PausedRings), supplier.Sales.Count));
+    }
+
     private static async Task<string> RefusalAsync<T>(byte[] file)
         where T : class, IStateMachine<T>
     {

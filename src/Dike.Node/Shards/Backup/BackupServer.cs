@@ -179,7 +179,11 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private CallResult Status(BackupRequest request, Applier applier)
     {
-        RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with { IsPaused = request.KnowsOutbox && applier.Outbox.Head.IsPaused };
+        RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with
+        {
+            IsPaused = request.KnowsOutbox && applier.Outbox.Head.IsPaused,
+            HasEffects = request.KnowsOutbox && !applier.Type.Effects.IsEmpty,
+        };
         setup.RestoreGate.Note(status);
         if (request.Call.Action == BackupAction.Open && status.Id == request.Call.Id && !status.IsClosed)
         {
