@@ -22,7 +22,7 @@ internal static class OutboxText
             + (report.Problems.IsEmpty ? "" : Invariant($" The list is incomplete. Partitions that did not answer: {report.Problems.Length}.")),
     ];
 
-    private static IEnumerable<string> LinesOf(OutboxEntry entry)
+    private static IEnumerable<string> LinesOf(DikeOutboxEntry entry)
     {
         (string own, string peer) = ($"{entry.Ring} '{entry.Key}'", $"{entry.PeerRing} '{entry.PeerKey}'");
         string what = entry.Kind switch

@@ -25,7 +25,7 @@ public static class DikeOutboxAdmin
 
     /// <summary>Runs a dead letter again. For a pending entry, ends the backoff of all pending work in its partition.</summary>
     /// <param name="admin">The cluster.</param>
-    /// <param name="id">An <see cref="OutboxEntry.Id"/>.</param>
+    /// <param name="id">An <see cref="DikeOutboxEntry.Id"/>.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>What was done, and the partitions that did not confirm it.</returns>
     public static Task<OutboxChange> RetryOutboxEntryAsync(this IDikeAdmin admin, string id, CancellationToken cancellationToken = default) =>
@@ -42,7 +42,7 @@ public static class DikeOutboxAdmin
 
     /// <summary><b>Deletes an entry</b> without telling its machine. A message or an attempt that is under way may still take effect.</summary>
     /// <param name="admin">The cluster.</param>
-    /// <param name="id">An <see cref="OutboxEntry.Id"/>.</param>
+    /// <param name="id">An <see cref="DikeOutboxEntry.Id"/>.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>What was done, and the partitions that did not confirm it.</returns>
     public static Task<OutboxChange> DiscardOutboxEntryAsync(this IDikeAdmin admin, string id, CancellationToken cancellationToken = default) =>

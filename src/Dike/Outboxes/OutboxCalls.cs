@@ -12,7 +12,7 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
 
     public async Task<OutboxReport> ListAsync(int maxEntries)
     {
-        (List<RingOutbox> totals, ImmutableArray<OutboxEntry> first, long selected) = ([], [], 0);
+        (List<RingOutbox> totals, ImmutableArray<DikeOutboxEntry> first, long selected) = ([], [], 0);
         ImmutableArray<string> problems = await VisitAsync(group: null, async (at, _) =>
         {
             OutboxPage page = await ReadAsync(at, (OutboxLists)filter.Parts, maxEntries).ConfigureAwait(false);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Dike.Outboxes;
 
-/// <summary>An <see cref="OutboxEntry.Id"/>. It names the group, because a ring's name can be reused and may need quotes in a shell.</summary>
+/// <summary>An <see cref="DikeOutboxEntry.Id"/>. It names the group, because a ring's name can be reused and may need quotes in a shell.</summary>
 internal readonly record struct OutboxEntryId(int Group, long Sequence)
 {
     /// <summary>Refuses the sequence 0, which in an order means all entries.</summary>

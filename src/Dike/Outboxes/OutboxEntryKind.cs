@@ -1,6 +1,6 @@
 namespace Dike;
 
-/// <summary>What an <see cref="OutboxEntry"/> is.</summary>
+/// <summary>What an <see cref="DikeOutboxEntry"/> is.</summary>
 public enum OutboxEntryKind
 {
     /// <summary>A message that its target has not acknowledged.</summary>

@@ -4,11 +4,11 @@ using Dike.Wire;
 namespace Dike.Outboxes;
 
 /// <summary>The answer to <see cref="ListOutbox"/>: the first of <paramref name="Selected"/> entries.</summary>
-internal sealed record OutboxPage(RingOutbox Totals, int Selected, ImmutableArray<OutboxEntry> Entries)
+internal sealed record OutboxPage(RingOutbox Totals, int Selected, ImmutableArray<DikeOutboxEntry> Entries)
 {
     public static OutboxPage Read(ref WireReader reader) => new(RingOutboxCodec.Read(ref reader), reader.Int32(), reader.List(ReadEntry));
 
-    public static void Write(WireWriter writer, OutboxEntry entry)
+    public static void Write(WireWriter writer, DikeOutboxEntry entry)
     {
         writer.String(entry.Id);
         writer.Byte((byte)entry.Kind);
@@ -37,9 +37,9 @@ internal sealed record OutboxPage(RingOutbox Totals, int Selected, ImmutableArra
         writer.List(Entries, entry => Write(writer, entry));
     }
 
-    private static OutboxEntry ReadEntry(ref WireReader reader)
+    private static DikeOutboxEntry ReadEntry(ref WireReader reader)
     {
-        var entry = new OutboxEntry(Text(ref reader), (OutboxEntryKind)reader.Byte(), Text(ref reader), Text(ref reader), Text(ref reader))
+        var entry = new DikeOutboxEntry(Text(ref reader), (OutboxEntryKind)reader.Byte(), Text(ref reader), Text(ref reader), Text(ref reader))
         {
             IsDeadLetter = reader.Bool(),
             Age = new TimeSpan(reader.Int64()),

@@ -8,4 +8,4 @@ namespace Dike;
 /// <param name="Omitted">How many more were selected.</param>
 /// <param name="Problems">Each partition that did not answer, with the reason.</param>
 public sealed record OutboxReport(
-    ImmutableArray<RingOutbox> Rings, ImmutableArray<OutboxEntry> Entries, long Omitted, ImmutableArray<string> Problems);
+    ImmutableArray<RingOutbox> Rings, ImmutableArray<DikeOutboxEntry> Entries, long Omitted, ImmutableArray<string> Problems);

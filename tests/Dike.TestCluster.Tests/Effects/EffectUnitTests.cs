@@ -11,7 +11,7 @@ public sealed class EffectUnitTests
 
         new Purchase().Forward("bob", null, context);
 
-        Assert.Equal([new SentMessage("Purchase", "bob", "Pay", Way.Card)], context.Sent);
+        Assert.Equal([new SentCall("Purchase", "bob", "Pay", Way.Card)], context.Sent);
         Assert.Equal([new ScheduledCall("Pay", Way.Card, TimeSpan.Zero)], context.Cancelled);
         Assert.Empty(context.Started);
     }
@@ -19,7 +19,7 @@ public sealed class EffectUnitTests
     [Fact]
     public void ContextOfAMessage_HasItsSender_AndShowsWhatWasStarted()
     {
-        var context = CommandContext.ForTestMessage(new MessageSender("Purchase", "alice"));
+        var context = CommandContext.ForTestMessage(new DikeSender("Purchase", "alice"));
         var purchase = new Purchase();
 
         (Guid mail, Guid card) = (purchase.Pay(Way.Mail, context), purchase.Pay(Way.Card, context));

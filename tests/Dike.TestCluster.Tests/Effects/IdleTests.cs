@@ -70,7 +70,7 @@ public sealed class IdleTests : PurchaseCluster
 
         await Cluster.RunUntilIdleAsync();
 
-        OutboxEntry entry = Assert.Single((await Cluster.Client.Admin.GetOutboxAsync()).Entries);
+        DikeOutboxEntry entry = Assert.Single((await Cluster.Client.Admin.GetOutboxAsync()).Entries);
         Assert.Equal((true, "order", "no such address"), (entry.IsDeadLetter, entry.Key, entry.LastError));
     }
 

@@ -72,7 +72,9 @@ internal static class CallCheck
         try
         {
             TransactionMessage message = TransactionMessage.Decode(call.Arguments.Span);
-            if (call.IsQuery ? message is not AskCoordinator : message is not (BeginTransaction or PreparePart or FinishPart or Delivery or OrderMessage))
+            if (call.IsQuery
+                ? message is not AskCoordinator
+                : message is not (BeginTransaction or PreparePart or FinishPart or Delivery or OrderMessage))
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
             }

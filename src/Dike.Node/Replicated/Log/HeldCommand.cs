@@ -3,7 +3,7 @@ using Dike.Storage;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>A command that the replicated state holds until an entry has it run: that of a timer or a message, or one that waits for a lock.</summary>
+/// <summary>A command that the replicated state holds until an entry has it run: a timer, a message, or one that waits for a lock.</summary>
 /// <param name="Key">The key it runs on.</param>
 /// <param name="Method">The number of the command.</param>
 /// <param name="Arguments">The serialized arguments.</param>

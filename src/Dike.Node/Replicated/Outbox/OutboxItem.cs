@@ -67,7 +67,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Whether it is an effect or a result that its key still wants to hear of.</summary>
     public bool IsAwaited => Kind is WorkKind.Effect or WorkKind.Result && !IsOrphan;
 
-    public MessageSender? Sender => Kind == WorkKind.Received ? new(PeerRing, PeerKey) : null;
+    public DikeSender? Sender => Kind == WorkKind.Received ? new(PeerRing, PeerKey) : null;
 
     /// <summary>The id under which a delivered item runs. No caller can have it, because the sessions of callers have a start.</summary>
     public static CommandId CommandIdOf(ulong outbox, long sequence) => new(0, outbox, (ulong)sequence);

@@ -22,7 +22,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         });
     }
 
-    private static OutboxEntry Describe(OutboxItem item, GroupCore core, long utcTicks)
+    private static DikeOutboxEntry Describe(OutboxItem item, GroupCore core, long utcTicks)
     {
         (int attempts, string? error) = core.Outbox.Describe(item);
         string? method = item.Kind == WorkKind.Message
@@ -36,7 +36,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
             _ => OutboxEntryKind.Result,
         };
         string id = new OutboxEntryId(core.Description.Group.Value, item.Sequence).ToString();
-        return new OutboxEntry(id, kind, core.Description.Ring, item.Key, method ?? item.Method.ToString("x8", CultureInfo.InvariantCulture))
+        return new DikeOutboxEntry(id, kind, core.Description.Ring, item.Key, method ?? item.Method.ToString("x8", CultureInfo.InvariantCulture))
         {
             IsDeadLetter = item.Failure is not null,
             PeerRing = item.PeerRing,
@@ -56,7 +56,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
             Select(table.Messages, OutboxLists.Messages), Select(table.Inbox, OutboxLists.Messages),
             Select(table.Effects, OutboxLists.Effects), Select(table.DeadLetters, OutboxLists.DeadLetters),
         ];
-        IEnumerable<OutboxEntry> first = lists.SelectMany(list => list.Take(Question.MaxItems))
+        IEnumerable<DikeOutboxEntry> first = lists.SelectMany(list => list.Take(Question.MaxItems))
             .OrderBy(item => (item.Failure is null, item.Sequence)).Take(Question.MaxItems)
             .Select(item => Describe(item, core, utcTicks))
             .TakeWhile(entry => (room -= Payloads.Encode(writer => OutboxPage.Write(writer, entry)).Length) >= 0);

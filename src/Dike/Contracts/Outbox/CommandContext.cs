@@ -11,11 +11,11 @@ public sealed partial class CommandContext
     private int _requestedBytes;
 
     /// <summary>Where the command comes from if it is a message; otherwise null.</summary>
-    public MessageSender? Sender { get; internal init; }
+    public DikeSender? Sender { get; internal init; }
 
     /// <summary>The messages that this command has sent so far, in its order, for unit tests.</summary>
-    public IReadOnlyList<SentMessage> Sent =>
-        [.. RequestsOf(RequestKind.Message).Select(sent => new SentMessage(sent.To.Ring, sent.To.Key, sent.Method.Name, sent.Values))];
+    public IReadOnlyList<SentCall> Sent =>
+        [.. RequestsOf(RequestKind.Message).Select(sent => new SentCall(sent.To.Ring, sent.To.Key, sent.Method.Name, sent.Values))];
 
     /// <summary>The effects that this command has started so far, in its order, for unit tests.</summary>
     public IReadOnlyList<StartedEffect> Started =>
@@ -40,7 +40,7 @@ public sealed partial class CommandContext
     /// <param name="key">The key that gets the message.</param>
     /// <param name="time">Log time. Default: the Unix epoch.</param>
     /// <returns>A context with the defaults of <see cref="ForTest"/> otherwise.</returns>
-    public static CommandContext ForTestMessage(MessageSender sender, string key = "key", DateTimeOffset? time = null) =>
+    public static CommandContext ForTestMessage(DikeSender sender, string key = "key", DateTimeOffset? time = null) =>
         new("Test", 0, key, 1, 1, time ?? DateTimeOffset.UnixEpoch, 1, default) { Sender = sender };
 
     /// <summary>

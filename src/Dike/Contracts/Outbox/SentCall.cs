@@ -5,4 +5,4 @@ namespace Dike;
 /// <param name="Key">The target's key.</param>
 /// <param name="Command">The wire name of the command.</param>
 /// <param name="Arguments">Its arguments: null for none, the one there is, or a tuple of all.</param>
-public sealed record SentMessage(string Ring, string Key, string Command, object? Arguments);
+public sealed record SentCall(string Ring, string Key, string Command, object? Arguments);

@@ -6,7 +6,7 @@ namespace Dike;
 /// <param name="Ring">The ring that holds it.</param>
 /// <param name="Key">The key of that ring that it belongs to.</param>
 /// <param name="Method">The wire name of the command or effect.</param>
-public sealed record OutboxEntry(string Id, OutboxEntryKind Kind, string Ring, string Key, string Method)
+public sealed record DikeOutboxEntry(string Id, OutboxEntryKind Kind, string Ring, string Key, string Method)
 {
     /// <summary>Whether it has failed, and stays until an operator retries or discards it.</summary>
     public bool IsDeadLetter { get; init; }
