@@ -52,7 +52,9 @@ public sealed class DikeExceptionTests
     [Fact]
     public void All_EveryPublicExceptionOfTheAssembly_IsTestedHere() => Assert.Equal(
         typeof(DikeException).Assembly.GetExportedTypes().Where(type => type.IsAssignableTo(typeof(Exception)) && !type.IsAbstract).Select(type => type.Name).Order(StringComparer.Ordinal),
-        All.Select(item => item.Error.GetType().Name).Order(StringComparer.Ordinal));
+        All.Select(item => item.Error.GetType().Name)
+            .Append(nameof(PermanentEffectException)) // An effect throws it to Dike, so it has no outcome or command id.
+            .Order(StringComparer.Ordinal));
 
     [Fact]
     public void Message_Canceled_OffersARetryOnlyWhereItHelps()
