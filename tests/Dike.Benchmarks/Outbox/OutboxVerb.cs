@@ -6,7 +6,7 @@ using Dike.Benchmarks.ManyKeys;
 
 namespace Dike.Benchmarks.Outbox;
 
-internal sealed record OutboxOptions(int Callers, int Seconds, int Rounds, int Effects, int OutageSeconds);
+internal sealed record OutboxOptions(int Callers, int Seconds, int Rounds, int Effects);
 
 /// <summary>Measures transfers by message, and commands beside waiting effects, against plain commands on the same three node processes.</summary>
 internal sealed class OutboxVerb(OutboxOptions options, Report report, IDikeClient client, CancellationToken cancellationToken)
@@ -22,15 +22,14 @@ internal sealed class OutboxVerb(OutboxOptions options, Report report, IDikeClie
         Option<int> callers = CommandLine.Number("--callers", "How many calls are in flight", 1, 4096, normal: 64);
         Option<int> seconds = CommandLine.Number("--seconds", "How long each rate is measured", 1, 600, normal: 5);
         Option<int> rounds = CommandLine.Number("--rounds", "How often the loads take turns", 1, 100, normal: 3);
-        Option<int> effects = CommandLine.Number("--effects", "How many failing effects are started last", 0, 1_000_000, normal: 100_000);
-        Option<int> outage = CommandLine.Number("--outage", "How many seconds they have failed when the load begins", 0, 3600, normal: 300);
+        Option<int> effects = CommandLine.Number("--effects", "How many failing effects wait for a retry", Accounts, 1_000_000, normal: 100_000);
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
         var command = new Command("outbox", "Measures messages and waiting effects against plain commands.")
         {
-            callers, seconds, rounds, effects, outage, json,
+            callers, seconds, rounds, effects, json,
         };
         command.SetAction((parsed, token) => RunAsync(
-            new(parsed.GetValue(callers), parsed.GetValue(seconds), parsed.GetValue(rounds), parsed.GetValue(effects), parsed.GetValue(outage)),
+            new(parsed.GetValue(callers), parsed.GetValue(seconds), parsed.GetValue(rounds), parsed.GetValue(effects)),
             parsed.GetValue(json),
             token));
         return command;
@@ -59,7 +58,7 @@ internal sealed class OutboxVerb(OutboxOptions options, Report report, IDikeClie
 
     private async Task MeasureAsync()
     {
-        (RunSet transfers, RunSet waiting, double plain) = (new("messages", options.Callers), new("waiting effects", options.Effects), 0);
+        (RunSet transfers, RunSet effects) = (new("messages", options.Callers), new("effects", options.Effects));
 
         // The rounds before the first are for the JIT.
         for (int round = -2; round < options.Rounds; round++)
@@ -68,22 +67,28 @@ internal sealed class OutboxVerb(OutboxOptions options, Report report, IDikeClie
             if (round >= 0)
             {
                 transfers.Add(new() { ["plain_per_s"] = deposits, ["spread_of_plain"] = spread / deposits, ["busy_of_plain"] = busy / deposits });
-                plain += deposits / options.Rounds;
             }
         }
 
-        transfers.Figures().ToList().ForEach(report.Add);
-        if (options.Effects > 0)
+        for (int round = 0; round < options.Rounds; round++)
         {
-            await Task.WhenAll(Keys.Select(key => client.Payer(key).AnnounceAsync(options.Effects / Accounts, cancellationToken)));
-            await KilledCluster.PassAsync(1000 * options.OutageSeconds, cancellationToken);
-            for (int round = 0; round < options.Rounds; round++)
-            {
-                waiting.Add(new() { ["of_plain"] = await DepositAsync() / plain });
-            }
-
-            waiting.Figures().ToList().ForEach(report.Add);
+            effects.Add(await BesideEffectsAsync());
         }
+
+        transfers.Figures().Concat(effects.Figures()).ToList().ForEach(report.Add);
+    }
+
+    /// <summary>Deposits while all effects fail their first attempt, and then while they wait, against deposits before and after.</summary>
+    private async Task<OrderedDictionary<string, double>> BesideEffectsAsync()
+    {
+        double before = await DepositAsync();
+        await Task.WhenAll(Keys.Select(key => client.Payer(key).AnnounceAsync(options.Effects / Accounts, cancellationToken)));
+        double failing = await DepositAsync();
+        await KilledCluster.PassAsync(options.Effects / 20, cancellationToken);
+        double waiting = await DepositAsync();
+        await client.Admin.DiscardAllOutboxEntriesAsync(new(OutboxParts.Effects), cancellationToken);
+        double plain = (before + await DepositAsync()) / 2;
+        return new() { ["failing_of_plain"] = failing / plain, ["waiting_of_plain"] = waiting / plain };
     }
 
     private Task<double> DepositAsync() =>

@@ -6,7 +6,7 @@ internal sealed partial class Payer
 {
     private long _balance;
 
-    [Effect]
+    [Effect(RetryDelay = "5m")]
     public static Task Notify() => Task.FromException(new IOException("The service is down."));
 
     [Command]
