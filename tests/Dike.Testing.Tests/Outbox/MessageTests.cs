@@ -1,6 +1,9 @@
+using Dike.Backup;
+using Dike.Client;
 using Dike.Node;
 using Dike.Testing.Tests.Deploys;
 using Dike.Testing.Virtual;
+using Dike.Wire;
 
 namespace Dike.Testing.Tests.Outbox;
 
@@ -71,6 +74,23 @@ public sealed class MessageTests
 
         await UntilErrorAsync(run, "ring 'Safe' is full");
         Assert.Equal(12, run.Cluster.Replicas.Sum(replica => replica.Applier.Outbox.Count));
+    });
+
+    [Fact]
+    public Task BackupFence_HoldsMessages_AndOneThatArrivesAfterItExpiredFailsTheBackup() => RunAsync(1, async run =>
+    {
+        await run.Client.Admin.CreateRingAsync("Safe", 1, 1, "one");
+        var backup = new BackupCalls(ToolChannel.Of(run.Client.Admin), "The backup", 7, CancellationToken.None);
+        var target = new RingPartition("one", 0);
+        long fenced = (await backup.ToLeaderAsync(target, BackupAction.Fence, 2_000)).Slot;
+
+        await run.Client.Till("key").BankAsync("one", "key", 1);
+        await run.WaitAsync(1);
+        Assert.Equal("", await ContentAsync(run, "one"));
+        await DrainAsync(run);
+
+        var error = await Assert.ThrowsAnyAsync<DikeException>(() => backup.ToLeaderAsync(target, BackupAction.Unfence, fenced));
+        Assert.Contains("a message arrived during the capture", error.Message, StringComparison.Ordinal);
     });
 
     [Fact]
