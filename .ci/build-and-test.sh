@@ -96,7 +96,7 @@ simulate_nodes() {
 
 finish() {
     # Repeated here with their messages, because the logs of failed tests can fill any window that shows only the end.
-    sed -E 's/\x1b\[[0-9;]*m//g' "$scratch/tests.txt" | grep -A2 -E '^ *failed [A-Za-z]' | cut -c1-1000 || true
+    sed -E 's/\x1b\[[0-9;]*m//g' "$scratch/tests.txt" | grep -A6 -E '^ *failed [A-Za-z]' | cut -c1-1000 || true
     echo "$passed passed, $failed failed"
     [ "$passed" -gt 0 ] && [ "$failed" -eq 0 ]
 }

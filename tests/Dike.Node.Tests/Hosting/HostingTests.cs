@@ -96,17 +96,20 @@ public sealed class HostingTests
             ]);
         await host.StartAsync();
 
-        HealthReportEntry refused = await ReadinessAsync(HealthStatus.Unhealthy);
-        Assert.Contains("state member _sum changes from Double to Int64", refused.Description, StringComparison.Ordinal);
+        // Before the refusal, the node is not ready for another reason.
+        HealthReportEntry refused = await ReadinessAsync(entry => entry.Description?.Contains("_sum changes from Double to Int64") == true);
+        Assert.Equal(HealthStatus.Unhealthy, refused.Status);
 
         await cluster.StopNodeAsync(1);
         isRolled = true;
         await cluster.StartNodeAsync(1);
-        await ReadinessAsync(HealthStatus.Healthy);
+        await ReadinessAsync(entry => entry.Status == HealthStatus.Healthy);
         await host.StopAsync();
 
-        Task<HealthReportEntry> ReadinessAsync(HealthStatus status) => Eventually.GetAsync(
-            async () => (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["dike_ready"], entry => entry.Status == status, $"{status}");
+        Task<HealthReportEntry> ReadinessAsync(Func<HealthReportEntry, bool> isAwaited) => Eventually.GetAsync(
+            async () => (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["dike_ready"],
+            isAwaited,
+            "the readiness");
     }
 
     [Fact]
