@@ -62,6 +62,7 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
             DikeErrorCode.Unavailable => (Status503ServiceUnavailable, "The service is unavailable."),
             DikeErrorCode.Overloaded => (Status503ServiceUnavailable, "The service is overloaded."),
             DikeErrorCode.PartitionsFailed when isTransient => (Status503ServiceUnavailable, "Some data is unavailable."),
+            DikeErrorCode.Cursor => (Status410Gone, "The feed cannot continue from this cursor."),
             DikeErrorCode.Aborted => (isTransient ? Status503ServiceUnavailable : Status409Conflict, "The request was aborted."),
             DikeErrorCode.SessionExpired => (isTransient ? Status503ServiceUnavailable : Status409Conflict, "The command id has expired."),
             DikeErrorCode.Timeout or DikeErrorCode.Canceled => (Status504GatewayTimeout, "No answer came in time."),

@@ -30,4 +30,18 @@ public interface ICallChannel
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     /// <returns>A task that ends with the call.</returns>
     Task CallAsync<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, CancellationToken cancellationToken);
+
+    /// <summary>Watches a query: its current value, then changed ones.</summary>
+    /// <typeparam name="TArguments">The arguments, as for a call.</typeparam>
+    /// <typeparam name="TResult">The value's type.</typeparam>
+    /// <param name="method">The query.</param>
+    /// <param name="arguments">The arguments.</param>
+    /// <param name="encode">Writes the arguments.</param>
+    /// <param name="decode">Reads a value.</param>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    /// <returns>The values.</returns>
+    /// <exception cref="NotSupportedException">The channel is a fake that has no watches.</exception>
+    IAsyncEnumerable<TResult> WatchAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{GetType()} takes plain calls only. Implement {nameof(ICallChannel)}.{nameof(WatchAsync)}.");
 }

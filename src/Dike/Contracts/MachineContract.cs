@@ -68,6 +68,10 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ImmutableArray<DeferredCodec> Deferred { get; init; } = [];
 
+    /// <summary>The types of events that commands may publish. <see cref="Methods"/> has an entry for each.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ImmutableArray<EventContract> Events { get; init; } = [];
+
     /// <summary>Whether the class exports and imports its state itself; see <see cref="ISnapshotState{TSnapshot}"/>. What such an import makes is verified.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public bool HasOwnSnapshot { get; init; }

@@ -14,6 +14,6 @@ public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consist
     /// <summary>Whether nodes refuse it from clients: an <see cref="CommandAttribute.Internal"/> command, or an effect.</summary>
     public bool IsInternal { get; init; }
 
-    /// <summary>Whether it is an effect. Contracts list one as a command, but no dispatch table has it.</summary>
+    /// <summary>Whether it is an effect or a type of event. Contracts list one as a command, but no dispatch table has it.</summary>
     public bool IsEffect { get; init; }
 }

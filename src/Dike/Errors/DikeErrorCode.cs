@@ -47,4 +47,7 @@ public enum DikeErrorCode
 
     /// <summary>A transaction was given up, or a command found no room to wait for one.</summary>
     Aborted = 15,
+
+    /// <summary>An event feed cannot continue from a cursor.</summary>
+    Cursor = 16,
 }

@@ -16,6 +16,15 @@ internal enum ScanKind : byte
 
     /// <summary>From a replica that has applied <see cref="Scan.ReadIndex"/>: the hash of the key's state as text, then the value.</summary>
     Replica = 4,
+
+    /// <summary>An <see cref="EventPage"/> of the call's key. Names no method; the arguments are an <see cref="EventRange"/>.</summary>
+    KeyEvents = 5,
+
+    /// <summary>The same for all keys of the partition.</summary>
+    PartitionEvents = 6,
+
+    /// <summary>The <see cref="FeedPosition"/> of the last event, then the value, each after its length.</summary>
+    ValueInFeed = 7,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -28,7 +37,12 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     /// <summary>The most keys that a node looks at for one answer: commands wait meanwhile.</summary>
     public const int MostKeys = 1_024;
 
-    public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica;
+    public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica or ScanKind.ValueInFeed;
+
+    /// <summary>Whether it reads only the call's key.</summary>
+    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed;
+
+    public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 
     /// <summary>A count with a prefix asks only for the slot of its answer, and gets 0. Nodes before 0.3 ignore the prefix.</summary>
     public bool AsksOnlyForSlot => Kind == ScanKind.Count && Prefix.Length > 0;

@@ -115,12 +115,15 @@ public sealed partial class CommandContext
         string? refusal = _frozen ? "the command has been applied. Do it in the handler, not in its reply delegate"
             : kind != RequestKind.Message && _desk is not null && machine.Name != Kind ? $"this command is of '{Kind}'. Send that machine a message"
             : Requests.Count >= CommandRequest.MaxCount || arguments.Length > CommandRequest.MaxBytes - _requestedBytes
-                ? "one command may leave 10,000 messages, effects and cancellations with 4 MiB of arguments. Continue in a message to this key"
+                ? "one command may leave 10,000 messages, effects, events and cancellations of 4 MiB in all. Continue in a message to this key"
             : machine.Check(method.Tag, arguments) == Fit.No ? "an argument is null whose type does not allow it"
             : null;
         if (refusal is not null)
         {
-            string verb = kind == RequestKind.Message ? "sent" : kind == RequestKind.Effect ? "started" : "cancelled";
+            string verb = kind == RequestKind.Message ? "sent"
+                : kind == RequestKind.Effect ? "started"
+                : kind == RequestKind.Event ? "published"
+                : "cancelled";
             throw new InvalidOperationException($"{machine.Name}.{method.Name} cannot be {verb}: {refusal}.");
         }
     }

@@ -6,9 +6,10 @@ internal enum RequestKind
     Cancellation,
     Message,
     Effect,
+    Event,
 }
 
-/// <summary>A message, an effect or the cancellation of timers. The context buffers it, and it counts only if the command succeeds.</summary>
+/// <summary>A message, effect, event or cancellation of timers. The context buffers it, and it counts only if the command succeeds.</summary>
 /// <param name="Kind">Which of them.</param>
 /// <param name="Machine">The machine that has the method.</param>
 /// <param name="Method">The command or effect.</param>

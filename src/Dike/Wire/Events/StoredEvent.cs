@@ -1,0 +1,54 @@
+using System.Buffers.Binary;
+using System.IO.Hashing;
+
+namespace Dike.Wire;
+
+/// <summary>An event as groups keep it and as it travels.</summary>
+/// <param name="Sequence">Its place in its partition.</param>
+/// <param name="Salt">Random. It keeps ids apart where partitions, or two restores of one backup, have the same sequence.</param>
+/// <param name="Time">The log time of the commit.</param>
+/// <param name="Key">The key that published it.</param>
+/// <param name="Type">The tag of its <see cref="EventContract.Method"/>.</param>
+/// <param name="Data">In the layout of the group's revision.</param>
+internal readonly record struct StoredEvent(long Sequence, ulong Salt, long Time, string Key, uint Type, ReadOnlyMemory<byte> Data)
+{
+    /// <summary>About how much memory it takes. It decides what is trimmed, so it is part of the format.</summary>
+    public int Bytes => 160 + Data.Length + (sizeof(char) * Key.Length);
+
+    public Guid Id
+    {
+        get
+        {
+            Span<byte> id = stackalloc byte[16];
+            BinaryPrimitives.WriteUInt128BigEndian(id, new UInt128(Salt, unchecked((ulong)Sequence)));
+            BinaryPrimitives.WriteUInt128BigEndian(id, XxHash128.HashToUInt128(id));
+
+            // Some services take only version 4 as an idempotency key.
+            (id[6], id[8]) = ((byte)((id[6] & 0x0F) | 0x40), (byte)((id[8] & 0x3F) | 0x80));
+            return new Guid(id, bigEndian: true);
+        }
+    }
+
+    public static StoredEvent Read(ref WireReader reader) =>
+        new(reader.Int64(), reader.UInt64(), reader.Int64(), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
+
+    public void Write(WireWriter writer)
+    {
+        writer.Int64(Sequence);
+        writer.UInt64(Salt);
+        writer.Int64(Time);
+        writer.String(Key);
+        writer.UInt32(Type);
+        writer.Bytes(Data.Span);
+    }
+
+    public DikeEvent ToEvent(string ring, string type, object? data, Func<long, string>? cursorAfter = null) => new(Key, data)
+    {
+        Ring = ring,
+        Type = type,
+        Id = Id,
+        Sequence = Sequence,
+        Time = new DateTimeOffset(Time, TimeSpan.Zero),
+        CursorAfter = cursorAfter,
+    };
+}
