@@ -44,7 +44,14 @@ public sealed class DikeGenerator : IIncrementalGenerator
             .Select(static (machine, _) => new ClientClaim(machine.Type, machine.Client.Namespace, machine.ClientName))
             .Collect()
             .Select(static (claims, _) => new EquatableArray<string>(ClientNames.Clashes(claims).Select(clash => clash.Machine)));
-        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(contracts.Combine(displaced))
+        IncrementalValueProvider<ImmutableArray<string>> takenFeeds = machines
+            .Select(static (machine, _) => machine.ClientName)
+            .Where(static name => name.EndsWith(ClientNames.FeedSuffix, StringComparison.Ordinal))
+            .Collect();
+        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(takenFeeds)
+            .Select(static (all, _) =>
+                all.Right.Contains(all.Left.ClientName + ClientNames.FeedSuffix) ? all.Left with { HasFeed = false } : all.Left)
+            .Combine(contracts.Combine(displaced))
             .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
             .WithTrackingName(RecordedStep);
         IncrementalValueProvider<ImmutableArray<MachineModel>> together = recorded.Collect();

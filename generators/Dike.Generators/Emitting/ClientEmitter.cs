@@ -25,12 +25,12 @@ internal static class ClientEmitter
                 ContractEmitter.EmitConstants(writer, machine);
             }
 
-            foreach (HandlerModel handler in machine.Handlers.Where(kind.Has))
+            foreach ((ClientKind form, HandlerModel handler) in machine.Handlers.SelectMany(handler => kind.MethodsOf(machine, handler)))
             {
-                EmitDeclaration(writer, kind, handler);
+                EmitDeclaration(writer, form, handler);
                 if (kind.Returns is not null && (handler.HasLongerOverload || handler.Parameters.Any(parameter => parameter.IsParams)))
                 {
-                    EmitWithoutToken(writer, kind, handler);
+                    EmitWithoutToken(writer, form, handler);
                 }
             }
 
@@ -64,6 +64,12 @@ internal static class ClientEmitter
         EmitCaveats(writer.Line("/// <returns>What adds commands to the transaction.</returns>"), machine.Caveats);
         writer.Line($"public static {machine.Interface}OneWay {Escape(machine.ClientName)}(this global::Dike.IDikeTransaction transaction, string key, string? ring = null) =>");
         writer.Line($"    transaction.Get<{machine.Interface}OneWay>({machine.ContractClass}.OneWayClient, key, ring);").Line();
+        if (machine.HasFeed)
+        {
+            EmitFeed(writer, machine, "one key", "string key, ", $"Of(dike, {machine.ContractClass}.Client, key, options)");
+            EmitFeed(writer, machine, "all keys", "", $"OfRing(dike, {machine.ContractClass}.Client, options)");
+        }
+
         ResultTransactionEmitter.Emit(writer, machine);
         writer.Close().Line();
     }
@@ -84,9 +90,10 @@ internal static class ClientEmitter
         foreach (HandlerModel handler in machine.Handlers.Where(handler => handler.IsValid))
         {
             WireArguments arguments = ArgumentsOf(machine, handler, codecs);
-            foreach (ClientKind kind in kinds.Where(kind => kind.Has(handler)))
+            foreach ((ClientKind kind, HandlerModel method) in kinds.SelectMany(kind => kind.MethodsOf(machine, handler)))
             {
-                EmitCall(writer, machine, kind, handler, arguments, kind.Returns is null || handler.ResultCodec.Length == 0 ? null : codecs[handler.ResultCodec]);
+                CodecModel? result = kind.Returns is null || handler.ResultCodec.Length == 0 ? null : codecs[handler.ResultCodec];
+                EmitCall(writer, machine, kind, method, arguments, result);
             }
 
             if (HasOwnEncoder(handler.WireParameters))
@@ -148,6 +155,15 @@ internal static class ClientEmitter
 
     public static CodeWriter EmitCaveats(CodeWriter writer, string attributes) => attributes.Length == 0 ? writer : writer.Line(attributes);
 
+    private static void EmitFeed(CodeWriter writer, MachineModel machine, string keys, string keyParameter, string call)
+    {
+        writer.Line($"/// <summary>The events of {keys} of the state machine <c>{machine.WireName}</c>. Cheap; sends nothing.</summary>");
+        EmitCaveats(writer, machine.Caveats);
+        writer.Line($"public static global::Dike.IDikeEventFeed<{machine.Interface}> {machine.ClientName}{Shapes.ClientNames.FeedSuffix}(");
+        writer.Line($"    this global::Dike.IDikeClient dike, {keyParameter}global::Dike.DikeCallOptions? options = null) =>");
+        writer.Line($"    global::Dike.DikeEventFeed.{call};").Line();
+    }
+
     private static void EmitSummary(CodeWriter writer, MachineModel machine, ClientKind kind, string more)
     {
         if (machine.Summary.Count == 0)
@@ -171,12 +187,21 @@ internal static class ClientEmitter
 
         if (kind.Returns is not null)
         {
-            writer.Line($"/// <param name=\"{TokenOf(handler)}\">Stops the waiting, not the command.</param>");
+            writer.Line($"/// <param name=\"{TokenOf(handler)}\">{(kind.IsWatch ? "Ends the watch." : "Stops the waiting, not the command.")}</param>");
         }
 
         // A stub has its body here, so that the client need not repeat a signature which may be generic.
+        // A watch has one so that fakes need not implement it.
         EmitCaveats(writer, handler.Caveats);
-        EmitSignature(writer, kind, handler, owner: "", handler.IsValid ? ";" : $"{handler.Generics.Constraints} => {PartEmitter.StubBody(handler.Name)}").Line();
+        string end = !handler.IsValid ? $"{handler.Generics.Constraints} => {PartEmitter.StubBody(handler.Name)}" : kind.IsWatch ? " =>" : ";";
+        EmitSignature(writer, kind, handler, owner: "", end);
+        if (handler.IsValid && kind.IsWatch)
+        {
+            string advice = Text($" does not implement {handler.ClientMethod}. Add that method to it.");
+            writer.Line($"    throw new global::System.NotSupportedException(this.GetType() + {advice});");
+        }
+
+        writer.Line();
     }
 
     /// <summary>C# prefers the overload that needs no default. With the token both need one, and a call would be ambiguous.</summary>

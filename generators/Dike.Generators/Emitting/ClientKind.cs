@@ -15,6 +15,9 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
 
     private static readonly ClientKind Plain = new("", "The commands and queries, on one key,", _ => true, "CallAsync", value => value.Length == 0 ? TaskType : $"{TaskType}<{value}>");
 
+    private static readonly ClientKind Watches =
+        new("", "", IsQuery, "WatchAsync", value => $"{Collections}.IAsyncEnumerable<{value}>");
+
     private static readonly ClientKind OneWay = new("OneWay", "The commands, on one key, applied at most once and not waited for,", handler => !handler.IsQuery, "Ring.SendOneWay", null);
 
     private static readonly ClientKind Replicas = new(
@@ -30,9 +33,32 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
 
     public bool ListsKeys => ReferenceEquals(this, Keys);
 
-    public bool Has(HandlerModel handler) => !handler.IsInternal && Fits(handler);
+    public bool IsWatch => ReferenceEquals(this, Watches);
+
+    /// <summary>The methods of this interface for a handler. A query also gets a watch, unless another handler has its name.</summary>
+    public IEnumerable<(ClientKind Kind, HandlerModel Method)> MethodsOf(MachineModel machine, HandlerModel handler)
+    {
+        if (Has(handler))
+        {
+            yield return (this, handler);
+        }
+
+        if (ReferenceEquals(this, Plain) && Watches.Has(handler) && "Watch" + handler.ClientMethod is var name
+            && !machine.Handlers.Any(other => Has(other) && other.ClientMethod == name))
+        {
+            yield return (Watches, handler with { ClientMethod = name, Documentation = new(DocumentWatch(handler)) });
+        }
+    }
 
     public static ClientKind[] Of(MachineModel machine) => [Plain, OneWay, Replicas, machine.Scope == 0 ? Keys : Partitions];
+
+    private bool Has(HandlerModel handler) => !handler.IsInternal && Fits(handler);
+
+    private static IEnumerable<string> DocumentWatch(HandlerModel query) =>
+    [
+        $"<summary>Watches <c>{query.ClientMethod}</c>: its current value, then changed ones. It may skip values, and never goes back.</summary>",
+        .. query.WireParameters.Select(parameter => $"<param name=\"{parameter.Name.TrimStart('@')}\">As for the query.</param>"),
+    ];
 
     /// <summary>A faulty one may have no value.</summary>
     private static bool IsQuery(HandlerModel handler) => handler.IsQuery && handler.ResultType.Length > 0;

@@ -18,7 +18,7 @@ internal static class ContractEmitter
             string query = handler.IsQuery ? "true" : "false";
             writer.Part($"    {Number(handler.Tag)}, {Text(handler.WireName)}, {query}, ");
             writer.Part($"(global::Dike.Consistency){Number(handler.Consistency)}, {Text(handler.Signature)})");
-            writer.Line(handler.Effect is not null ? " { IsInternal = true, IsEffect = true };"
+            writer.Line(handler.Effect is not null || handler.IsEvent ? " { IsInternal = true, IsEffect = true };"
                 : handler.IsInternal ? " { IsInternal = true };" : ";");
         }
 
@@ -82,6 +82,11 @@ internal static class ContractEmitter
             properties.Add($"Deferred = global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.DeferredCodec>({codecs})");
         }
 
+        if (string.Join(",", machine.Handlers.Where(handler => handler.IsEvent).Select(one => EventOf(machine, one))) is { Length: > 0 } events)
+        {
+            properties.Add($"Events = global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.EventContract>({events})");
+        }
+
         if (machine.Snapshot is not null)
         {
             properties.Add("HasOwnSnapshot = true");
@@ -91,6 +96,10 @@ internal static class ContractEmitter
         properties.AddRange(machine.Migration.Fault is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
         return properties;
     }
+
+    private static string EventOf(MachineModel machine, HandlerModel declared) =>
+        $"\n    global::Dike.EventContract.Of(Method_{Suffix(declared.Tag)}, "
+        + $"{machine.CodecClass}.Encode{declared.Parameters[0].Codec}, {machine.CodecClass}.Decode{declared.Parameters[0].Codec})";
 
     /// <summary>Analyzers can be turned off, and types can be others at run time.</summary>
     private static IEnumerable<string> FaultsOf(MachineModel machine) => !machine.IsValid

@@ -112,12 +112,12 @@ internal static class PartEmitter
 
     /// <summary>Then commands, and they alone, go on behind the switch.</summary>
     private static bool HasChecks(MachineModel machine) => machine.State.Any(member => member.IsCheckedInPlace)
-        && machine.Handlers.Any(handler => handler is { IsValid: true, IsQuery: false, Effect: null });
+        && machine.Handlers.Any(handler => handler is { IsValid: true, IsQuery: false, Effect: null, IsEvent: false });
 
     private static void EmitSwitch(CodeWriter writer, MachineModel machine, Dictionary<string, CodecModel> codecs)
     {
         writer.Open("switch (call.Method)");
-        foreach (HandlerModel handler in machine.Handlers.Where(handler => handler is { IsValid: true, Effect: null }))
+        foreach (HandlerModel handler in machine.Handlers.Where(handler => handler is { IsValid: true, Effect: null, IsEvent: false }))
         {
             writer.Line($"case {Number(handler.Tag)}: // {handler.WireName}");
             EmitCase(writer.OpenBlock(), machine, handler, codecs);

@@ -9,7 +9,7 @@ internal static class ScheduleEmitter
 {
     public static void Emit(CodeWriter writer, MachineModel machine)
     {
-        HandlerModel[] commands = [.. machine.Handlers.Where(handler => !handler.IsQuery)];
+        HandlerModel[] commands = [.. machine.Handlers.Where(handler => !handler.IsQuery && !handler.IsEvent)];
         if (!machine.CanBeNamed || commands.Length == 0)
         {
             return;

@@ -29,7 +29,7 @@ internal sealed record ParameterModel(string Name, string Type, string Codec, bo
 /// <param name="PassesValue">Whether that command takes the value.</param>
 internal sealed record EffectModel(string Options, bool ReturnsValueTask, uint? ResultTag, bool PassesValue);
 
-/// <summary>One command, query or effect.</summary>
+/// <summary>One command, query, effect or type of event.</summary>
 /// <param name="Name">The method's name, escaped where it is a keyword.</param>
 /// <param name="BaseClass">The base class that declares it, as generated code spells it; empty for the machine's own methods.</param>
 /// <param name="ClientMethod">The interface's method.</param>
@@ -75,6 +75,9 @@ internal sealed record HandlerModel(
 
     /// <summary>Null for a command or query.</summary>
     public EffectModel? Effect { get; init; }
+
+    /// <summary>An event has a contract line and a codec, but no method.</summary>
+    public bool IsEvent { get; init; }
 
     /// <summary>Whether another method of the client has its name and, by leaving out arguments, can be called with as many.</summary>
     public bool HasLongerOverload { get; init; }

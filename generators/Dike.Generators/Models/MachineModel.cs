@@ -87,7 +87,7 @@ internal sealed record ClientModel(string Namespace, string Name, string LocalNa
 /// <param name="MinVersion">The oldest version it replays.</param>
 /// <param name="StateShape">The state as the contract spells it.</param>
 /// <param name="Undo">What it takes to undo a command.</param>
-/// <param name="Handlers">In ordinal order of wire names.</param>
+/// <param name="Handlers">In ordinal order of wire names, with the events last.</param>
 /// <param name="State">In the order of their ids; until those of the contract file are applied, that of names.</param>
 /// <param name="Snapshot">What it exports itself; null if its members are the state.</param>
 /// <param name="Codecs">In ordinal order of names.</param>
@@ -136,6 +136,9 @@ internal sealed record MachineModel(
     public bool ExportMayVary { get; init; }
 
     public bool HasStateCollections { get; init; }
+
+    /// <summary>Whether it declares events, and no other machine's accessor has the name of their feed.</summary>
+    public bool HasFeed { get; init; }
 
     public MigrationModel Migration { get; init; } = MigrationModel.None;
 

@@ -10,9 +10,14 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
 {
     private readonly Dictionary<ITypeSymbol, string> _spelled = new(SymbolEqualityComparer.IncludeNullability);
 
-    /// <summary>Adds the types of the valid handlers' arguments and results.</summary>
-    public void AddCodecs(IEnumerable<HandlerShape> handlers)
+    /// <summary>Adds the types of the valid handlers' arguments and results, and of the events.</summary>
+    public void AddCodecs(IEnumerable<HandlerShape> handlers, IEnumerable<EventShape> events)
     {
+        foreach (EventShape declared in events)
+        {
+            codecs.Add(declared.Type, needsDelegates: true, isArgument: true);
+        }
+
         foreach (HandlerShape handler in handlers.Where(handler => handler.Problem == HandlerProblem.None))
         {
             foreach (IParameterSymbol parameter in handler.WireParameters)
@@ -33,6 +38,21 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
         HandlerShape[] shown = [.. WithoutTwins([.. handlers.Where(handler => handler.Problem != HandlerProblem.DuplicateClientMethod && !handler.ClientTypes.Any(IsUnknown))])];
         HandlerShape[] withDefaults = Array.FindAll(shown, handler => handler.WireParameters.Any(DefaultValues.Has));
         return shown.Select(handler => ToModel(handler, withDefaults.Any(other => IsLongerOverload(other, handler))));
+    }
+
+    /// <summary>The model of a valid event. Call after the codecs have their names.</summary>
+    public HandlerModel Parse(EventShape declared)
+    {
+        ITypeSymbol type = declared.Type;
+        var data = new ParameterModel(EventShape.Parameter, Spell(type), codecs.NameOf(type), type.IsReferenceType, Default: null);
+        return new HandlerModel(
+            declared.Name, BaseClass: "", ClientMethod: "", declared.WireName, declared.Tag, IsQuery: false, Consistency: 0,
+            ResultForm.Void, ResultType: "", ResultCodec: "", $"({codecs.ContractTypeOf(type)}) -> void", new([data]),
+            Documentation: new([]), Caveats: "", GenericsModel.None, IsValid: true)
+        {
+            IsInternal = true,
+            IsEvent = true,
+        };
     }
 
     private static bool IsLongerOverload(HandlerShape longer, HandlerShape handler) =>

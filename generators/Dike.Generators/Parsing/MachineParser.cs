@@ -16,7 +16,7 @@ internal static class MachineParser
 
         var book = new CodecBook(machine.Types, compilation);
         var handlerParser = new HandlerParser(book, type, compilation);
-        handlerParser.AddCodecs(machine.Handlers);
+        handlerParser.AddCodecs(machine.Handlers, machine.ValidEvents);
         bool valid = machine.Problem == MachineProblem.None;
         StateMember[] state = valid ? [.. machine.State] : [];
         UndoKind undo = valid ? UndoKinds.Of(machine, compilation) : UndoKind.Export;
@@ -32,7 +32,6 @@ internal static class MachineParser
         MigrationParser? migrations = valid ? new MigrationParser(machine) : null;
         migrations?.AddCodecs(book);
         EquatableArray<CodecModel> codecs = book.Complete();
-        EquatableArray<HandlerModel> handlers = new(handlerParser.Parse(machine.Handlers));
         return new MachineModel(
             HintNameOf(type),
             ClientOf(machine),
@@ -49,7 +48,7 @@ internal static class MachineParser
             machine.MinVersion,
             StateShapeOf(state, snapshot, book),
             undo,
-            handlers,
+            new(handlerParser.Parse(machine.Handlers).Concat(machine.ValidEvents.Select(handlerParser.Parse))),
             new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1, IsCheckedInPlace = IsChecked(member) })),
             snapshot is null ? null : ToModel(snapshot, machine.Types, book),
             codecs,
@@ -62,6 +61,7 @@ internal static class MachineParser
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
             HasStateCollections = machine.HasStateCollections,
+            HasFeed = !machine.Events.IsEmpty,
             Migration = migrations?.ToModel(book) ?? MigrationModel.None,
             NeedsTrialImport = isTried,
             ExportMayVary = valid && TrialImports.MayVary(machine),

@@ -91,7 +91,10 @@ internal sealed class MigrationParser
         foreach (string name in removed is { Kind: TypedConstantKind.Array, IsNull: false }
             ? removed.Values.Select(one => one.Value as string ?? "") : [])
         {
-            string? problem = !IsName(name) ? $"Removed lists \"{name}\", which is no name. Write \"_field\" or \"Type.Member\""
+            bool isName = EventShape.IsEvent(name) ? WireNames.IsLegal(name.Substring(EventShape.Prefix.Length)) : IsName(name);
+            string? problem = !isName ? $"Removed lists \"{name}\", which is no name. Write \"_field\", \"Type.Member\" or \"event:Name\""
+                : _machine.Events.Any(one => one.WireName == name)
+                    ? $"Removed lists \"{name}\", which is still declared. Delete its [Publishes], or take it off the list"
                 : _places.All.Exists(place => place.Holder is not null && SchemaNote.Names(name, place.Owner, place.Name))
                     ? $"Removed lists \"{name}\", which is still stored. Delete or rename the member, or take it off the list"
                     : null;

@@ -37,6 +37,11 @@ internal sealed class StoredPlaces
         {
             AddHandler(handler);
         }
+
+        foreach (EventShape declared in machine.ValidEvents)
+        {
+            Add(new($"{declared.WireName}({EventShape.Parameter})", declared.WireName, EventShape.Parameter, machine.Type, declared.Type));
+        }
     }
 
     public List<StoredPlace> All { get; } = [];

@@ -9,6 +9,8 @@ internal sealed record ClientClaim(string Machine, string Namespace, string Clie
 /// <summary>The names of the types that are generated beside a machine.</summary>
 internal static class ClientNames
 {
+    public const string FeedSuffix = "Events";
+
     private static readonly (string Prefix, string Suffix)[] Seen = [("I", ""), ("I", "OneWay"), ("I", "Replicas"), ("I", "Partitions"), ("", "ClientExtensions"), ("", "ScheduleExtensions")];
 
     private static readonly (string Prefix, string Suffix)[] FileLocal = [("", "Proxy"), ("", "Codec"), ("", "Contract")];

@@ -8,6 +8,7 @@ internal static class KnownNames
     public const string CommandAttribute = "Dike.CommandAttribute";
     public const string QueryAttribute = "Dike.QueryAttribute";
     public const string EffectAttribute = "Dike.EffectAttribute";
+    public const string PublishesAttribute = "Dike.PublishesAttribute`1";
     public const string EffectContext = "Dike.EffectContext";
     public const string EffectResult = "Dike.EffectResult";
     public const string EffectResultOfT = "Dike.EffectResult`1";

@@ -67,6 +67,7 @@ internal sealed class MachineShape
         ];
         State = Snapshots.IsEmpty ? FindState() : [];
         Handlers = new HandlerShapes(types, type).Find();
+        Events = EventShape.Find(this);
     }
 
     public INamedTypeSymbol Type { get; }
@@ -98,6 +99,11 @@ internal sealed class MachineShape
 
     /// <summary>In ordinal order of wire names, the faulty ones included.</summary>
     public ImmutableArray<HandlerShape> Handlers { get; }
+
+    /// <summary>The faulty ones included.</summary>
+    public ImmutableArray<EventShape> Events { get; }
+
+    public IEnumerable<EventShape> ValidEvents => Events.Where(one => one.Problem is null);
 
     public MachineProblem Problem { get; private set; }
 
