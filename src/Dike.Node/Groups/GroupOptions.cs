@@ -1,4 +1,5 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 
 namespace Dike.Node.Groups;
@@ -46,6 +47,12 @@ internal sealed record GroupOptions
 
     /// <summary>The memory of pending work and dead letters at which a leader refuses clients' commands.</summary>
     public int MaxOutboxBytes { get; init; } = 64 << 20;
+
+    /// <summary>The node's retention and consumers for a machine.</summary>
+    public Func<string, FeedPolicy> FeedOf { get; init; } = static _ => FeedPolicy.Default;
+
+    /// <summary>Goes into the cursors of event feeds.</summary>
+    public Guid Cluster { get; init; }
 
     /// <summary>The most bytes of one batch of messages, unless a single message is larger.</summary>
     public int MaxDeliveryBytes => Math.Min(256 << 10, MaxCommandBytes / 2);

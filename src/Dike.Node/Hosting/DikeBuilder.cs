@@ -1,3 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
+
 namespace Dike.Node;
 
 /// <summary>Collects what a hosted node is made of. Its settings come from the section <c>Dike</c> of the configuration, then from <see cref="Configure"/>, in that order.</summary>
@@ -15,6 +18,12 @@ public sealed class DikeBuilder
     /// <returns>This builder.</returns>
     public DikeBuilder AddStateMachine<T>(Action<StateMachineOptions>? configure = null)
         where T : class, IStateMachine<T> => Configure(options => options.StateMachines.Add<T>(configure));
+
+    /// <inheritdoc cref="StateMachineCollection.AddConsumer"/>
+    public DikeBuilder AddConsumer<TMachine, [DynamicallyAccessedMembers(PublicConstructors)] TConsumer>(
+        string name, Action<DikeConsumerOptions>? configure = null)
+        where TMachine : class, IStateMachine<TMachine>
+        where TConsumer : class, IDikeConsumer => Configure(options => options.StateMachines.AddConsumer<TMachine, TConsumer>(name, configure));
 
     /// <summary>Changes options after the configuration was read.</summary>
     /// <param name="configure">Changes them.</param>

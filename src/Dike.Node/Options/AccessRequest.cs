@@ -3,6 +3,9 @@ namespace Dike.Node;
 /// <summary>A call for <see cref="AccessOptions.Authorize"/> to decide on.</summary>
 public readonly record struct AccessRequest
 {
+    /// <summary>The <see cref="Method"/> of a call that reads the events of a key or of a ring.</summary>
+    public const string Events = "$events";
+
     /// <summary>The name of the caller's token, or else the name in its certificate.</summary>
     public required string Caller { get; init; }
 

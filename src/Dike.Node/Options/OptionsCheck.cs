@@ -119,6 +119,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             Require(isRelease, $"{path}:LoggedBy", $"is '{machine.LoggedBy}': give 0.1 or 0.2");
             Range($"{path}:MaxResidentKeys", machine.MaxResidentKeys, 1, int.MaxValue);
             Require(machine.MaxResidentBytes is null or > 0, $"{path}:MaxResidentBytes", $"is {machine.MaxResidentBytes}: give a size above 0");
+            Require(machine.EventRetention >= TimeSpan.FromMinutes(1), $"{path}:EventRetention", $"is {machine.EventRetention}: give 1m or more");
+            Require(machine.MaxEventBytes is >= 4 << 10 and <= 1 << 30, $"{path}:MaxEventBytes", $"is {machine.MaxEventBytes}: give 4KiB to 1GiB");
             Range($"{path}:Partitions", machine.Partitions ?? 1, 1, FrameLimits.MaxPartitions);
             Require(machine.Replicas is null or 1 or 3 or 5, $"{path}:Replicas", $"is {machine.Replicas}: give 1, 3 or 5");
         }

@@ -1,4 +1,6 @@
+using System.Diagnostics.CodeAnalysis;
 using Dike.Node.Replicated;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Dike.Node;
 
@@ -31,6 +33,24 @@ public sealed class StateMachineCollection
 
         _byName[name] = new MachineType<T> { FindDropMembers = () => _options.GetValueOrDefault(name)?.DropMembers };
         configure?.Invoke(OptionsOf(name));
+        return this;
+    }
+
+    /// <summary>Registers a durable consumer of a machine's events, in all its rings. Register it on every node.</summary>
+    /// <typeparam name="TMachine">The machine's class.</typeparam>
+    /// <typeparam name="TConsumer">Taken from the host's services, or else created from them.</typeparam>
+    /// <param name="name">Names its position. A new name starts at the oldest retained events.</param>
+    /// <param name="configure">Changes how this node runs it.</param>
+    /// <returns>This object.</returns>
+    public StateMachineCollection AddConsumer<TMachine, [DynamicallyAccessedMembers(PublicConstructors)] TConsumer>(
+        string name, Action<DikeConsumerOptions>? configure = null)
+        where TMachine : class, IStateMachine<TMachine>
+        where TConsumer : class, IDikeConsumer
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        (MachineContract machine, var options) = (TMachine.Contract, new DikeConsumerOptions());
+        configure?.Invoke(options);
+        ConsumerRegistration.Add(OptionsOf(machine.Name).Consumers, machine, name, options, ConsumerRegistration.ConsumeAsync<TConsumer>);
         return this;
     }
 
@@ -78,6 +98,10 @@ public sealed class StateMachineCollection
     internal Durability DurabilityOf(string name) => _options.TryGetValue(name, out StateMachineOptions? options) ? options.Durability : Durability.Synced;
 
     internal string? AcceptedContractOf(string name) => _options.GetValueOrDefault(name)?.AcceptedContract;
+
+    internal FeedPolicy FeedOf(string name) => _options.GetValueOrDefault(name) is { } options
+        ? new(new Retention(options.EventRetention.Ticks, options.MaxEventBytes), [.. options.Consumers])
+        : FeedPolicy.Default;
 
     internal MachineType? Find(string name) => _byName.GetValueOrDefault(name);
 

@@ -57,4 +57,15 @@ public sealed class StateMachineOptions
     /// The estimated memory of those objects. Default: not set; the registered classes share a quarter of the memory that the process may use.
     /// </summary>
     public long? MaxResidentBytes { get; set; }
+
+    /// <summary>How long events are kept for readers, unless <see cref="MaxEventBytes"/> comes first. One minute or more. Default: 7 days.</summary>
+    public TimeSpan EventRetention { get; set; } = TimeSpan.FromTicks(FeedPolicy.Default.Retention.Ticks);
+
+    /// <summary>
+    /// The memory of the events that each partition keeps for readers. An event counts as 200 bytes more than its data and key.
+    /// Events that a consumer still needs stay regardless. 4 KiB to 1 GiB. Default: 8 MiB.
+    /// </summary>
+    public long MaxEventBytes { get; set; } = FeedPolicy.Default.Retention.Bytes;
+
+    internal List<ConsumerPolicy> Consumers { get; } = [];
 }

@@ -114,7 +114,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             {
                 (OutboxItem effect, ILogger own) = (attempt.Effect, loggers.CreateLogger(attempt.Policy.Machine.Name));
                 var context = new EffectContext(scope?.ServiceProvider ?? _services, effect.EffectId, effect.Key, attempt.Number, own, token);
-                Task task = attempt.Policy.Handler.InvokeAsync(effect.Arguments.Span, context);
+                Task task = attempt.Consume?.Invoke(context) ?? attempt.Policy.Handler.InvokeAsync(effect.Arguments.Span, context);
                 await task.ConfigureAwait(true);
                 return (task, null);
             }
@@ -163,7 +163,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
     private AttemptOutcome Fail(EffectAttempt attempt, Exception error)
     {
         long nowMs = _platform.MonotonicMs;
-        bool isFinal = error is PermanentEffectException || nowMs >= attempt.GiveUpAtMs;
+        bool isFinal = (error is PermanentEffectException && attempt.Consume is null) || nowMs >= attempt.GiveUpAtMs;
         (EffectPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal);
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {

@@ -45,7 +45,14 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = tuning.Groups with { Telemetry = telemetry, ClusterLevel = () => host.Features.Active, Switches = new(SwitchBytes) },
+            GroupOptions = tuning.Groups with
+            {
+                Telemetry = telemetry,
+                ClusterLevel = () => host.Features.Active,
+                Switches = new(SwitchBytes),
+                FeedOf = options.StateMachines.FeedOf,
+                Cluster = host.Membership.ClusterId,
+            },
             SavesAtRest = options.SavesAtRest,
             Stops = host.Stops,
             ElectionTimeout = options.ElectionTimeout,

@@ -9,6 +9,8 @@ namespace Dike.Node.Security;
 /// <summary>Stands in front of the router: checks each request against its caller's role and the host's rule, and logs admin actions.</summary>
 internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<RoutingTable> routes)
 {
+    private static readonly MethodContract EventRead = new(0, AccessRequest.Events, IsQuery: true, Consistency.Linearizable, "");
+
     private readonly string _node = options.Node.Name;
     private readonly StateMachineCollection _machines = options.StateMachines;
     private readonly Func<AccessRequest, bool>? _rule = options.Access.Authorize;
@@ -70,10 +72,14 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
     {
         bool isRoutine = AccessRules.IsRoutine(request) || (caller.Role == DikeRole.Node && request is CreateRing made && IsDeclared(made));
         object action = request is Call call
-            ? PlainText.Escape($"{Payloads.Decode(call.Arguments[1..], OutboxOrder.Read)} for group {call.Group} of ring '{RingOf(call.Group)}'")
+            ? PlainText.Escape($"{OrderOf(call)} for group {call.Group} of ring '{RingOf(call.Group)}'")
             : request;
         SecurityLog.AdminAction(logger, isRoutine ? LogLevel.Debug : LogLevel.Information, _node, caller, connection.RemoteAddress, action);
     }
+
+    private static object OrderOf(Call call) => call.Arguments.Span[0] == (byte)TransactionMessageKind.ConsumerOrder
+        ? Payloads.Decode(call.Arguments[1..], ConsumerOrder.Read)
+        : Payloads.Decode(call.Arguments[1..], OutboxOrder.Read);
 
     // The groups of a ring have consecutive numbers, which are never reused.
     private string? RingOf(int group) =>
@@ -89,7 +95,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             // These name no method or key that the host's rule could judge.
             return needed <= caller.Role ? null
-                : needed == DikeRole.Admin ? "an outbox order needs the role Admin"
+                : needed == DikeRole.Admin ? "a consumer order or an outbox order needs the role Admin"
                 : "directory calls, deliveries and two-phase-commit messages need the role Node";
         }
 
@@ -103,7 +109,9 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             // It begins a query to all replicas. Rules written for 0.2 allow it as a count.
             { AsksOnlyForSlot: true } => Ask(null, "") is null ? null : Ask(call.Key, null),
-            { Kind: not ScanKind.Replica } scan => Ask(null, scan.Prefix),
+            { Kind: ScanKind.KeyEvents } => AskRule(caller, ring, call.Machine, EventRead, call.Key, null),
+            { Kind: ScanKind.PartitionEvents } => AskRule(caller, ring, call.Machine, EventRead, null, ""),
+            { IsForKey: false } scan => Ask(null, scan.Prefix),
             _ => Ask(call.Key, null),
         };
 
@@ -144,11 +152,13 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         }
 
         MethodContract? method = tag is null ? null : _machines.Find(machine)?.Contract.Find(tag.Value);
-        if (tag is not null && method is null)
-        {
-            return $"the host's rule cannot judge a method of '{machine}' that this node does not know";
-        }
+        return tag is not null && method is null
+            ? $"the host's rule cannot judge a method of '{machine}' that this node does not know"
+            : AskRule(caller, ring, machine, method, key, prefix);
+    }
 
+    private string? AskRule(Principal caller, string? ring, string machine, MethodContract? method, string? key, string? prefix)
+    {
         var request = new AccessRequest
         {
             Caller = caller.Name,
@@ -162,7 +172,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         };
         try
         {
-            return _rule(request) ? null
+            return _rule is null || _rule(request) ? null
                 : key is null ? $"the host's rule forbids reading across the keys of {machine} in ring '{ring}'"
                 : method is null ? $"the host's rule forbids reading the replicas of key '{ErrorText.ShortKey(key)}' in ring '{ring}'"
                 : $"the host's rule forbids {ErrorText.StepName(machine, method.Name, key)} in ring '{ring}'";

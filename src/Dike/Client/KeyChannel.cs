@@ -60,6 +60,8 @@ internal sealed class KeyChannel : ICallChannel
 
     public IRingChannel Ring => new RingChannel(_shell, this);
 
+    public ClientShell Shell => _shell;
+
     public bool SkipsRejectedKeys => _options?.SkipRejectedKeys == true;
 
     /// <exception cref="ArgumentException">A codec refuses a value.</exception>

@@ -15,6 +15,7 @@ public sealed class MachineContract
 
     private readonly FrozenDictionary<uint, MethodContract> _byTag;
     private FrozenDictionary<uint, ArgumentLayout>? _layouts;
+    private FrozenDictionary<uint, EventContract>? _events;
 
     /// <summary>Makes a contract.</summary>
     /// <param name="name">The wire name of the machine.</param>
@@ -126,6 +127,8 @@ public sealed class MachineContract
     /// <param name="tag">The number.</param>
     /// <returns>The method, or null if this contract has none with that number.</returns>
     public MethodContract? Find(uint tag) => _byTag.TryGetValue(tag, out MethodContract? method) ? method : null;
+
+    internal EventContract? FindEvent(uint tag) => (_events ??= Events.ToFrozenDictionary(known => known.Method.Tag)).GetValueOrDefault(tag);
 
     /// <summary>The schema, with what only a node has: the steps in the machine's class, settings, and the export of a new machine.</summary>
     internal MachineSchema SchemaWith(MigrationStep[] steps, IEnumerable<SchemaNote> settings, ReadOnlySpan<byte> newState) => MachineSchema.Of(

@@ -24,7 +24,7 @@ internal enum CallPurpose
     /// <summary>A leader of this group delivers the results of its effects.</summary>
     Results,
 
-    /// <summary>An operator's <see cref="Wire.OutboxOrder"/>.</summary>
+    /// <summary>An operator's <see cref="Wire.OutboxOrder"/> or <see cref="ConsumerOrder"/>.</summary>
     OutboxOrder,
 }
 
@@ -40,7 +40,7 @@ internal static class CallPurposes
             TransactionMessageKind.Ask => CallPurpose.GroupQuestion,
             TransactionMessageKind.Messages => CallPurpose.Messages,
             TransactionMessageKind.Results => CallPurpose.Results,
-            TransactionMessageKind.OutboxOrder => CallPurpose.OutboxOrder,
+            TransactionMessageKind.OutboxOrder or TransactionMessageKind.ConsumerOrder => CallPurpose.OutboxOrder,
             _ => CallPurpose.GroupWork,
         };
 }

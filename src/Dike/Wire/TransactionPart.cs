@@ -24,6 +24,9 @@ internal enum TransactionMessageKind : byte
     Acknowledge = 13,
     GiveUp = 14,
     OutboxOrder = 15,
+    ConfigureFeed = 16,
+    Consumed = 17,
+    ConsumerOrder = 18,
 }
 
 /// <summary>One command of a transaction.</summary>

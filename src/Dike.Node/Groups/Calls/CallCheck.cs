@@ -16,7 +16,7 @@ internal static class CallCheck
 
         if (call.Scan is { NamesMethod: false })
         {
-            return null;
+            return call.Scan.ReadsEvents && !EventRange.IsValid(call.Arguments.Span) ? "The call reads events, and names no range." : null;
         }
 
         if (call.Purpose != CallPurpose.Application)
@@ -74,7 +74,7 @@ internal static class CallCheck
             TransactionMessage message = TransactionMessage.Decode(call.Arguments.Span);
             if (call.IsQuery
                 ? message is not AskCoordinator
-                : message is not (BeginTransaction or PreparePart or FinishPart or Delivery or OrderMessage))
+                : message is not (BeginTransaction or PreparePart or FinishPart or Delivery or OrderMessage or ConsumerOrderMessage))
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
             }

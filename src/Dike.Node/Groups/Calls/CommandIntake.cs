@@ -147,7 +147,13 @@ internal sealed class CommandIntake(
         _ => null,
     };
 
-    private string OutboxIsFull() =>
+    private string OutboxIsFull() => applier.Events.PinnedBytes > applier.Outbox.Bytes ? ConsumerIsBehind() : WorkIsPending();
+
+    private string ConsumerIsBehind() =>
+        $"Partition {applier.Description.Partition} of ring '{applier.Description.Ring}' is full of events that the consumer "
+        + $"'{applier.Events.Slowest?.Name}' has not handled. See why with 'dike consumers list', remove it, or raise Dike:Limits:MaxOutboxBytes.";
+
+    private string WorkIsPending() =>
         $"The outbox of partition {applier.Description.Partition} of ring '{applier.Description.Ring}' is full, with "
         + $"{applier.Outbox.Messages.Count + applier.Outbox.Inbox.Count} messages, {applier.Outbox.Effects.Count} effects and "
         + $"{applier.Outbox.DeadLetters.Count} dead letters. See why with 'dike outbox list', or raise Dike:Limits:MaxOutboxBytes.";

@@ -14,6 +14,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     private Slot _heldBackAt;
     private bool _awaitsRoom;
 
+    public required EventReads Events { get; init; }
+
     /// <summary>How many queries wait.</summary>
     public int Waiting => _queries.Count;
 
@@ -178,6 +180,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {
+        { Scan.Kind: >= ScanKind.KeyEvents } => Events.Run(call, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(
             applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),

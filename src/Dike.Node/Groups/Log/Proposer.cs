@@ -150,7 +150,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             Extend([], isRestore: true, now, outputs);
             RaiseVersion(hasCommands: true, now, outputs);
             RaiseLevel(hasWork: true, now, outputs);
-            if (step.Action == BackupAction.Open && !applier.Type.Effects.IsEmpty)
+            bool hasConsumers = applier.Events.Slowest is not null || !options.FeedOf(applier.Contract.Name).Consumers.IsEmpty;
+            if (step.Action == BackupAction.Open && (hasConsumers || !applier.Type.Effects.IsEmpty))
             {
                 // A trial restore must not send mail.
                 Add(LogEntry.Transaction(new OrderMessage(new OutboxOrder(OutboxAction.Pause)), self), null, now, outputs);

@@ -17,6 +17,9 @@ internal sealed class EffectAttempt
     public required long GiveUpAtMs { get; init; }
 
     public required ActivityContext? Trace { get; init; }
+
+    /// <summary>For a consumer's batch, what runs instead of the policy's handler. Such an attempt is never the last.</summary>
+    public Func<EffectContext, Task>? Consume { get; init; }
 }
 
 /// <summary>How an attempt has ended.</summary>

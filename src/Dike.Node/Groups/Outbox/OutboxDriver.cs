@@ -5,8 +5,8 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// What a leader does about its group's outbox: delivers messages, has effects run, and logs what is done. All of it may be repeated, so a
-/// new leader starts over from the replicated table. Owned by the <see cref="GroupCore"/>.
+/// What a leader does about its group's outbox: delivers messages, runs effects and consumers, and logs what is done. All of it may be repeated,
+/// so a new leader starts over from the replicated table. Owned by the <see cref="GroupCore"/>.
 /// </summary>
 internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer proposer, GroupOptions options)
 {
@@ -20,7 +20,14 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
     private Term? _term;
 
     /// <summary>Whether it needs ticks.</summary>
-    public bool IsBusy => replica.IsLeader && (applier.Outbox.HasWork || _term is { IsIdle: false });
+    public bool IsBusy => replica.IsLeader && (applier.Outbox.HasWork || _term is { IsIdle: false } or { Feed.IsIdle: false } || HasFeedWork);
+
+    public FeedPolicy FeedPolicy { get; } = options.FeedOf(applier.Contract.Name);
+
+    public bool HasFeedWork => applier.Events.Last > 0 && FeedDriver.HasWork(applier, FeedPolicy);
+
+    /// <summary>Null unless this replica leads and has begun its work.</summary>
+    public FeedDriver? Feed => Current?.Feed;
 
     /// <summary>Why some pending work does not end, as far as this leader knows; or null.</summary>
     public string? Error =>
@@ -32,7 +39,7 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
     /// <summary>The monotonic time up to which a test may skip: 0 while work is under way, and null if all of it is done or stuck.</summary>
     public long? NextDueMs => Current is not { } term ? null
         : (term.Table.Messages.Count > 0 && term.Router.Error is null) || (!term.IsIdle && term.Results.Error is null) ? 0
-        : term.Effects.NextDueMs;
+        : new[] { term.Effects.NextDueMs, term.Feed.NextDueMs }.Min();
 
     // A restore brings items with sequences that a term may have passed.
     private Term? Current =>
@@ -61,6 +68,7 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
     public void Stop(GroupOutputs outputs)
     {
         _term?.Effects.Stop(outputs);
+        _term?.Feed.Stop(outputs);
         _term = null;
     }
 
@@ -79,11 +87,12 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
             return false;
         }
 
-        Term term = _term ??= new Term(applier, options);
+        Term term = _term ??= new Term(applier, options, FeedPolicy);
         term.FollowOrders(outputs);
         term.Router.Advance(now.MonotonicMs, isBusy: replica.Last > applier.Applied, outputs);
         term.Effects.Advance(now, outputs);
         term.Results.Advance(now.MonotonicMs, outputs);
+        term.Feed.Advance(now.MonotonicMs, outputs);
         return Propose(term, now, outputs);
     }
 
@@ -102,6 +111,7 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
 
     public void Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now, GroupOutputs outputs)
     {
+        Feed?.Ended(attempt, outcome, now);
         if (Current is not { } term || !term.Effects.Ended(attempt, outcome, now))
         {
             return;
@@ -125,12 +135,13 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
 
     private bool Propose(Term term, in Moment now, GroupOutputs outputs)
     {
-        if (!proposer.Inbox.IsDue && (term.Done.Count + term.GivenUp.Count == 0 || now.MonotonicMs < term.AcknowledgeAtMs))
+        if (!proposer.Inbox.IsDue && (now.MonotonicMs < term.AcknowledgeAtMs || (term.Done.Count + term.GivenUp.Count == 0 && !term.Feed.HasEntries)))
         {
             return false;
         }
 
-        OutboxMessage[] messages = [.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp];
+        OutboxMessage[] messages =
+            [.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp, .. term.Feed.Entries];
         Slot last = replica.Last;
         proposer.ProposeOwn([.. messages.Select(message => LogEntry.Transaction(message, proposer.Self))], now, outputs);
         term.AcknowledgeAtMs = now.MonotonicMs + AcknowledgeMs;
@@ -139,13 +150,14 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
             // They are decided unless the term ends.
             term.Done.Clear();
             term.GivenUp.Clear();
+            term.Feed.Logged();
         }
 
         return replica.Last > last;
     }
 
     /// <summary>All that lasts only while this replica leads in one ballot.</summary>
-    private sealed class Term(Applier applier, GroupOptions options)
+    private sealed class Term(Applier applier, GroupOptions options, FeedPolicy feed)
     {
         private (int All, int Retries) _orders = applier.Outbox.Orders;
 
@@ -156,6 +168,8 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
         public EffectSchedule Effects { get; } = new(applier, options);
 
         public ResultLanes Results { get; } = new(applier.Description, options);
+
+        public FeedDriver Feed { get; } = new(applier, feed);
 
         public List<long> Done { get; } = [];
 

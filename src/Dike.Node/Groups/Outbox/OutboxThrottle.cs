@@ -9,10 +9,12 @@ internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int 
 
     private long _nextMs;
 
-    public bool IsFull => applier.Outbox.Bytes >= options.MaxOutboxBytes;
+    public bool IsFull => Bytes >= options.MaxOutboxBytes;
 
     /// <summary>Whether it would be full without its messages. The rest drains without other groups, so refusing those cannot deadlock.</summary>
-    public bool IsFullOfOwnWork => applier.Outbox.Bytes - applier.Outbox.Messages.Bytes >= options.MaxOutboxBytes;
+    public bool IsFullOfOwnWork => Bytes - applier.Outbox.Messages.Bytes >= options.MaxOutboxBytes;
+
+    private long Bytes => applier.Outbox.Bytes + applier.Events.PinnedBytes;
 
     /// <summary>Whether one more batch may pass. The pause grows with the fourth power of the fill.</summary>
     public bool Admits(long nowMs)
@@ -23,7 +25,7 @@ internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int 
             return !IsFull;
         }
 
-        _nextMs = nowMs + (long)Math.Min(longestPauseMs, ShortestPauseMs * Math.Pow((double)applier.Outbox.Bytes / options.MaxOutboxBytes, 4));
+        _nextMs = nowMs + (long)Math.Min(longestPauseMs, ShortestPauseMs * Math.Pow((double)Bytes / options.MaxOutboxBytes, 4));
         return true;
     }
 }

@@ -87,6 +87,8 @@ internal sealed class Applier
 
     public OutboxTable Outbox => _tables.Outbox;
 
+    public EventLog Events => _tables.Events;
+
     public TransactionTable Transactions => _tables.Transactions;
 
     public StateTable States => _tables.States;
@@ -254,6 +256,7 @@ internal sealed class Applier
 
         // The groups of a node share the seed of a turn.
         Outbox.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);
+        Events.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);
     }
 
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)

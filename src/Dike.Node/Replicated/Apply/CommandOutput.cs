@@ -15,7 +15,7 @@ internal sealed record CommandOutput(
 {
     public static CommandOutput None { get; } = new([], [], []);
 
-    /// <summary>Messages, effects and cancellations, in their order. <see cref="Write"/> leaves them out.</summary>
+    /// <summary>Messages, effects, events and cancellations, in their order. <see cref="Write"/> leaves them out.</summary>
     public ImmutableArray<OutboxDraft> Drafts { get; init; } = [];
 
     /// <param name="context">The command's context, if it has used one.</param>
@@ -89,6 +89,10 @@ internal sealed record CommandOutput(
             if (draft.Item.Kind == WorkKind.Cancellation)
             {
                 table.Timers.Cancel(draft.Item);
+            }
+            else if (draft.Item.Kind == WorkKind.Event)
+            {
+                table.Events.Commit(draft.Item);
             }
             else
             {

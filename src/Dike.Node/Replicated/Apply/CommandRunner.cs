@@ -237,6 +237,7 @@ internal sealed class CommandRunner
     {
         Ring = _description.Ring,
         Group = _description.Group.Value,
+        Contract = _type.Contract,
         Sender = (_held as OutboxItem)?.Sender,
         LacksOutbox = Level() < FeatureLevels.Outbox,
     };
@@ -497,6 +498,7 @@ internal sealed class CommandRunner
     {
         Ring = _description.Ring,
         Group = _description.Group.Value,
+        Contract = _type.Contract,
         Sender = (command.Held as OutboxItem)?.Sender,
     };
 

@@ -21,6 +21,7 @@ internal static class Scans
             ScanKind.Count => WriteCount(scan.AsksOnlyForSlot ? 0 : applier.States.Count, new WireWriter(output)),
             ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, utcTicks, output),
             ScanKind.Replica => WriteWithHash(call, applier, utcTicks, new WireWriter(output)),
+            _ => throw new InvalidOperationException($"a scan of kind {scan.Kind} belongs to {nameof(EventReads)}"),
         };
         return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
     }

@@ -20,4 +20,10 @@ internal enum BackupItemKind : byte
 
     /// <summary>An empty key, then an <see cref="OutboxItem"/>.</summary>
     Outbox = 6,
+
+    /// <summary>An empty key, then a <see cref="Replicated.FeedHead"/>.</summary>
+    FeedHead = 7,
+
+    /// <summary>An empty key, then a <see cref="Dike.Wire.StoredEvent"/>.</summary>
+    Event = 8,
 }

@@ -87,7 +87,8 @@ internal sealed class RestoreTable
     }
 
     private static bool HasData(Applier applier) =>
-        applier.States.Count > 0 || applier.Timers.Count > 0 || applier.Outbox.Count > 0 || !applier.Transactions.IsIdle;
+        applier.States.Count > 0 || applier.Timers.Count > 0 || applier.Outbox.Count > 0 || !applier.Transactions.IsIdle
+        || applier.Events.Retained.Count > 0;
 
     private static void Import(ReadOnlySpan<byte> item, Applier applier, Slot slot)
     {

@@ -20,12 +20,14 @@ internal sealed class CallMigration
     private readonly MachineContract _contract;
     private readonly Dictionary<string, ValueConverter?> _arguments;
     private readonly bool _changesResults;
+    private readonly EventMigration _events;
 
     private CallMigration(MachineCalls stored, MachineType type)
     {
         (_stored, _contract) = (stored, type.Contract);
         _arguments = stored.Schema.Sheet.Commands.IntersectBy(type.Schema.Sheet.Commands.Select(line => line.Name), line => line.Name)
             .ToDictionary(line => line.Name, line => ValueConverter.ForArguments(stored.Schema, type.Schema, line.Name));
+        _events = new EventMigration(stored, type);
         _changesResults = _arguments.Keys.Any(method => ValueConverter.ForResult(stored.Schema, type.Schema, method) is not null);
     }
 
@@ -42,7 +44,7 @@ internal sealed class CallMigration
         IEnumerable<(uint Method, bool IsEffect)> calls = table.Outbox.ToArray()
             .Concat(prepared.SelectMany(output => output.Drafts, (_, draft) => draft.Item))
             .Where(item => item.Kind != WorkKind.Message)
-            .Select(item => (item.Method, item.Kind == WorkKind.Effect))
+            .Select(item => (item.Method, item.Kind is WorkKind.Effect or WorkKind.Event))
             .Concat(table.Timers.Methods.Concat(prepared.SelectMany(output => output.Timers, (_, timer) => timer.Method))
                 .Concat(table.Transactions.Waiters.Select(waiter => waiter.Method)).Select(method => (method, false)));
         foreach ((uint tag, bool isEffect) in calls)
@@ -64,6 +66,7 @@ internal sealed class CallMigration
         Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
         PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
         OutboxItem[] items = [.. table.Outbox.ToArray().Select(Convert)];
+        EventQueue events = _events.Convert(table.Events.Retained);
         Array.ForEach(items, item => RequireReceivable(item, table.Outbox.Head));
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
         {
@@ -76,6 +79,7 @@ internal sealed class CallMigration
             table.Timers.Add(timer);
         }
 
+        table.Events.Retained = events;
         Array.ForEach(items, item => table.Outbox.ListOf(item).Replace(item));
         Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);
         bool allFit = waiters.All(table.Transactions.TryAdd);
@@ -172,8 +176,12 @@ internal sealed class CallMigration
         WithOutput(transaction, output => output with
         {
             Timers = [.. output.Timers.Select(Convert)],
-            Drafts = [.. output.Drafts.Select(draft => draft with { Item = Convert(draft.Item) })],
+            Drafts = [.. output.Drafts.SelectMany(ConvertOrDrop)],
         });
+
+    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]
+        : _events.Convert(draft.Item.Method, draft.Item.Key, draft.Item.Arguments) is not { } data ? []
+        : [draft with { Item = draft.Item with { Arguments = data } }];
 
     /// <summary>A message to this very machine would block its lane under a build without its command.</summary>
     private void RequireReceivable(OutboxItem item, OutboxHead head)

@@ -71,7 +71,8 @@ internal sealed class StateMigration
             : null;
 
     private static bool Has(ContractSheet sheet, string member) =>
-        sheet.Lines.Any(line => line is { IsMember: true, IsRetired: false } && SchemaNote.Names(member, line.Owner, line.Member.Name));
+        sheet.Lines.Any(line => line is { IsMember: true, IsRetired: false } && SchemaNote.Names(member, line.Owner, line.Member.Name))
+        || (member.StartsWith(EventContract.Prefix, StringComparison.Ordinal) && sheet.Find(LineKind.Command, member) is not null);
 
     /// <summary>Empty if the user's code throws. The initial values are unknown then.</summary>
     private static ReadOnlySpan<byte> ExportNew(MachineType type)

@@ -11,7 +11,10 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
     public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten)
     {
         Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine, request.Method) : null;
-        WorkKind kind = signature is not null ? WorkKind.Message : request.Kind == RequestKind.Effect ? WorkKind.Effect : WorkKind.Cancellation;
+        WorkKind kind = signature is not null ? WorkKind.Message
+            : request.Kind == RequestKind.Effect ? WorkKind.Effect
+            : request.Kind == RequestKind.Event ? WorkKind.Event
+            : WorkKind.Cancellation;
         var item = new OutboxItem(kind, context.Key, request.Method.Tag, request.Arguments)
         {
             PeerRing = signature is null ? "" : request.To.Ring,

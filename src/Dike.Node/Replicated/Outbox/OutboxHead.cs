@@ -10,7 +10,7 @@ internal sealed class OutboxHead
 
     public long LastSequence { get; set; }
 
-    /// <summary>Whether no effect may run.</summary>
+    /// <summary>Whether no effect and no consumer may run.</summary>
     public bool IsPaused { get; set; }
 
     /// <summary>For each outbox that has sent here, the last sequence that arrived. They never expire, so no repeat is ever too late.</summary>

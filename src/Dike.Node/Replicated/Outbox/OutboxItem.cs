@@ -20,6 +20,9 @@ internal enum WorkKind : byte
 
     /// <summary>Only in a <see cref="CommandOutput"/>: the timers to cancel.</summary>
     Cancellation = 5,
+
+    /// <summary>Likewise: an event for the <see cref="EventLog"/>.</summary>
+    Event = 6,
 }
 
 /// <summary>One piece of a group's pending work.</summary>

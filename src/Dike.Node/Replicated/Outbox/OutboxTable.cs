@@ -84,7 +84,7 @@ internal sealed class OutboxTable
 
     public void Add(OutboxItem item)
     {
-        Invariant.Require(item.Sequence <= Head.LastSequence && item.Kind != WorkKind.Cancellation, $"{item.Kind} {item.Sequence}");
+        Invariant.Require(item.Sequence <= Head.LastSequence && item.Kind < WorkKind.Cancellation, $"{item.Kind} {item.Sequence}");
         ItemList list = ListOf(item);
         list.Add(item);
         if (list == Inbox)

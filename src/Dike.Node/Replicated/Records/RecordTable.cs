@@ -15,7 +15,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     [
         new RevisionRecord(),
         new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
-        new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new StateRecords(),
+        new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new StateRecords(),
     ];
 
     public MachineType Type => type;
@@ -33,6 +33,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     public OutboxTable Outbox { get; } = new();
 
+    public EventLog Events { get; } = new();
+
     public TransactionTable Transactions { get; } = new(type.Contract.Scope);
 
     public RestoreTable Restore { get; set; } = new();
@@ -47,7 +49,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
     public long ScheduledRecords =>
-        Level == 0 ? 0 : (Disk is not null ? 0 : (long)States.Count + Sessions.Idempotency.Count) + Timers.Count + Outbox.Count;
+        Level == 0 ? 0
+        : (Disk is not null ? 0 : (long)States.Count + Sessions.Idempotency.Count) + Timers.Count + Outbox.Count + Events.Retained.Count;
 
     /// <summary>A level that is not higher changes nothing, so its entry may be decided twice.</summary>
     /// <param name="level">The level.</param>

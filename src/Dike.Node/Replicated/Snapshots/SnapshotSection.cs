@@ -48,6 +48,12 @@ internal enum SnapshotSection : ushort
     /// <summary>One item per message, effect and dead letter. Left out where there are none.</summary>
     Outbox = 16,
 
+    /// <summary>Left out of groups that never had an event or a consumer.</summary>
+    FeedHead = 17,
+
+    /// <summary>Left out without events.</summary>
+    Events = 18,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 

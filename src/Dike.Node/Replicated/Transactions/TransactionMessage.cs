@@ -45,6 +45,9 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
             TransactionMessageKind.Acknowledge => new Acknowledge(reader.List(static (ref item) => item.Int64())),
             TransactionMessageKind.GiveUp => new GiveUp(reader.Int64(), reader.String(int.MaxValue)),
             TransactionMessageKind.OutboxOrder => new OrderMessage(OutboxOrder.Read(ref reader)),
+            TransactionMessageKind.ConfigureFeed => new ConfigureFeed(Retention.Read(ref reader), reader.Strings()),
+            TransactionMessageKind.Consumed => new Consumed(reader.String(ConsumerOrder.MaxNameLength), reader.Int64()),
+            TransactionMessageKind.ConsumerOrder => new ConsumerOrderMessage(ConsumerOrder.Read(ref reader)),
             _ => throw new InvalidFrameException($"the message about a transaction is of kind {kind}, which this build does not know"),
         };
         reader.End();

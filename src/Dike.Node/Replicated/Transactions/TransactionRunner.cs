@@ -36,6 +36,9 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         TransactionMessage? message = entry.Method == TransactionPart.Tag ? MessageOf(entry, at.Slot) : null;
         switch (message)
         {
+            case FeedMessage order:
+                int changes = applier.Events.Apply(order) ? 1 : 0;
+                return StoredResult.Done(at.Slot, Payloads.Encode(writer => writer.Int32(changes)));
             case OutboxMessage work:
                 int count = OutboxRules.Apply(work, applier.Outbox, at.Slot);
                 return StoredResult.Done(at.Slot, work is OrderMessage ? Payloads.Encode(writer => writer.Int32(count)) : default);
@@ -105,6 +108,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 return true;
             case FinishPart finish:
                 return Finish(finish, applied, outputs);
+            case FeedMessage feed:
+                return applier.Events.Apply(feed);
             case OutboxMessage work:
                 return OutboxRules.Apply(work, applier.Outbox, slot) > 0;
             default:

@@ -77,7 +77,9 @@ internal sealed class TransactionTable(StateScope scope)
             return false;
         }
 
-        return query.Scan is { Kind: not ScanKind.Replica } ? _prepared.Values.Any(IsInDoubt) : _locks.TryGetValue(PlaceOf(query.Key), out PreparedTransaction? holder) && IsInDoubt(holder);
+        return query.Scan is { IsForKey: false }
+            ? _prepared.Values.Any(IsInDoubt)
+            : _locks.TryGetValue(PlaceOf(query.Key), out PreparedTransaction? holder) && IsInDoubt(holder);
 
         bool IsInDoubt(PreparedTransaction transaction) => !transaction.IsCoordinatedHere && transaction.Slot <= readIndex;
     }

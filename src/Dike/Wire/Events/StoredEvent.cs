@@ -13,7 +13,7 @@ namespace Dike.Wire;
 internal readonly record struct StoredEvent(long Sequence, ulong Salt, long Time, string Key, uint Type, ReadOnlyMemory<byte> Data)
 {
     /// <summary>About how much memory it takes. It decides what is trimmed, so it is part of the format.</summary>
-    public int Bytes => 160 + Data.Length + (sizeof(char) * Key.Length);
+    public int Bytes => 200 + Data.Length + (sizeof(char) * Key.Length);
 
     public Guid Id
     {

@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Feeds one consumer a batch at a time, while this replica leads. It runs ahead of the logged position. Not replicated.</summary>
+internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
+{
+    private const int MaxBatchBytes = 4 << 20;
+
+    private readonly EventLog _log = applier.Events;
+    private EffectAttempt? _attempt;
+    private long _through;
+    private long _logged;
+    private long _dueMs;
+    private int _batchSize = policy.MaxBatchSize;
+
+    public ConsumerPolicy Policy => policy;
+
+    /// <summary>How often the next event has failed in a row.</summary>
+    public int Failures { get; private set; }
+
+    /// <summary>The last of those failures, or null.</summary>
+    public string? Error { get; private set; }
+
+    /// <summary>Whether a batch runs, or the position is yet to be logged.</summary>
+    public bool IsUnderWay => _attempt is not null || _through > _logged;
+
+    /// <summary>The entry that logs the position, or null.</summary>
+    public Consumed? Unlogged => _through > _logged ? new(policy.Name, _through) : null;
+
+    /// <summary>The monotonic time of its next step, or null if it has none.</summary>
+    public long? NextDueMs => IsUnderWay ? 0 : HasWork(policy, applier) ? _dueMs : null;
+
+    public static bool HasWork(ConsumerPolicy policy, Applier applier) => !applier.Outbox.Head.IsPaused
+        && applier.Events.Find(policy.Name) is { State: DikeConsumerState.Running } logged && applier.Events.Retained.HasAfter(logged.Through);
+
+    public void Logged() => _logged = _through;
+
+    public void Advance(long nowMs, GroupOutputs outputs)
+    {
+        // The log is ahead when a term begins, and after an operator's skip.
+        (long logged, bool hasWork) = (_log.Find(policy.Name)?.Through ?? 0, HasWork(policy, applier));
+        if (logged > _through || !hasWork)
+        {
+            Stop(outputs);
+            (_through, _logged, _dueMs, Failures, Error) = (Math.Max(_through, logged), Math.Max(_logged, logged), 0, 0, null);
+        }
+
+        if (hasWork && _attempt is null && _dueMs <= nowMs && _log.Retained.HasAfter(_through))
+        {
+            outputs.Attempts.Add(_attempt = AttemptOf(EventReads.Take(_log.Retained.After(_through), _batchSize, MaxBatchBytes, out _)));
+        }
+    }
+
+    public void Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now)
+    {
+        if (attempt != _attempt)
+        {
+            return;
+        }
+
+        Invariant.Require(attempt.Effect.Sequence > _through, $"a batch up to {attempt.Effect.Sequence} after {_through}");
+        (_attempt, Error) = (null, outcome.Error);
+        if (outcome.Error is null)
+        {
+            (_through, _batchSize, Failures) = (attempt.Effect.Sequence, Math.Min(policy.MaxBatchSize, 2 * _batchSize), 0);
+        }
+        else
+        {
+            // Starting again with one event gets as far as a poisonous one, and ends timeouts of batches that are too large.
+            (_batchSize, _dueMs) = (1, now.MonotonicMs + policy.Effect.DelayMs(++Failures, now.Entropy));
+        }
+    }
+
+    public void Stop(GroupOutputs outputs)
+    {
+        if (_attempt is not null)
+        {
+            outputs.CancelledAttempts.Add(_attempt);
+            _attempt = null;
+        }
+    }
+
+    private EffectAttempt AttemptOf(ImmutableArray<StoredEvent> batch) => new()
+    {
+        Policy = policy.Effect,
+        Effect = new OutboxItem(WorkKind.Event, batch[0].Key, batch[0].Type, default) { EffectId = batch[0].Id, Sequence = batch[^1].Sequence },
+        Number = Failures + 1,
+        GiveUpAtMs = long.MaxValue,
+        Trace = null,
+        Consume = context => policy.ConsumeAsync([.. batch.Select(Decode)], context),
+    };
+
+    /// <summary>Runs off the group's thread, and reads only what never changes.</summary>
+    private DikeEvent Decode(StoredEvent stored)
+    {
+        EventContract type = applier.Contract.FindEvent(stored.Type) ?? throw new InvalidOperationException(
+            $"This build of {applier.Contract.Name} declares no event with the number {stored.Type:x8}.");
+        return stored.ToEvent(applier.Description.Ring, type.Name, type.Decode(stored.Data.Span));
+    }
+}

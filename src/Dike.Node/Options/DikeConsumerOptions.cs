@@ -1,0 +1,17 @@
+namespace Dike.Node;
+
+/// <summary>How a node runs an <see cref="IDikeConsumer"/>.</summary>
+public sealed class DikeConsumerOptions
+{
+    /// <summary>The most events in a batch. 1 to 65,536. Default: 1,000.</summary>
+    public int MaxBatchSize { get; set; } = 1_000;
+
+    /// <summary>How many batches, each of another partition, the node runs at once. 1 or more. Default: 64.</summary>
+    public int MaxConcurrency { get; set; } = 64;
+
+    /// <summary>How long one batch may take. Default: 30 seconds.</summary>
+    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>The wait after a failure starts at 100 ms, and doubles up to this. Default: 30 seconds.</summary>
+    public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(30);
+}

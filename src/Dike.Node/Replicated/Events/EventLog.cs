@@ -1,0 +1,133 @@
+using System.Collections.Immutable;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>A group's retained events and its consumers' positions. Replicated state, changed only while an entry is applied.</summary>
+internal sealed class EventLog
+{
+    private long _logTime;
+    private ulong _seed;
+
+    /// <summary>Only a migration replaces it.</summary>
+    public EventQueue Retained { get; set; } = new();
+
+    /// <summary>The sequence of the last event ever, or 0.</summary>
+    public long Last { get; private set; }
+
+    /// <summary>The sequence of the last event that was dropped, or 0. A reader before it has missed events.</summary>
+    public long Trimmed { get; private set; }
+
+    public Retention Retention { get; private set; }
+
+    public ImmutableArray<ConsumerPosition> Consumers { get; private set; } = [];
+
+    /// <summary>If not, snapshots and backups have nothing of it.</summary>
+    public bool IsUsed => Last > 0 || !Consumers.IsEmpty || Retention != default;
+
+    /// <summary>What consumers keep beyond the retention. It counts towards the outbox's limit.</summary>
+    public long PinnedBytes => Retention == default ? 0 : Math.Max(0, Retained.Bytes - Retention.Bytes);
+
+    /// <summary>The consumer that keeps the most events, or null.</summary>
+    public ConsumerPosition? Slowest { get; private set; }
+
+    public FeedHead Head
+    {
+        get => new(Last, Trimmed, Retention, Consumers);
+        set
+        {
+            (Last, Trimmed, Retention, Consumers) = value;
+            Slowest = Consumers.Where(consumer => consumer.State != DikeConsumerState.Removed).MinBy(consumer => consumer.Through);
+        }
+    }
+
+    public ConsumerPosition? Find(string name)
+    {
+        foreach (ConsumerPosition consumer in Consumers)
+        {
+            if (consumer.Name == name)
+            {
+                return consumer;
+            }
+        }
+
+        return null;
+    }
+
+    /// <inheritdoc cref="OutboxTable.BeginBatch"/>
+    public void BeginBatch(long logTime, ulong seed)
+    {
+        (_logTime, _seed) = (logTime, seed);
+        Trim();
+    }
+
+    /// <summary>
+    /// Sequences follow log time. New events then come after every position, even if the group has lost the end of its log, or other code
+    /// has replayed it and published fewer.
+    /// </summary>
+    public void Commit(OutboxItem draft)
+    {
+        Last = Math.Max(Last + 1, _logTime);
+        Retained.Add(new StoredEvent(Last, _seed, _logTime, draft.Key, draft.Method, draft.Arguments));
+        Trim();
+    }
+
+    /// <summary>A leader's entries may be decided twice or late, and then change nothing.</summary>
+    /// <returns>Whether it has changed something.</returns>
+    public bool Apply(FeedMessage message)
+    {
+        bool hasChanged = message switch
+        {
+            ConfigureFeed settings => Configure(settings),
+            Consumed done => Find(done.Name) is { } consumer && Put(consumer with { Through = Math.Max(consumer.Through, done.Through) }),
+            _ => Obey(((ConsumerOrderMessage)message).Order),
+        };
+        Trim();
+        return hasChanged;
+    }
+
+    private bool Configure(ConfigureFeed settings)
+    {
+        bool differs = Retention != settings.Retention;
+        Retention = settings.Retention;
+        foreach (string name in settings.Consumers)
+        {
+            differs |= Put(Find(name) ?? new(name));
+        }
+
+        return differs;
+    }
+
+    private bool Obey(ConsumerOrder order)
+    {
+        ConsumerPosition? known = Find(order.Name);
+        if (order.Action == ConsumerAction.Skip)
+        {
+            return known is not null && Retained.After(known.Through).FirstOrDefault() is { Sequence: > 0 } next && next.Id == order.Event
+                && Put(known with { Through = next.Sequence });
+        }
+
+        DikeConsumerState state = order.Action == ConsumerAction.Resume ? DikeConsumerState.Running
+            : order.Action == ConsumerAction.Pause && known?.State != DikeConsumerState.Removed ? DikeConsumerState.Paused
+            : DikeConsumerState.Removed;
+        return Put((known ?? new(order.Name)) with { State = state });
+    }
+
+    private bool Put(ConsumerPosition next)
+    {
+        ConsumerPosition? known = Find(next.Name);
+        Invariant.Require(next.Through >= (known?.Through ?? 0), $"{known} goes back to {next.Through}");
+        Head = Head with { Consumers = known is null ? Consumers.Add(next) : Consumers.Replace(known, next) };
+        return next != known;
+    }
+
+    private void Trim()
+    {
+        while (Retained.Count > 0 && Retention != default && Retained[0].Sequence <= (Slowest?.Through ?? Last)
+            && (Retained.Bytes > Retention.Bytes || _logTime - Retained[0].Time > Retention.Ticks))
+        {
+            Trimmed = Retained.RemoveFirst().Sequence;
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Runtime.InteropServices;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Events in the order of their sequences, with an index by key. They join at the end and leave at the front.</summary>
+internal sealed class EventQueue
+{
+    // Chunks stay off the large object heap, and give their memory back as events leave.
+    private const int ChunkLength = 256;
+
+    // Events are numbered from 0 as they join. Each has the number of its key's previous one, or -1.
+    private readonly List<(StoredEvent Event, long Previous)[]> _chunks = [];
+    private readonly Dictionary<string, long> _lastOfKey = new(StringComparer.Ordinal);
+    private long _first;
+
+    public int Count { get; private set; }
+
+    public long Bytes { get; private set; }
+
+    public StoredEvent this[int index] => At(_first + index).Event;
+
+    public void Add(in StoredEvent added)
+    {
+        Invariant.Require(Count == 0 || this[Count - 1].Sequence < added.Sequence, $"event {added.Sequence} is out of order");
+        long number = _first + Count;
+        if (number % ChunkLength == 0)
+        {
+            _chunks.Add(new (StoredEvent, long)[ChunkLength]);
+        }
+
+        ref long last = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastOfKey, added.Key, out bool hasEvents);
+
+        // The events of a key share one string.
+        At(number) = hasEvents ? (added with { Key = At(last).Event.Key }, last) : (added, -1);
+        (last, Count, Bytes) = (number, Count + 1, Bytes + added.Bytes);
+    }
+
+    public StoredEvent RemoveFirst()
+    {
+        StoredEvent removed = this[0];
+        if (_lastOfKey[removed.Key] == _first)
+        {
+            _lastOfKey.Remove(removed.Key);
+        }
+
+        At(_first) = default;
+        (_first, Count, Bytes) = (_first + 1, Count - 1, Bytes - removed.Bytes);
+        if (_first % ChunkLength == 0)
+        {
+            _chunks.RemoveAt(0);
+        }
+
+        Invariant.Require(Count > 0 || (Bytes == 0 && _lastOfKey.Count == 0), $"no events have {Bytes} bytes and {_lastOfKey.Count} keys");
+        return removed;
+    }
+
+    /// <summary>The index of the first event with a greater sequence, or <see cref="Count"/>.</summary>
+    public int IndexAfter(long sequence)
+    {
+        (int low, int high) = (0, Count);
+        while (low < high)
+        {
+            int middle = low + ((high - low) / 2);
+            (low, high) = this[middle].Sequence <= sequence ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    public bool HasAfter(long sequence) => Count > 0 && this[Count - 1].Sequence > sequence;
+
+    /// <summary>Valid until the queue changes.</summary>
+    public IEnumerable<StoredEvent> After(long sequence)
+    {
+        for (int index = IndexAfter(sequence); index < Count; index++)
+        {
+            yield return this[index];
+        }
+    }
+
+    /// <inheritdoc cref="After(long)"/>
+    public IEnumerable<StoredEvent> After(long sequence, string key)
+    {
+        var numbers = new Stack<long>();
+        for (long at = _lastOfKey.GetValueOrDefault(key, -1); at >= _first && At(at).Event.Sequence > sequence; at = At(at).Previous)
+        {
+            numbers.Push(at);
+        }
+
+        return numbers.Select(number => At(number).Event);
+    }
+
+    public StoredEvent[] ToArray() => [.. Enumerable.Range(0, Count).Select(index => this[index])];
+
+    private ref (StoredEvent Event, long Previous) At(long number) =>
+        ref _chunks[(int)((number / ChunkLength) - (_first / ChunkLength))][number % ChunkLength];
+}

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Answers the scans that read a group's <see cref="EventLog"/>.</summary>
+internal sealed class EventReads(Applier applier, Guid cluster)
+{
+    /// <summary>By <see cref="StoredEvent.Bytes"/>. A page ends before it, unless its only event is larger.</summary>
+    private const int PageBytes = 128 << 10;
+
+    private readonly byte[] _group = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{cluster} {applier.Description.Group}"));
+
+    /// <summary>Group numbers are never reused in a cluster, and a group takes each backup once.</summary>
+    private uint Epoch => unchecked((uint)XxHash3.HashToUInt64(_group, (long)applier.Tables.Restore.Id));
+
+    /// <summary>The first events, within both limits, and at least one.</summary>
+    public static ImmutableArray<StoredEvent> Take(IEnumerable<StoredEvent> events, int count, long bytes, out bool hasMore)
+    {
+        ImmutableArray<StoredEvent>.Builder taken = ImmutableArray.CreateBuilder<StoredEvent>();
+        using IEnumerator<StoredEvent> next = events.GetEnumerator();
+        while ((hasMore = next.MoveNext()) && taken.Count < count && ((bytes -= next.Current.Bytes) >= 0 || taken.Count == 0))
+        {
+            taken.Add(next.Current);
+        }
+
+        return taken.DrainToImmutable();
+    }
+
+    public EventPage Read(Call call)
+    {
+        (EventLog log, EventRange range) = (applier.Events, Payloads.Decode(call.Arguments, EventRange.Read));
+        long wanted = range.Origin == FeedOrigin.Position ? range.After.Sequence : range.Origin == FeedOrigin.End ? log.Last : 0;
+        var start = new FeedPosition(Epoch, Math.Clamp(wanted, log.Trimmed, log.Last));
+        if (range.Origin == FeedOrigin.Position && start != range.After)
+        {
+            return new EventPage(start, start.Sequence, log.Last, [], []);
+        }
+
+        IEnumerable<StoredEvent> later = call.Scan!.IsForKey ? log.Retained.After(start.Sequence, call.Key) : log.Retained.After(start.Sequence);
+        ImmutableArray<StoredEvent> events = Take(later, int.MaxValue, PageBytes, out bool hasMore);
+        return new EventPage(start, hasMore ? events[^1].Sequence : log.Last, log.Last, [.. events.DistinctBy(one => one.Type).Select(Of)], events);
+    }
+
+    public StoredResult Run(Call call, long utcTicks)
+    {
+        if (call.Scan!.ReadsEvents)
+        {
+            return StoredResult.Done(applier.Applied, Payloads.Encode(Read(call).Write));
+        }
+
+        StoredResult result = applier.Query(call, utcTicks);
+        return result.Status != CallStatus.Done ? result : StoredResult.Done(applier.Applied, Payloads.Encode(writer =>
+        {
+            writer.Bytes(Payloads.Encode(new FeedPosition(Epoch, applier.Events.Last).Write).Span);
+            writer.Bytes(result.Value.Span);
+        }));
+    }
+
+    private EventLayout Of(StoredEvent one) => applier.Contract.Find(one.Type) is { } method
+        ? new(one.Type, method.Name, Signature.Of(applier.Contract, method).Schema)
+        : new(one.Type, string.Create(CultureInfo.InvariantCulture, $"{EventContract.Prefix}{one.Type:x8}"), "");
+}

@@ -1,0 +1,53 @@
+using Dike.Compatibility;
+using Dike.Migration;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Converts the events that another build has published to the layout of this one. Thread-safe and deterministic.</summary>
+internal sealed class EventMigration(MachineCalls stored, MachineType type)
+{
+    private readonly Dictionary<uint, ValueConverter?> _converters = type.Contract.Events
+        .ToDictionary(known => known.Method.Tag, known => ValueConverter.ForArguments(stored.Schema, type.Schema, known.Method.Name));
+
+    /// <exception cref="MigrationException">That would take a guess, or lose data.</exception>
+    public EventQueue Convert(EventQueue events)
+    {
+        var converted = new EventQueue();
+        foreach (StoredEvent one in events.After(0))
+        {
+            if (Convert(one.Type, one.Key, one.Data) is { } data)
+            {
+                converted.Add(one with { Data = data });
+            }
+        }
+
+        return converted;
+    }
+
+    /// <returns>Null if this build lacks the type, and says that its events may go.</returns>
+    /// <inheritdoc cref="Convert(EventQueue)"/>
+    public ReadOnlyMemory<byte>? Convert(uint tag, string key, ReadOnlyMemory<byte> data)
+    {
+        string method = stored.Find(tag)?.Name ?? FormattableString.Invariant($"{EventContract.Prefix}{tag:x8}");
+        try
+        {
+            if (_converters.TryGetValue(tag, out ValueConverter? converter))
+            {
+                return converter?.Convert(data.Span) ?? data;
+            }
+
+            return type.Schema.Notes(SchemaNote.Removed).Contains(method) ? default(ReadOnlyMemory<byte>?) : throw new MigrationException(
+                $"This build does not declare it. If the type was renamed, write [Publishes<NewType>(Name = \"{NameOf(method)}\")]. "
+                + $"To delete these events, add \"{method}\" to [StateMachine(Removed = [...])], "
+                + $"or for a rollback to Dike:StateMachines:{type.Contract.Name}:DropMembers on every node.");
+        }
+        catch (MigrationException refusal)
+        {
+            throw new MigrationException(
+                $"A retained event {NameOf(method)} of {type.Contract.Name} '{ErrorText.ShortKey(key)}' cannot be migrated. {refusal.Message}");
+        }
+    }
+
+    private static string NameOf(string method) => method[EventContract.Prefix.Length..];
+}

@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Dike.Wire;
+
+namespace Dike.Client;
+
+/// <summary>A page of one partition, and the feed's cursor after any of its sequences.</summary>
+internal sealed record FeedPage(EventPage Page, Func<long, string> CursorAfter);
+
+/// <summary>Reads the undecoded events of a key or a ring. It holds at most one page of each partition, so a slow reader queues no more.</summary>
+/// <param name="shell">The client.</param>
+/// <param name="request">A call of <see cref="Method"/> with the feed's ring, machine, key and timeout.</param>
+/// <param name="isForKey">False if the key does not count.</param>
+internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool isForKey)
+{
+    /// <summary>So many partitions are asked at once by plain calls, which share the client's limit with all others.</summary>
+    private const int Window = 64;
+
+    public static MethodContract Method { get; } = new(0, "Events", IsQuery: true, Consistency.Linearizable, "");
+
+    public FeedCursor Cursors { get; } = new(request.Ring, isForKey ? request.Key : null);
+
+    public string Ring => request.Ring;
+
+    public async Task<string> GetCursorAsync(CancellationToken cancellationToken) =>
+        Cursors.Of([.. (await StartAsync(null, FeedOrigin.End, cancellationToken).ConfigureAwait(false)).Select(page => page.End)]);
+
+    /// <param name="cursor">Null or empty for the oldest events.</param>
+    /// <param name="follows">Whether it waits for new events. Otherwise it ends with those that exist at its start.</param>
+    /// <param name="cancellationToken">Ends the reading.</param>
+    public async IAsyncEnumerable<FeedPage> ReadAsync(string? cursor, bool follows, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var open = new List<(int Partition, long Last, Task<EventPage> Next)>();
+        ImmutableArray<FeedPosition> positions = [];
+        foreach (EventPage first in await StartAsync(cursor, FeedOrigin.Oldest, cancellationToken).ConfigureAwait(false))
+        {
+            open.Add((open.Count, follows ? long.MaxValue : first.Last, Task.FromResult(first)));
+            positions = positions.Add(first.Start);
+        }
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
+        {
+            while (open.Count > 0)
+            {
+                // A partition that was served goes to the end, so that a busy one starves no other.
+                Task<EventPage> ready = await Task.WhenAny(open.Select(one => one.Next)).ConfigureAwait(false);
+                int index = open.FindIndex(one => one.Next == ready);
+                (int partition, long last, _) = open[index];
+                EventPage page = await ready.ConfigureAwait(false);
+                open.RemoveAt(index);
+                ImmutableArray<FeedPosition> before = positions;
+                yield return new FeedPage(page, sequence => Cursors.Of(before.SetItem(partition, page.Start with { Sequence = sequence })));
+
+                positions = positions.SetItem(partition, page.End);
+                if (page.Through < last)
+                {
+                    open.Add((partition, last, AskAsync(partition, EventRange.From(page.End), follows, stop.Token)));
+                }
+            }
+        }
+        finally
+        {
+            await EndAsync(stop, open.Select(one => (Task)one.Next)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static Task EndAsync(CancellationTokenSource stop, IEnumerable<Task> calls)
+    {
+#pragma warning disable CA1849 // CancelAsync would leave the thread of a virtual cluster.
+        stop.Cancel();
+#pragma warning restore CA1849
+        return Task.WhenAll(calls);
+    }
+
+    /// <summary>Asks every partition before any event is given out, so that a bad cursor fails at once, and a new one names them all.</summary>
+    private async Task<List<EventPage>> StartAsync(string? cursor, FeedOrigin origin, CancellationToken cancellationToken)
+    {
+        ImmutableArray<FeedPosition> given = string.IsNullOrEmpty(cursor) ? [] : Cursors.Parse(cursor);
+        int count = isForKey ? 1 : (await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false)).Partitions.Length;
+        if (!given.IsEmpty && given.Length != count)
+        {
+            throw Cursors.Refuse(DikeCursorProblem.Replaced);
+        }
+
+        List<EventPage> pages = [];
+        foreach (int[] partitions in Enumerable.Range(0, count).Chunk(Math.Clamp(shell.Settings.MaxInFlight / 2, 1, Window)))
+        {
+            pages.AddRange(await Task.WhenAll(partitions.Select(FirstAsync)).ConfigureAwait(false));
+        }
+
+        return pages;
+
+        Task<EventPage> FirstAsync(int partition) =>
+            AskAsync(partition, given.IsEmpty ? new EventRange(origin) : EventRange.From(given[partition]), waits: false, cancellationToken);
+    }
+
+    private async Task<EventPage> AskAsync(int partition, EventRange range, bool waits, CancellationToken cancellationToken)
+    {
+        KeyedRequest call = request with
+        {
+            Arguments = Payloads.Encode(range.Write),
+            Aim = isForKey ? new Aim(new Scan(ScanKind.KeyEvents), null, null) : new Aim(new Scan(ScanKind.PartitionEvents), partition, null),
+            Consistency = Consistency.Linearizable,
+            Schema = null,
+        };
+        var answer = (CallResult)await shell.CallAsync(call, cancellationToken).ConfigureAwait(false);
+        EventPage page = Payloads.Decode(answer.Value, EventPage.Read);
+        return range.Origin != FeedOrigin.Position || page.Start == range.After ? page : throw Cursors.Refuse(
+            page.Start.Epoch == range.After.Epoch && page.Start.Sequence > range.After.Sequence
+                ? DikeCursorProblem.Expired
+                : DikeCursorProblem.Replaced);
+    }
+}
