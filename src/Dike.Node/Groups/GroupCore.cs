@@ -110,6 +110,8 @@ internal sealed class GroupCore
 
     public OutboxDriver Outbox { get; }
 
+    public Watches Watches => _reader.Watches;
+
     /// <summary>Whether this leader needs a turn to log the group's first revision.</summary>
     public bool OwesRevision => IsLeader && _proposer.Revisions.IsOverdue;
 
@@ -451,6 +453,7 @@ internal sealed class GroupCore
         Enter(now);
         _turn.End(now, outputs, runsTimers);
         _progress.EndTurn(outputs);
+        _reader.ServeWatches(now, outputs);
         if (!outputs.AppliesLater && !outputs.NeedsShard)
         {
             long unapplied = Deploy.IsWaiting ? 0 : Decided.Value - Applied.Value;

@@ -66,11 +66,13 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
     {
         ["Timeout"] = Time(value => client.Timeout = value),
         ["MaxInFlight"] = Number(value => client.MaxInFlight = value),
+        ["MaxWatches"] = Number(value => client.MaxWatches = value),
     });
 
     private void ReadLimits(IConfigurationSection section, LimitOptions limits) => ReadSettings(section, new()
     {
         ["MaxInFlight"] = Number(value => limits.MaxInFlight = value),
+        ["MaxWatches"] = Number(value => limits.MaxWatches = value),
         ["MaxNodeInFlightBytes"] = Size(value => limits.MaxNodeInFlightBytes = value),
         ["MaxConnectionInFlightBytes"] = Size(value => limits.MaxConnectionInFlightBytes = value),
         ["MaxFrameBytes"] = Size(value => limits.MaxFrameBytes = value),

@@ -19,6 +19,7 @@ internal static class NodeGauges
         Create("dike.memory.used", "By", "The process's heap after its last garbage collection.", node => node.Heap?.Used);
         Create("dike.memory.limit", "By", "The process's heap limit.", node => node.Heap?.Limit);
         Create("dike.idempotency.usage", "%", "The fullest idempotency table that the node leads.", node => node.Replicas?.Idempotency.Percent);
+        Create("dike.watches.active", "{watch}", "Watches and event readers that wait on the node.", node => node.Watches);
         Create("dike.moves.active", "{move}", "Groups of the cluster that are changing their members.", node => node.Moves);
         Create("dike.certificate.time_left", "s", "Time until the node's certificate or one of its CAs expires.", SecondsLeft);
         CreateByRing("dike.outbox.messages", "{message}", "Messages that are not delivered, or have not run.", ring => ring.Messages);

@@ -28,6 +28,8 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
 
     public IHeap? Heap => runtime.Parts.Options.Platform.Heap;
 
+    public int Watches => runtime.Parts.Queue.Polls.Weight;
+
     public int Moves => runtime.Parts.Maps.Current?.Layout.Groups.Count(group => !group.Next.IsEmpty) ?? 0;
 
     /// <summary>Null if the volume does not answer.</summary>

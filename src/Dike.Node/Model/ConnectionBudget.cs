@@ -29,6 +29,9 @@ internal sealed class ConnectionBudget(long maxBytes)
     /// <summary>Whether the client must read some answers before more of its queries run.</summary>
     public bool IsCongested => TurnAnswerBytes + QueuedAnswerBytes() >= MaxUnsentBytes;
 
+    /// <summary>The same for its polls. They stop at half, so that a burst of them leaves room for queries.</summary>
+    public bool HoldsPolls => TurnAnswerBytes + QueuedAnswerBytes() >= MaxUnsentBytes / 2;
+
     /// <summary>Why one more command has no room, or null. Of the shard.</summary>
     public string? Limit(int bytes) => Commands.HasRoomFor(bytes) ? null : Refuse("Commands", "on this node", Commands.Bytes, bytes);
 

@@ -18,6 +18,9 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
             case Call call:
                 OnCall(sink, call);
                 break;
+            case CancelPoll cancel:
+                OnCancel(sink, cancel.Correlation);
+                break;
             case GetRoutes ask:
                 sink.Answer(new Routes(ask.Correlation, routes()));
                 break;
@@ -56,10 +59,20 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
     private void OnCall(IAnswerSink sink, Call call)
     {
         NodeMetrics.Calls.Add(1);
-        var ticket = new CallTicket(sink, call.Correlation) { Budget = sink.Budget };
-        if (queue.PostCall(new CallReceived(ticket, call)) is { } limit)
+        CallTicket? admitted = call.Poll is null ? new CallTicket(sink, call.Correlation) { Budget = sink.Budget } : queue.Polls.Admit(sink, call);
+        if (admitted is { } ticket && queue.PostCall(new CallReceived(ticket, call)) is { } limit)
         {
             Dispatch.Answer(ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
         }
+    }
+
+    private void OnCancel(IAnswerSink sink, long correlation)
+    {
+        if (queue.Polls.Cancel(sink, correlation) is { } canceled)
+        {
+            queue.PostQuietly(canceled);
+        }
+
+        sink.Answer(new CallResult(correlation, CallStatus.Expired, Outcome.NotApplied, 0, "", "", default));
     }
 }

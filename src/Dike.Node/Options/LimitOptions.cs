@@ -7,6 +7,12 @@ public sealed class LimitOptions
     public int MaxInFlight { get; set; } = 65_536;
 
     /// <summary>
+    /// The number of waiting watches and event readers at which this node refuses new ones. Running ones, such as those of a failed node, may
+    /// bring it to twice that. A watch counts once more for each KiB of its arguments. 1 to 1,048,576. Default: 65,536.
+    /// </summary>
+    public int MaxWatches { get; set; } = 65_536;
+
+    /// <summary>
     /// The most bytes of arguments of commands of all groups that may wait for a slot or a decision at once, unless a single command has more; more are refused as overloaded. One group may hold
     /// 64 MiB of them. 1 MiB to 1 GiB. Default: 128 MiB, or a sixteenth of the heap limit if that is less.
     /// </summary>

@@ -1,3 +1,5 @@
+using Dike.Client;
+
 namespace Dike.Node;
 
 /// <summary>Deadlines and limits of a node's own client, <see cref="DikeNode.Client"/>.</summary>
@@ -8,4 +10,7 @@ public sealed class NodeClientOptions
 
     /// <summary>The most calls that may wait for their answers at once. 1 to 1,048,576. Default: 4096.</summary>
     public int MaxInFlight { get; set; } = 4096;
+
+    /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
+    public int MaxWatches { get; set; } = WatchLimit.Default;
 }

@@ -130,7 +130,9 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
     {
         const int LargestFrame = 256 << 20;
         Range("Dike:Client:MaxInFlight", options.Client.MaxInFlight, 1, 1 << 20);
+        Range("Dike:Client:MaxWatches", options.Client.MaxWatches, 1, 1 << 20);
         Range("Dike:Limits:MaxInFlight", limits.MaxInFlight, 1, 1 << 20);
+        Range("Dike:Limits:MaxWatches", limits.MaxWatches, 1, 1 << 20);
         Range("Dike:Limits:MaxNodeInFlightBytes", limits.MaxNodeInFlightBytes, 1 << 20, 1 << 30);
         Range("Dike:Limits:MaxConnectionInFlightBytes", limits.MaxConnectionInFlightBytes, 1 << 20, 1 << 30);
         int contracts = Encoding.UTF8.GetByteCount(options.StateMachines.Contracts);

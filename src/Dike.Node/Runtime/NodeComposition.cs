@@ -42,6 +42,7 @@ internal static class NodeComposition
             Scaling = host.Scaling,
             Features = host.Features,
             RestoreGate = new(options.Cluster.WaitForRestore),
+            Polls = host.Queue.Polls,
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,

@@ -48,7 +48,7 @@ internal sealed class NodeParts
             Platform = options.Platform,
         };
         Local.Roster = files.Membership is { } known ? Read(Roster.DocumentName, () => new Roster(files.Directory, known, files.Identity)) : null;
-        Queue = new ShardQueue(options.Limits.MaxInFlight, options.Platform.Budgets.QueuedCalls);
+        Queue = new ShardQueue(options.Limits.MaxInFlight, options.Platform.Budgets.QueuedCalls) { Polls = new(options.Limits.MaxWatches) };
         Routes = routes;
         Maps = new MapStore(files.Directory);
         Read(MapStore.DocumentName, () => Maps.Load(path => NodeLog.DocumentIgnored(Logger, files.Identity.Name, path)));

@@ -25,6 +25,7 @@ internal static class OwnClients
         var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
         {
             ClusterId = clusterId,
+            MaxWatches = options.Client.MaxWatches,
             WaitsLong = waitsLong,
             Tls = () => options.Certificates,
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],

@@ -10,7 +10,7 @@ internal static class AccessRules
     /// <summary>Null for a kind without a rule, which a test forbids.</summary>
     public static DikeRole? RoleFor(FrameKind kind) => kind switch
     {
-        FrameKind.Hello or FrameKind.Call or FrameKind.GetRoutes => DikeRole.Client,
+        FrameKind.Hello or FrameKind.Call or FrameKind.CancelPoll or FrameKind.GetRoutes => DikeRole.Client,
 
         FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus or FrameKind.ListOutbox => DikeRole.Admin,
         FrameKind.BackupCall or FrameKind.ListTransactions or FrameKind.ClusterOrder or FrameKind.ReadEvidence => DikeRole.Admin,

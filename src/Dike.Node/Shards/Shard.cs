@@ -200,6 +200,9 @@ internal sealed class Shard
             case GroupInput about:
                 OnGroupInput(about is GroupCallEnded ended ? DeletedRings.Settle(_control.Map, ended) : about, shared);
                 break;
+            case PollCanceled canceled:
+                Cancel(canceled, shared);
+                break;
             case OwnerGone gone:
                 Abandon(gone.Owner, shared);
                 break;
@@ -291,6 +294,19 @@ internal sealed class Shard
 
         _comparisons.Abandon(owner);
         _orders.Abandon(owner);
+        foreach (PollCanceled canceled in _setup.Polls?.CancelAll(owner) ?? [])
+        {
+            Cancel(canceled, now);
+        }
+    }
+
+    private void Cancel(PollCanceled poll, in Moment now)
+    {
+        // The polls of a blocked group are answered already.
+        if (_groups.Find(poll.Group) is { IsBlocked: false } host)
+        {
+            host.Step(static (core, ticket, _, outputs) => core.Watches.Cancel(ticket, outputs), poll.Ticket, now);
+        }
     }
 
     private void OnCall(CallReceived input, in Moment now)

@@ -34,6 +34,8 @@ internal sealed record StateCheckAnswered(int Member, long Link, StateCheckAnswe
 
 internal sealed record CallReceived(CallTicket Ticket, Call Call) : ShardInput;
 
+internal sealed record PollCanceled(int Group, CallTicket Ticket) : ShardInput;
+
 internal sealed record ComparisonAsked(IAnswerSink Sink, CompareReplicas Request) : ShardInput;
 
 /// <summary>An operator wants something of a slot.</summary>

@@ -32,6 +32,9 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
     /// <summary>Told by <see cref="Wake"/>, for a loop that has no thread to wait with.</summary>
     public Action? OnWake { get; set; }
 
+    /// <summary>Bounds polls, here and in their groups.</summary>
+    public OpenPolls Polls { get; init; } = new(maxCalls);
+
     /// <summary>Whether anything waits.</summary>
     public bool HasInputs
     {
@@ -109,6 +112,12 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
         long bytes = call.Call.Arguments.Length + ((long)call.Call.Key.Length * sizeof(char));
         lock (_gate)
         {
+            if (call.Call.Poll is not null && !_isEnded)
+            {
+                _waiting.Add(call);
+                return null;
+            }
+
             string? limit = _isEnded ? CallResult.NodeStops
                 : _calls >= maxCalls ? $"{_calls} calls wait for the next turn of this node, which is the limit Dike:Limits:MaxInFlight."
                 : _calls > 0 && _callBytes + bytes > maxCallBytes ? $"Calls that wait for the next turn of this node hold {_callBytes} bytes, and {bytes} more would pass the limit of {maxCallBytes}."

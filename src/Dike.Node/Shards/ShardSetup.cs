@@ -32,6 +32,9 @@ internal sealed record ShardSetup
 
     public required RestoreGate RestoreGate { get; init; }
 
+    /// <summary>Null where a shard runs without a queue.</summary>
+    public OpenPolls? Polls { get; init; }
+
     public required GroupOptions GroupOptions { get; init; }
 
     /// <summary>Null where the heap is not watched.</summary>

@@ -187,7 +187,7 @@ internal sealed class ClusterPump : IAsyncDisposable
         // A deferred reply waits for the test's next command, and a delegate for real time: neither may see its deadline rush by.
         // But the reply may come from a message or a retried effect, so those get up to half of that deadline at full speed.
         int calls = _shell.Pending;
-        TimeSpan pause = calls == 0 ? Timeout.InfiniteTimeSpan
+        TimeSpan pause = calls == 0 ? PauseWithoutCalls()
             : _cluster.RunsDelegates ? Slice
             : calls <= _cluster.Replicas.Sum(replica => replica.View.Answers) ? (Hurries(now) ? TimeSpan.Zero : Slice)
             : now >= _graceAt ? Grace
@@ -202,6 +202,9 @@ internal sealed class ClusterPump : IAsyncDisposable
         _runUntil = pause == Slice ? now + Slice : now;
         return true;
     }
+
+    /// <summary>A watch in the background must not move the clock. A test that stays silent awaits it, and then time passes as it really does.</summary>
+    private TimeSpan PauseWithoutCalls() => _shell.Watching == 0 ? Timeout.InfiniteTimeSpan : _graceAt == TimeSpan.MaxValue ? Slice : Grace;
 
     private bool Hurries(TimeSpan now) => now < _hurryUntil && _cluster.UntilOutboxWork < _hurryUntil - now;
 

@@ -147,7 +147,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     {
         var settings = new ClientSettings(
             [.. Settings.Cluster.Seeds], Settings.Client.Timeout, Settings.Client.MaxInFlight, Settings.Limits.MaxInternalFrameBytes,
-            Settings.Cluster.Name);
+            Settings.Cluster.Name)
+        {
+            MaxWatches = Settings.Client.MaxWatches,
+        };
         return new ClientShell(settings, _problems.CreateLogger<DikeClient>(), process) { OnCall = onCall };
     }
 

@@ -7,7 +7,7 @@ namespace Dike.Client;
 /// <summary>
 /// All calls from their beginning to their end: places them, sends them, reads their answers, tries again, ends them.
 /// Always holds: a call is either in flight on one link or in the waiting list; a command keeps its id through all retries; every call ends exactly once,
-/// at its deadline at the latest. Owned by <see cref="ClientCore"/>.
+/// at its deadline at the latest, unless it is a poll that awaits a change. Owned by <see cref="ClientCore"/>.
 /// </summary>
 internal sealed class CallFlow(
     ClientSettings settings,
@@ -20,29 +20,31 @@ internal sealed class CallFlow(
     Alarm alarm)
 {
     private readonly CallPlacer _placer = new(settings, routes, links);
-    private readonly Dictionary<long, PendingCall> _calls = [];
+    private readonly CallTable _calls = new();
     private readonly Dictionary<long, PendingCall> _inFlight = [];
     private readonly HashSet<PendingCall> _waiting = [];
 
-    public int Count => _calls.Count;
+    public int Count => _calls.Plain + _calls.Polls - Watching;
+
+    public int Watching => _calls.Watching;
 
     public void Begin(long id, CallRequest request, TimeSpan now)
     {
-        if (_calls.Count >= settings.MaxInFlight)
+        if (_calls.Plain >= settings.MaxInFlight && request.Poll is null)
         {
             shell.Complete(id, null, Fail.TooManyInFlight(request, settings.MaxInFlight));
             return;
         }
 
-        var call = new PendingCall(id, request, now + request.Timeout);
-        _calls.Add(id, call);
+        var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero));
+        _calls.Add(call);
         alarm.Set(call.Deadline);
         Place(call, now);
     }
 
     public void Cancel(long callId, CancellationToken cancellationToken)
     {
-        if (_calls.TryGetValue(callId, out PendingCall? call))
+        if (_calls.Find(callId) is { } call)
         {
             LoseSightOf(call);
             End(call, null, Fail.Canceled(call, cancellationToken));
@@ -51,7 +53,7 @@ internal sealed class CallFlow(
 
     public void CancelAll()
     {
-        foreach (long callId in _calls.Keys.ToArray())
+        foreach (long callId in _calls.Ids())
         {
             Cancel(callId, CancellationToken.None);
         }
@@ -75,6 +77,13 @@ internal sealed class CallFlow(
 
         _inFlight.Remove(correlation);
         call.Answered();
+        if (call.Request.AwaitsChange && answer is CallResult { Status: CallStatus.Done, Code: Poll.UnchangedCode })
+        {
+            routes.LearnLeader(call.Group, link.NodeName!);
+            Renew(call, now);
+            return true;
+        }
+
         if (answer is CallResult { Status: CallStatus.SessionExpired, Value.Length: sizeof(long) } expired)
         {
             sessions.OnRefused(call.Group, BinaryPrimitives.ReadInt64LittleEndian(expired.Value.Span), now);
@@ -152,12 +161,18 @@ internal sealed class CallFlow(
 
     public void EndOverdue(TimeSpan now)
     {
-        foreach (PendingCall call in _calls.Values.Where(call => call.Deadline <= now).ToArray())
+        foreach (PendingCall call in _calls.Overdue(now))
         {
             bool isUnanswered = call.Link is not null;
             LoseSightOf(call);
             IReadOnlyList<string> members = _placer.MembersFor(call.Request);
             bool isTransient = MayPass(call, members);
+            if (call.Request.AwaitsChange && isTransient && _placer.IfRingIsGone(call, members) is null)
+            {
+                Renew(call, now);
+                continue;
+            }
+
             Exception error = isUnanswered || call.MayBeApplied
                 ? Fail.TimedOut(call, isTransient)
                 : _placer.IfRingIsGone(call, members) ?? Fail.Unavailable(call, members, links, routes, isTransient);
@@ -168,11 +183,7 @@ internal sealed class CallFlow(
     /// <summary>Sets when the next call is due.</summary>
     public void SetDue(TimeSpan now)
     {
-        foreach (PendingCall call in _calls.Values)
-        {
-            alarm.Set(call.Deadline);
-        }
-
+        _calls.SetDue(alarm);
         foreach (PendingCall call in _waiting)
         {
             alarm.SetIfAhead(call.NotBefore, now);
@@ -182,6 +193,14 @@ internal sealed class CallFlow(
     /// <summary>Whether a retry of an overdue call may succeed. One unreadable answer may have been that of another call.</summary>
     private bool MayPass(PendingCall call, IReadOnlyList<string> members) =>
         !links.AreAllRefused && call.UnreadableAnswers < 2 && call.Halted?.IsSupersetOf(members) != true;
+
+    /// <summary>Starts a poll over, unnoticed by its caller.</summary>
+    private void Renew(PendingCall poll, TimeSpan now)
+    {
+        _calls.Remove(poll);
+        _waiting.Remove(poll);
+        Begin(poll.Id, poll.Request, now);
+    }
 
     private void TryAgain(PendingCall call, NodeLink link, Verdict verdict, TimeSpan now)
     {
@@ -222,7 +241,7 @@ internal sealed class CallFlow(
 
     private void Place(PendingCall call, TimeSpan now)
     {
-        WireFormat.Require(call.Link is null && _calls.ContainsKey(call.Id));
+        WireFormat.Require(call.Link is null && _calls.Find(call.Id) == call);
         call.WaitsForRoutes = false;
         while (call.NotBefore <= now)
         {
@@ -263,7 +282,9 @@ internal sealed class CallFlow(
     private void Pause(PendingCall call, TimeSpan now)
     {
         call.StartRound();
-        call.NotBefore = now + links.Pause(Math.Min(call.Rounds - 1, 3));
+        call.NotBefore = call.Request.Poll is null
+            ? now + links.Pause(Math.Min(call.Rounds - 1, 3))
+            : PollTimes.RoundUp(now + links.Pause(Math.Min(call.Rounds - 1, 5)));
         _waiting.Add(call);
         alarm.Set(call.NotBefore);
     }
@@ -308,6 +329,13 @@ internal sealed class CallFlow(
         if (link.Protocol < Protocols.Extras && call.Request.HasIdempotencyKey)
         {
             call.Tried(link.NodeName!, "its release has no idempotency keys, so upgrade it");
+            call.Hint = null;
+            return false;
+        }
+
+        if (link.Protocol < Protocols.Polls && call.Request is { Poll: not null } or KeyedRequest { Aim.Scan.Kind: > ScanKind.Replica })
+        {
+            call.Tried(link.NodeName!, "its release has no watches or events, so upgrade it");
             call.Hint = null;
             return false;
         }
@@ -403,7 +431,7 @@ internal sealed class CallFlow(
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
-            Extras = protocol < Protocols.Extras ? null : keyed.Extras,
+            Extras = protocol < Protocols.Extras ? null : PollTimes.ExtrasOf(keyed, timeoutMs),
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
@@ -422,6 +450,12 @@ internal sealed class CallFlow(
     {
         if (call.Link is not null)
         {
+            if (call.Request.Poll is not null && call.Link.State == LinkState.Ready)
+            {
+                // If this is lost, the node drops the poll when its wait ends.
+                shell.Send(call.Link.Id, new CancelPoll(call.Correlation));
+            }
+
             _inFlight.Remove(call.Correlation);
             call.LoseSight();
         }
@@ -430,7 +464,7 @@ internal sealed class CallFlow(
     private void End(PendingCall call, Frame? reply, Exception? error)
     {
         WireFormat.Require(call.Link is null);
-        bool isKnown = _calls.Remove(call.Id);
+        bool isKnown = _calls.Remove(call);
         WireFormat.Require(isKnown);
         if (_waiting.Count > 0)
         {

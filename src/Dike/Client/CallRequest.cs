@@ -17,6 +17,11 @@ internal abstract record CallRequest
 
     public virtual bool HasIdempotencyKey => false;
 
+    public Poll? Poll => (this as KeyedRequest)?.Extras?.Poll;
+
+    /// <summary>Whether it is a poll that starts over at its deadline.</summary>
+    public bool AwaitsChange => Poll is { IsFirst: false };
+
     /// <summary>The outcome if this call has no effect. An earlier call under a supplied id or key may have been applied.</summary>
     public Outcome OutcomeIfUnsent => SuppliedId == CommandId.None && !HasIdempotencyKey ? Outcome.NotApplied : Outcome.Unknown;
 }

@@ -31,8 +31,11 @@ internal sealed class ClientCore
     /// <summary>When <see cref="Tick"/> should be called at the latest.</summary>
     public TimeSpan Due => _alarm.Due;
 
-    /// <summary>Calls that have not ended.</summary>
+    /// <summary>Calls that have not ended, without <see cref="Watching"/>.</summary>
     public int Count => _calls.Count;
+
+    /// <inheritdoc cref="CallTable.Watching"/>
+    public int Watching => _calls.Watching;
 
     /// <summary>A ring as the newest routing table has it, or null.</summary>
     public RingRoute? Ring(string name) => _routes.Ring(name);
@@ -191,7 +194,10 @@ internal sealed class ClientCore
             case LinkAction.Probe:
                 // Any frame is a sign of life; this one every node answers at once, however long the commands take that it works on.
                 link.ProbedAt = now;
-                _shell.Send(link.Id, new GetRoutes(_correlations.Next()));
+
+                // Idle watches cause a probe every second, and a routing table is too large for that.
+                bool isBrief = Watching > 0 && link.Protocol >= Protocols.Polls;
+                _shell.Send(link.Id, isBrief ? new CancelPoll(_correlations.Next()) : new GetRoutes(_correlations.Next()));
                 break;
             case LinkAction.Cut:
                 Cut(link, now, link.State == LinkState.Greeting ? "no answer to the greeting" : "no sign of life");

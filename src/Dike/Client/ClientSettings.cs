@@ -12,6 +12,8 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 {
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
+    public int MaxWatches { get; init; } = WatchLimit.Default;
+
     /// <summary>The only cluster to talk to; empty as long as it is not known, and then the first node that answers decides.</summary>
     public Func<Guid> ClusterId { get; init; } = static () => Guid.Empty;
 
@@ -44,6 +46,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         TlsContext? tls = options.Tls.IsEnabled ? LoadTls(options) : null;
         return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
         {
+            MaxWatches = options.MaxWatches,
             Tls = () => tls,
             OwnedTls = tls,
             Token = options.Token,
@@ -82,6 +85,11 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         if (options.MaxInFlight is < 1 or > 1 << 20)
         {
             yield return Fail.BadOption("MaxInFlight", options.MaxInFlight, "give 1 to 1048576");
+        }
+
+        if (options.MaxWatches is < 1 or > 1 << 20)
+        {
+            yield return Fail.BadOption("MaxWatches", options.MaxWatches, "give 1 to 1048576");
         }
 
         if (options.MaxFrameBytes is < FrameHeader.MinMaxFrameBytes or > FrameHeader.MaxMaxFrameBytes)

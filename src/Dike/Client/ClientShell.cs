@@ -36,6 +36,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         _platform = platform;
         _pending = new PendingCalls(platform.Resume);
         Settings = settings;
+        Watches = new WatchLimit(settings.MaxWatches);
         _logger = new PlainTextLogger(logger);
         _time = time;
         _startedAt = time.GetTimestamp();
@@ -50,7 +51,21 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     public ILogger Logger => _logger;
 
-    /// <summary>Calls that have not ended.</summary>
+    public WatchLimit Watches { get; }
+
+    /// <inheritdoc cref="ClientCore.Watching"/>
+    public int Watching
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _core.Watching;
+            }
+        }
+    }
+
+    /// <inheritdoc cref="ClientCore.Count"/>
     public int Pending
     {
         get

@@ -6,6 +6,12 @@ public sealed record DikeCallOptions
     /// <summary>How long to wait at most; the smaller of this and the client's timeout counts. Greater than zero. Default: the client's.</summary>
     public TimeSpan? Timeout { get; init; }
 
+    /// <summary>
+    /// Replaces the client's timeout for this call or transaction, so that it can wait longer, as for a deferred reply. <see cref="Timeout"/>
+    /// still shortens it. Greater than zero, at most one hour. Default: the client's timeout.
+    /// </summary>
+    public TimeSpan? MaxWait { get; init; }
+
     /// <summary>What queries may be answered from. Default: what the query's attribute says.</summary>
     public Consistency? Consistency { get; init; }
 

@@ -1,3 +1,4 @@
+using Dike.Client;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -14,6 +15,9 @@ public sealed class DikeClientOptions
 
     /// <summary>The most calls in flight; further ones fail with <see cref="DikeOverloadedException"/> at once. 1 to 1,048,576. Default: 4096.</summary>
     public int MaxInFlight { get; set; } = 4096;
+
+    /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
+    public int MaxWatches { get; set; } = WatchLimit.Default;
 
     /// <summary>The largest frame sent or accepted, in bytes; a call with its arguments must fit. 1 KiB to 256 MiB. Default: 16 MiB.</summary>
     public int MaxFrameBytes { get; set; } = 16 << 20;

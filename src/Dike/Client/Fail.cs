@@ -49,6 +49,11 @@ internal static class Fail
         RetryAfter,
         request.OutcomeIfUnsent);
 
+    public static DikeOverloadedException TooManyWatches(int limit) => new(
+        $"This client has {limit} open watches and event feeds, which is its limit. Nothing was sent. End some, or raise the client's MaxWatches.",
+        CommandId.None,
+        TimeSpan.FromSeconds(1));
+
     public static DikeOverloadedException NodeFull(PendingCall call, string message, NodeLink link, TimeSpan wait) => new(
         $"{Name(call)} was refused by node '{link.NodeName}'{Detail(message)}. "
         + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {Math.Ceiling(wait.TotalSeconds)} s.",

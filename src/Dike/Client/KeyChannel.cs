@@ -31,6 +31,11 @@ internal sealed class KeyChannel : ICallChannel
             throw new ArgumentOutOfRangeException(nameof(options), timeout, "DikeCallOptions.Timeout must be greater than zero.");
         }
 
+        if (options?.MaxWait is TimeSpan wait && (wait <= TimeSpan.Zero || wait > ClientSettings.MaxTimeout))
+        {
+            throw new ArgumentOutOfRangeException(nameof(options), wait, "DikeCallOptions.MaxWait must be greater than zero and at most one hour.");
+        }
+
         if (options?.CommandId is CommandId id && (id.Sequence == 0 || id.SessionStart < 0))
         {
             throw Fail.BadCommandId(id, nameof(options));
@@ -50,7 +55,8 @@ internal sealed class KeyChannel : ICallChannel
         _machine = machine;
         _key = key;
         _ring = options?.Ring ?? machine.Name;
-        _timeout = options?.Timeout < shell.Settings.Timeout ? options.Timeout.Value : shell.Settings.Timeout;
+        TimeSpan longest = options?.MaxWait ?? shell.Settings.Timeout;
+        _timeout = options?.Timeout < longest ? options.Timeout.Value : longest;
         _options = options;
         _nextCommandId = options is { IdempotencyKey: null } ? options.CommandId : null;
     }
@@ -102,7 +108,7 @@ internal sealed class KeyChannel : ICallChannel
         CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
         return new KeyedRequest(_ring, _machine.Name, method, _options?.Consistency ?? method.Consistency, _key, arguments, userId)
         {
-            Timeout = _shell.Settings.WaitsLong?.Invoke() == true && _options?.Timeout is null ? ClientSettings.MaxTimeout : _timeout,
+            Timeout = _shell.Settings.WaitsLong?.Invoke() == true && (_options?.Timeout ?? _options?.MaxWait) is null ? ClientSettings.MaxTimeout : _timeout,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
             Extras = _options?.IdempotencyKey is { } key && !method.IsQuery ? new CallExtras { IdempotencyKey = key } : null,
             Schema = _machine.Sheet is null ? null : _machine.Schema,
@@ -118,6 +124,18 @@ internal sealed class KeyChannel : ICallChannel
 
     public Task CallAsync<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, CancellationToken cancellationToken) =>
         SendAsync(method, arguments, encode, new FrameCaller(), cancellationToken);
+
+    public IAsyncEnumerable<TResult> WatchAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(method);
+        ArgumentNullException.ThrowIfNull(encode);
+        ArgumentNullException.ThrowIfNull(decode);
+        KeyedRequest request = method.IsQuery
+            ? RequestOf(method, EncodeArguments(method, arguments, encode, _machine.HasPackables))
+            : throw new ArgumentException($"{_machine.Name}.{method.Name} is a command. Only queries can be watched.", nameof(method));
+        return LongPoll.WatchAsync(_shell, request, value => DecodeValue(method, value.Span, decode, _machine.HasPackables), cancellationToken);
+    }
 
     private Task<TResult> SendAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Caller<TResult> caller, CancellationToken cancellationToken)

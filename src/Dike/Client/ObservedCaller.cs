@@ -27,10 +27,10 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
 
     private TagList Tags => new() { { Instrumentation.RingTag, ring }, { "dike.operation", operation } };
 
-    /// <summary>Leaves out administration and the calls between groups. Adds the span's context to the request.</summary>
+    /// <summary>Leaves out administration, polls and the calls between groups. Adds the span's context to the request.</summary>
     public static ICaller Wrap(ICaller caller, ref CallRequest request, TimeProvider time)
     {
-        if (request is not KeyedRequest { TakesRefusals: false } keyed)
+        if (request is not KeyedRequest { TakesRefusals: false, Poll: null } keyed)
         {
             return caller;
         }

@@ -29,6 +29,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         var own = new DikeCallOptions
         {
             Timeout = options?.Timeout,
+            MaxWait = options?.MaxWait,
             CommandId = options?.CommandId,
             IdempotencyKey = options?.IdempotencyKey,
             Ring = ring ?? options?.Ring,

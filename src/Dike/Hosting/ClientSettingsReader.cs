@@ -56,6 +56,7 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         ["ClusterName"] = Text(value => options.ClusterName = value),
         ["Timeout"] = Time(value => options.Timeout = value),
         ["MaxInFlight"] = Number(value => options.MaxInFlight = value),
+        ["MaxWatches"] = Number(value => options.MaxWatches = value),
         ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),
         ["Token"] = Text(value => options.Token = value),
         ["Tls"] = tls => ReadSettings(tls, TlsSettings(options.Tls)),

@@ -40,6 +40,8 @@ internal sealed record Call(
 
     public CallExtras? Extras { get; init; }
 
+    public Poll? Poll => Extras?.Poll;
+
     public static Call Read(ref WireReader reader) => new(
         reader.Int64(),
         reader.Int32(),

@@ -12,6 +12,7 @@ internal sealed record CallExtras
     private const byte KeyFlag = 1;
     private const byte ClaimFlag = 2;
     private const byte TraceFlag = 4;
+    private const byte PollFlag = 8;
     private const int TraceIdBytes = 16;
     private const int IdBytes = TraceIdBytes + 8;
     private const int MaxTraceStateBytes = 512;
@@ -29,8 +30,11 @@ internal sealed record CallExtras
     /// <summary>The caller's span, or default. Needs <see cref="Protocols.Extras"/>.</summary>
     public ActivityContext Trace { get; init; }
 
+    /// <summary>Needs <see cref="Protocols.Polls"/>.</summary>
+    public Poll? Poll { get; init; }
+
     /// <summary>The most that it adds to a call.</summary>
-    public int Bytes => (Scan?.Bytes ?? 0)
+    public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes)
         + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
         + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
 
@@ -46,7 +50,7 @@ internal sealed record CallExtras
         }
 
         byte flags = reader.Byte();
-        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag))
+        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag | PollFlag))
         {
             throw new InvalidFrameException($"the flags {flags} at its end are unknown");
         }
@@ -57,12 +61,14 @@ internal sealed record CallExtras
             IdempotencyKey = (flags & KeyFlag) == 0 ? null : reader.String(KeyRing.MaxKeyBytes),
             IsClaim = (flags & ClaimFlag) != 0,
             Trace = (flags & TraceFlag) == 0 ? default : ReadTrace(ref reader),
+            Poll = (flags & PollFlag) == 0 ? null : Poll.Read(ref reader),
         };
     }
 
     public void WriteAfterScan(WireWriter writer)
     {
-        int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag);
+        int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag)
+            | (Poll is null ? 0 : PollFlag);
         if (flags != 0)
         {
             writer.Byte((byte)flags);
@@ -77,6 +83,8 @@ internal sealed record CallExtras
         {
             WriteTrace(writer);
         }
+
+        Poll?.Write(writer);
     }
 
     public void WriteTrace(WireWriter writer)
@@ -97,7 +105,9 @@ internal sealed record CallExtras
             return "a claim needs a transaction and an idempotency key";
         }
 
-        return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0) ? "an idempotency key is empty, or part of a query" : null;
+        return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0)
+            ? "an idempotency key is empty, or part of a query"
+            : Poll?.Invalid(call);
     }
 
     public static ActivityContext ReadTrace(ref WireReader reader)

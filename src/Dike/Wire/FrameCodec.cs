@@ -38,6 +38,7 @@ internal static class FrameCodec
         FrameKind.AccessDenied => AccessDenied.Read(ref reader),
         FrameKind.Call => Call.Read(ref reader),
         FrameKind.CallResult => CallResult.Read(ref reader),
+        FrameKind.CancelPoll => CancelPoll.Read(ref reader),
         FrameKind.GetRoutes => GetRoutes.Read(ref reader),
         FrameKind.Routes => Routes.Read(ref reader),
         FrameKind.CreateRing => CreateRing.Read(ref reader),

@@ -23,6 +23,7 @@ internal enum FrameKind : ushort
     ListTransactions = 19,
     ReadEvidence = 20,
     ListOutbox = 21,
+    CancelPoll = 22,
     AccessDenied = 24,
     PeerMessages = 64,
     Heartbeat = 65,

@@ -23,6 +23,9 @@ internal static class Protocols
     /// <summary>Backups carry outboxes, and nodes take an operator's requests about them.</summary>
     public const ushort Outbox = 4;
 
+    /// <summary>Nodes take a <see cref="Poll"/>, and scans of events.</summary>
+    public const ushort Polls = 4;
+
     public const ushort Newest = Findings;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

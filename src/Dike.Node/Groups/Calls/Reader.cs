@@ -16,11 +16,13 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     public required EventReads Events { get; init; }
 
-    /// <summary>How many queries wait.</summary>
+    public Watches Watches => field ??= new Watches(applier, Evaluate);
+
+    /// <summary>How many queries wait, without polls.</summary>
     public int Waiting => _queries.Count;
 
     /// <summary>Who waits, in the order of arrival.</summary>
-    public IEnumerable<CallTicket> Tickets => _queries.All.Select(query => query.Ticket);
+    public IEnumerable<CallTicket> Tickets => _queries.All.Select(query => query.Ticket).Concat(Watches.Tickets);
 
     /// <summary>Takes a query in.</summary>
     /// <param name="ticket">Who wants the answer.</param>
@@ -42,6 +44,10 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         else if (!isLocal && !leadership.CanServe)
         {
             outputs.Answers.Add((ticket, leadership.Elsewhere(ticket)));
+        }
+        else if (call.Poll is not null)
+        {
+            Watches.Add(ticket, call, now.MonotonicMs);
         }
         else if (call.TimeoutMs <= 0)
         {
@@ -81,7 +87,11 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         Effects effects = outputs.Paxos;
         foreach (long readId in effects.ReadsRefused)
         {
-            if (_queries.TryRemove(readId, out PendingQuery refused))
+            if (readId == Watches.ReadId)
+            {
+                Watches.ReferAll(leadership.Elsewhere(default), outputs);
+            }
+            else if (_queries.TryRemove(readId, out PendingQuery refused))
             {
                 outputs.Answers.Add((refused.Ticket, leadership.Elsewhere(refused.Ticket)));
             }
@@ -90,6 +100,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         foreach (ReadReady read in effects.ReadsReady)
         {
             _queries.Confirm(read.ReadId, read.Through);
+            Watches.Confirm(read);
         }
 
         effects.ReadsRefused.Clear();
@@ -131,6 +142,27 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
     }
 
+    /// <summary>Runs once a turn has applied what it can, so that all changes and new polls of the turn share one read.</summary>
+    public void ServeWatches(Moment now, GroupOutputs outputs)
+    {
+        if (Watches.IsEmpty || outputs.AppliesLater || outputs.NeedsShard)
+        {
+            return;
+        }
+
+        if (!leadership.CanServe || applier.IsClosed)
+        {
+            Watches.ReferAll(leadership.CanServe ? Answer.NoQuorum(default, RestoreTable.ClosedReason) : leadership.Elsewhere(default), outputs);
+            return;
+        }
+
+        while (Watches.Advance(now, outputs) is { } readId)
+        {
+            replica.Read(readId, outputs.Paxos);
+            Absorb(now, outputs);
+        }
+    }
+
     /// <summary>Ends the waiting of queries whose deadline has passed.</summary>
     public void Expire(Moment now, GroupOutputs outputs)
     {
@@ -165,6 +197,13 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             return;
         }
 
+        StoredResult result = Evaluate(call, now, outputs);
+        ticket.Budget?.TurnAnswerBytes += result.Value.Length;
+        outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
+    }
+
+    private StoredResult Evaluate(Call call, Moment now, GroupOutputs outputs)
+    {
         StoredResult result = ResultOf(call, now.UtcTicks);
         if (result.TakeError() is { } thrown)
         {
@@ -172,8 +211,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown));
         }
 
-        ticket.Budget?.TurnAnswerBytes += result.Value.Length;
-        outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
+        return result;
     }
 
     private static TransactionId TransactionOf(Call question) => ((AskCoordinator)TransactionMessage.Decode(question.Arguments.Span)).Id;

@@ -40,6 +40,9 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Told before a key's state changes, goes or is created. See <see cref="StateCursor"/>.</summary>
     public event Action<string>? Changing;
 
+    /// <summary>Told of each key whose watchers must look again. Unlike <see cref="Changing"/>, it captures nothing. Not replicated.</summary>
+    public Action<string>? Touched { get; set; }
+
     /// <summary>Added to a slot to give <see cref="CommandContext.Index"/>, which so keeps growing after a backup is restored.</summary>
     public long IndexOffset { get; set; }
 
@@ -63,9 +66,12 @@ internal sealed class StateTable(MachineType type)
     /// <inheritdoc cref="PackedStates.HashOf"/>
     public UInt128 StoredHashOf(string key) => _packed.HashOf(key);
 
+    public void Touch(string key) => Touched?.Invoke(key);
+
     /// <summary>The key's machine is about to run a command.</summary>
     public void BeforeChange(string key, ref KeptMachine kept)
     {
+        Touch(key);
         Changing?.Invoke(Place(key));
         (kept.IsPacked, kept.IsRestorable) = (false, null);
     }
@@ -128,6 +134,7 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Gives a key another machine, or none, whether it has one or not.</summary>
     public void Replace(string key, object? machine)
     {
+        Touch(key);
         Changing?.Invoke(Place(key));
         ref KeptMachine kept = ref _live.At(Place(key));
         if (machine is null)
@@ -150,6 +157,7 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Makes <paramref name="machine"/> the machine of a key that has no live one.</summary>
     public void Put(string key, KeptMachine machine)
     {
+        Touch(key);
         Changing?.Invoke(Place(key));
 
         // Not exported yet, because a transaction writes to its state collections after this.

@@ -19,7 +19,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
         }
 
         bool isFull = shard.Held.Count >= setup.GroupOptions.MaxInFlight || shard.Held.Bytes >= setup.Budgets.QueuedCalls;
-        if (isFull && request is CallReceived call)
+        if (isFull && request is CallReceived { Call.Poll: null } call)
         {
             string limit = $"{shard.Held.Count} calls with {shard.Held.Bytes} bytes wait for shard {shard.Index} of this node. "
                 + $"The limits are Dike:Limits:MaxInFlight and {setup.Budgets.QueuedCalls} bytes.";
@@ -68,6 +68,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
             {
                 shard.IsBlocked = true;
                 control.MarkChanged();
+                ReferPolls(shard);
             }
         }
     }
@@ -107,13 +108,15 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
 
     private static void Count(ApplyShard shard, ShardInput? request, int sign)
     {
-        if (request is CallReceived { Call: var call })
+        if (request is CallReceived { Call: { Poll: null } call })
         {
             shard.Held = (shard.Held.Count + sign, shard.Held.Bytes + (sign * call.Arguments.Length));
         }
     }
 
     private GroupHost[] GroupsOf(ApplyShard shard) => [.. groups.All.Where(host => host.Loan?.Shard == shard)];
+
+    private void ReferPolls(ApplyShard shard) => setup.Polls?.Refer(group => groups.Find(group)?.Loan?.Shard == shard, shard.BlockedReason);
 
     private bool Lend(ApplyShard shard)
     {
@@ -182,7 +185,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
     private bool TryRefuse(GroupHost host, in HeldInput held, long nowMs)
     {
         string? leader = control.LeaderOf(host.Description.Group.Value);
-        if (leader is null && held.Request is CallReceived call && nowMs - held.SinceMs < call.Call.TimeoutMs)
+        if (leader is null && held.Request is CallReceived { Call.Poll: null } call && nowMs - held.SinceMs < call.Call.TimeoutMs)
         {
             return false;
         }

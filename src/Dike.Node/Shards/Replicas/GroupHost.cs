@@ -75,7 +75,7 @@ internal sealed class GroupHost
     public Exception? HaltedBy { get; private set; }
 
     /// <summary>Whether a tick may change anything here. A shard with thousands of groups at rest must not step through them all at every tick.</summary>
-    public bool NeedsTick(in Moment now) => !IsHalted && (!Core.IsQuiet || Core.HasDueTimer(now));
+    public bool NeedsTick(in Moment now) => !IsHalted && (!Core.IsQuiet || Core.HasDueTimer(now) || Core.Watches.DueMs <= now.MonotonicMs);
 
     /// <summary>Whether the group got an input in this turn.</summary>
     public bool IsTouched { get; set; }
@@ -262,7 +262,7 @@ internal sealed class GroupHost
         }
         else
         {
-            _isAtRest = Core.NextTimerDue is null;
+            _isAtRest = Core.NextTimerDue is null && Core.Watches.DueMs == long.MaxValue;
         }
     }
 
