@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using Dike.Node;
 using Microsoft.Extensions.Logging;
+using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Dike.Testing;
 
@@ -56,6 +58,12 @@ public sealed class DikeTestClusterOptions
     /// <returns>These options.</returns>
     public DikeTestClusterOptions AddStateMachine<T>(Action<StateMachineOptions>? configure = null)
         where T : class, IStateMachine<T> => Configure(options => options.StateMachines.Add<T>(configure));
+
+    /// <inheritdoc cref="StateMachineCollection.AddConsumer"/>
+    public DikeTestClusterOptions AddConsumer<TMachine, [DynamicallyAccessedMembers(PublicConstructors)] TConsumer>(
+        string name, Action<DikeConsumerOptions>? configure = null)
+        where TMachine : class, IStateMachine<TMachine>
+        where TConsumer : class, IDikeConsumer => Configure(options => options.StateMachines.AddConsumer<TMachine, TConsumer>(name, configure));
 
     /// <summary>Changes the options of every node and of the client. The cluster sets names, addresses, storage and logging itself.</summary>
     /// <param name="configure">Called for each start of a node.</param>

@@ -87,7 +87,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
 
     private void Drain(ClientShell shell)
     {
-        if (cluster.Replicas.Any(replica => replica.Applier.Outbox.Head.IsUsed))
+        if (cluster.Replicas.Any(replica => replica.Applier.Outbox.Head.IsUsed || replica.Applier.Events.IsUsed))
         {
             Finish("the wait for messages and effects", IdleAsync(shell, ignoresPaused: true));
         }

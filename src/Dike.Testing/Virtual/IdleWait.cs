@@ -3,7 +3,7 @@ using Dike.Node.Replicated;
 
 namespace Dike.Testing.Virtual;
 
-/// <summary>One wait until no group has a pending message, effect or result. It fails once the oldest of them looks stuck.</summary>
+/// <summary>One wait until no group has a pending message, effect, result or event. It fails once the oldest of them looks stuck.</summary>
 internal sealed class IdleWait(VirtualCluster cluster)
 {
     /// <summary>An effect that never gives up gets at least this many attempts.</summary>
@@ -78,6 +78,11 @@ internal sealed class IdleWait(VirtualCluster cluster)
         foreach (OutboxItem item in items.OfType<OutboxItem>())
         {
             yield return new PendingWork(ring, partition, leader, item);
+        }
+
+        foreach (PendingWork unconsumed in PendingWork.OfConsumers(leader, IgnoresPaused))
+        {
+            yield return unconsumed;
         }
 
         // Both may still fill the outbox. A transaction's caller is answered before the participants commit.
