@@ -24,6 +24,7 @@ internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, 
     private List<WatchedQuery> _woken = [];
     private List<WatchedQuery> _reading = [];
     private int _version;
+    private long _generation;
     private long _lastNumber;
     private long _keptBytes;
 
@@ -83,6 +84,7 @@ internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, 
     public long? Advance(Moment now, GroupOutputs outputs)
     {
         FollowState();
+        RefreshCursors();
         if (DueMs <= now.MonotonicMs)
         {
             Sweep(now.MonotonicMs);
@@ -142,6 +144,22 @@ internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, 
             Keep(query, null);
             Enqueue(query);
             RemoveIfUnused(query);
+        }
+    }
+
+    /// <summary>Ends the waits of quiet keys' readers early, before other keys' events push their positions out of the retention.</summary>
+    private void RefreshCursors()
+    {
+        if (_generation == applier.Events.Generation)
+        {
+            return;
+        }
+
+        _generation = applier.Events.Generation;
+        foreach (LinkedListNode<ParkedPoll> node in _polls.Values.Where(node => node.Value.Call.Scan?.Kind == ScanKind.KeyEvents))
+        {
+            node.Value = node.Value with { DueMs = 0 };
+            Enqueue(node.Value.Query);
         }
     }
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.IO.Hashing;
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -7,8 +9,13 @@ namespace Dike.Node.Replicated;
 /// <summary>A group's retained events and its consumers' positions. Replicated state, changed only while an entry is applied.</summary>
 internal sealed class EventLog
 {
+    private const int Buckets = 1_024;
+
+    // Trimmed, for the keys of each hash bucket. Not replicated: a loaded snapshot starts all buckets at its own value.
+    private long[]? _trimmedByBucket;
     private long _logTime;
     private ulong _seed;
+    private long _publishedBytes;
 
     /// <summary>Only a migration replaces it.</summary>
     public EventQueue Retained { get; set; } = new();
@@ -32,14 +39,19 @@ internal sealed class EventLog
     /// <summary>The consumer that keeps the most events, or null.</summary>
     public ConsumerPosition? Slowest { get; private set; }
 
-    public FeedHead Head
+    /// <summary>Changes whenever a quarter of the retention's bytes has been published. Not replicated.</summary>
+    public long Generation => Retention == default ? 0 : 4 * _publishedBytes / Retention.Bytes;
+
+    public FeedHead Head => new(Last, Trimmed, Retention, Consumers);
+
+    /// <summary>No later event of a key was dropped. It can be far below <see cref="Trimmed"/>, so a busy key expires few others' cursors.</summary>
+    public long TrimmedOf(string key) => _trimmedByBucket?[BucketOf(key)] ?? Trimmed;
+
+    /// <summary>Starts from a snapshot or a backup.</summary>
+    public void Restore(FeedHead head)
     {
-        get => new(Last, Trimmed, Retention, Consumers);
-        set
-        {
-            (Last, Trimmed, Retention, Consumers) = value;
-            Slowest = Consumers.Where(consumer => consumer.State != DikeConsumerState.Removed).MinBy(consumer => consumer.Through);
-        }
+        (Last, Trimmed, Retention, _trimmedByBucket) = (head.Last, head.Trimmed, head.Retention, null);
+        SetConsumers(head.Consumers);
     }
 
     public ConsumerPosition? Find(string name)
@@ -70,6 +82,7 @@ internal sealed class EventLog
     {
         Last = Math.Max(Last + 1, _logTime);
         Retained.Add(new StoredEvent(Last, _seed, _logTime, draft.Key, draft.Method, draft.Arguments));
+        _publishedBytes += Retained[^1].Bytes;
         Trim();
     }
 
@@ -86,6 +99,11 @@ internal sealed class EventLog
         Trim();
         return hasChanged;
     }
+
+    private static int BucketOf(string key) => (int)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan())) % Buckets);
+
+    private void SetConsumers(ImmutableArray<ConsumerPosition> all) =>
+        (Consumers, Slowest) = (all, all.Where(consumer => consumer.State != DikeConsumerState.Removed).MinBy(consumer => consumer.Through));
 
     private bool Configure(ConfigureFeed settings)
     {
@@ -118,7 +136,7 @@ internal sealed class EventLog
     {
         ConsumerPosition? known = Find(next.Name);
         Invariant.Require(next.Through >= (known?.Through ?? 0), $"{known} goes back to {next.Through}");
-        Head = Head with { Consumers = known is null ? Consumers.Add(next) : Consumers.Replace(known, next) };
+        SetConsumers(known is null ? Consumers.Add(next) : Consumers.Replace(known, next));
         return next != known;
     }
 
@@ -127,7 +145,9 @@ internal sealed class EventLog
         while (Retained.Count > 0 && Retention != default && Retained[0].Sequence <= (Slowest?.Through ?? Last)
             && (Retained.Bytes > Retention.Bytes || _logTime - Retained[0].Time > Retention.Ticks))
         {
-            Trimmed = Retained.RemoveFirst().Sequence;
+            StoredEvent dropped = Retained.RemoveFirst();
+            _trimmedByBucket ??= [.. Enumerable.Repeat(Trimmed, Buckets)];
+            Trimmed = _trimmedByBucket[BucketOf(dropped.Key)] = dropped.Sequence;
         }
     }
 }

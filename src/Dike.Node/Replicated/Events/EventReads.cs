@@ -33,14 +33,14 @@ internal sealed class EventReads(Applier applier, Guid cluster)
     public EventPage Read(Call call)
     {
         (EventLog log, EventRange range) = (applier.Events, Payloads.Decode(call.Arguments, EventRange.Read));
-        long wanted = range.Origin == FeedOrigin.Position ? range.After.Sequence : range.Origin == FeedOrigin.End ? log.Last : 0;
-        var start = new FeedPosition(Epoch, Math.Clamp(wanted, log.Trimmed, log.Last));
+        long wanted = range.Origin == FeedOrigin.Position ? range.After.Sequence : range.Origin == FeedOrigin.End ? log.Last : log.Trimmed;
+        var start = new FeedPosition(Epoch, Math.Clamp(wanted, call.Scan!.IsForKey ? log.TrimmedOf(call.Key) : log.Trimmed, log.Last));
         if (range.Origin == FeedOrigin.Position && start != range.After)
         {
             return new EventPage(start, start.Sequence, log.Last, [], []);
         }
 
-        IEnumerable<StoredEvent> later = call.Scan!.IsForKey ? log.Retained.After(start.Sequence, call.Key) : log.Retained.After(start.Sequence);
+        IEnumerable<StoredEvent> later = call.Scan.IsForKey ? log.Retained.After(start.Sequence, call.Key) : log.Retained.After(start.Sequence);
         ImmutableArray<StoredEvent> events = Take(later, int.MaxValue, PageBytes, out bool hasMore);
         return new EventPage(start, hasMore ? events[^1].Sequence : log.Last, log.Last, [.. events.DistinctBy(one => one.Type).Select(Of)], events);
     }

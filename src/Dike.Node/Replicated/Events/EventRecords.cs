@@ -15,7 +15,7 @@ internal sealed class FeedHeadRecord() : RecordKind<FeedHead>(SnapshotSection.Fe
             return false;
         }
 
-        table.Events.Head = Read(ref reader);
+        table.Events.Restore(Read(ref reader));
         return true;
     }
 
@@ -31,7 +31,7 @@ internal sealed class FeedHeadRecord() : RecordKind<FeedHead>(SnapshotSection.Fe
     {
         foreach (FeedHead head in records)
         {
-            table.Events.Head = head;
+            table.Events.Restore(head);
         }
     }
 }

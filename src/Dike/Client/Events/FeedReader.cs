@@ -13,23 +13,24 @@ internal sealed record FeedPage(EventPage Page, Func<long, string> CursorAfter);
 /// <param name="isForKey">False if the key does not count.</param>
 internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool isForKey)
 {
-    /// <summary>So many partitions are asked at once by plain calls, which share the client's limit with all others.</summary>
-    private const int Window = 64;
-
     public static MethodContract Method { get; } = new(0, "Events", IsQuery: true, Consistency.Linearizable, "");
 
     public FeedCursor Cursors { get; } = new(request.Ring, isForKey ? request.Key : null);
 
     public string Ring => request.Ring;
 
-    public async Task<string> GetCursorAsync(CancellationToken cancellationToken) =>
-        Cursors.Of([.. (await StartAsync(null, FeedOrigin.End, cancellationToken).ConfigureAwait(false)).Select(page => page.End)]);
+    public async Task<string> GetCursorAsync(CancellationToken cancellationToken)
+    {
+        using WatchLimit.Lease lease = shell.Watches.Take();
+        return Cursors.Of([.. (await StartAsync(null, FeedOrigin.End, cancellationToken).ConfigureAwait(false)).Select(page => page.End)]);
+    }
 
     /// <param name="cursor">Null or empty for the oldest events.</param>
     /// <param name="follows">Whether it waits for new events. Otherwise it ends with those that exist at its start.</param>
     /// <param name="cancellationToken">Ends the reading.</param>
     public async IAsyncEnumerable<FeedPage> ReadAsync(string? cursor, bool follows, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        using WatchLimit.Lease lease = shell.Watches.Take();
         var open = new List<(int Partition, long Last, Task<EventPage> Next)>();
         ImmutableArray<FeedPosition> positions = [];
         foreach (EventPage first in await StartAsync(cursor, FeedOrigin.Oldest, cancellationToken).ConfigureAwait(false))
@@ -74,22 +75,13 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
     }
 
     /// <summary>Asks every partition before any event is given out, so that a bad cursor fails at once, and a new one names them all.</summary>
-    private async Task<List<EventPage>> StartAsync(string? cursor, FeedOrigin origin, CancellationToken cancellationToken)
+    private async Task<EventPage[]> StartAsync(string? cursor, FeedOrigin origin, CancellationToken cancellationToken)
     {
         ImmutableArray<FeedPosition> given = string.IsNullOrEmpty(cursor) ? [] : Cursors.Parse(cursor);
         int count = isForKey ? 1 : (await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false)).Partitions.Length;
-        if (!given.IsEmpty && given.Length != count)
-        {
-            throw Cursors.Refuse(DikeCursorProblem.Replaced);
-        }
-
-        List<EventPage> pages = [];
-        foreach (int[] partitions in Enumerable.Range(0, count).Chunk(Math.Clamp(shell.Settings.MaxInFlight / 2, 1, Window)))
-        {
-            pages.AddRange(await Task.WhenAll(partitions.Select(FirstAsync)).ConfigureAwait(false));
-        }
-
-        return pages;
+        return given.IsEmpty || given.Length == count
+            ? await Task.WhenAll(Enumerable.Range(0, count).Select(FirstAsync)).ConfigureAwait(false)
+            : throw Cursors.Refuse(DikeCursorProblem.Replaced);
 
         Task<EventPage> FirstAsync(int partition) =>
             AskAsync(partition, given.IsEmpty ? new EventRange(origin) : EventRange.From(given[partition]), waits: false, cancellationToken);
@@ -104,7 +96,8 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
             Consistency = Consistency.Linearizable,
             Schema = null,
         };
-        var answer = (CallResult)await shell.CallAsync(call, cancellationToken).ConfigureAwait(false);
+        string? seen = waits ? Poll.HashOf(Payloads.Encode(EventPage.EmptyAt(range.After).Write).Span) : null;
+        CallResult answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
         EventPage page = Payloads.Decode(answer.Value, EventPage.Read);
         return range.Origin != FeedOrigin.Position || page.Start == range.After ? page : throw Cursors.Refuse(
             page.Start.Epoch == range.After.Epoch && page.Start.Sequence > range.After.Sequence

@@ -18,6 +18,17 @@ internal sealed record EventPage(FeedPosition Start, long Through, long Last, Im
 {
     public FeedPosition End => Start with { Sequence = Through };
 
+    /// <summary>What a reader gets while nothing is published.</summary>
+    public static EventPage EmptyAt(FeedPosition end) => new(end, end.Sequence, end.Sequence, [], []);
+
+    /// <summary>Whether an encoded page continues from a position, and has no events.</summary>
+    public static bool IsEmptyFrom(FeedPosition position, ReadOnlySpan<byte> page)
+    {
+        var reader = new WireReader(page);
+        (FeedPosition start, _, _, int layouts) = (FeedPosition.Read(ref reader), reader.Int64(), reader.Int64(), reader.Int32());
+        return start == position && layouts == 0;
+    }
+
     public static EventPage Read(ref WireReader reader) => new(
         FeedPosition.Read(ref reader),
         reader.Int64(),
