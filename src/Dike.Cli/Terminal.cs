@@ -53,6 +53,10 @@ internal sealed class Terminal
         return new Terminal(output, error, !Console.IsOutputRedirected, !Console.IsErrorRedirected);
     }
 
+    /// <summary>Writes a document or its lines, in which no key or error can begin another line.</summary>
+    public void WriteReport(bool asJson, string json, IEnumerable<string> lines) =>
+        Output.WriteLine(asJson ? json : string.Join(Output.NewLine, lines.Select(line => PlainText.Escape(line))));
+
     private static IAnsiConsole ConsoleOver(TextWriter writer, bool isSeen)
     {
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings

@@ -84,10 +84,11 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
             ["ring", "machine", "partitions", "replicas", "keys", "timers"],
             ring => [ring.Name, ring.Machine, Number(ring.Partitions), Number(ring.Replicas), Number(ring.Keys), Number(ring.Timers)]);
         terminal.Output.WriteLine(Invariant($"Backup {info.Id} of {info.CreatedAt:u} ({info.Bytes:N0} bytes) {verdict}."));
-        foreach (BackupRing ring in info.Rings.Where(ring => ring.Messages + ring.Effects + ring.DeadLetters > 0))
+        foreach (BackupRing ring in info.Rings.Where(ring => ring.Messages + ring.Effects + ring.DeadLetters + ring.Events > 0))
         {
             terminal.Output.WriteLine(
-                Invariant($"Ring '{ring.Name}': messages {ring.Messages:N0}, effects {ring.Effects:N0}, dead letters {ring.DeadLetters:N0}."));
+                Invariant($"Ring '{ring.Name}': messages {ring.Messages:N0}, effects {ring.Effects:N0}, dead letters {ring.DeadLetters:N0}")
+                + (ring.Events > 0 ? Invariant($", events {ring.Events:N0}.") : "."));
         }
 
         Array.ForEach([.. info.Notices], terminal.Output.WriteLine);

@@ -13,8 +13,9 @@ namespace Dike.Cli.Commands;
 /// <summary><c>outbox</c>: pending messages, effects and dead letters.</summary>
 internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
 {
-    private const int ListSeconds = 5;
-    private const int OrderSeconds = 30;
+    public const int ListSeconds = 5;
+    public const int OrderSeconds = 30;
+
     private const int DefaultRows = 50;
 
     private readonly Argument<string?> _id = new("ID") { Arity = ArgumentArity.ZeroOrOne, Description = "One entry, as 'list' shows it." };
@@ -41,13 +42,19 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
             "Entries discarded",
             DikeOutboxAdmin.DiscardOutboxEntryAsync,
             DikeOutboxAdmin.DiscardAllOutboxEntriesAsync),
-        ForRings(new("pause", "Stops running effects. Messages continue."), "Pending effects paused", DikeOutboxAdmin.PauseEffectsAsync),
-        ForRings(new("resume", "Runs effects again after a pause or a restore."), "Pending effects resumed", DikeOutboxAdmin.ResumeEffectsAsync),
+        ForRings(
+            new("pause", "Stops effects, and holds consumers. Messages continue."),
+            "Consumers are held. Pending effects paused",
+            DikeOutboxAdmin.PauseEffectsAsync),
+        ForRings(
+            new("resume", "Runs effects and consumers again after 'outbox pause' or a restore."),
+            "Consumers are no longer held. Pending effects resumed",
+            DikeOutboxAdmin.ResumeEffectsAsync),
     };
 
     private Option[] Selectors => [_ring, _peer, _messages, _effects, _dead];
 
-    private static Option<string> RingOption(string name, string description)
+    public static Option<string> RingOption(string name, string description)
     {
         var option = new Option<string>(name) { HelpName = "RING", Description = description };
         option.Validators.Add(result =>
@@ -140,6 +147,5 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
         return change.Problems.IsEmpty ? ExitCode.Done : ExitCode.Failed;
     }
 
-    private void Write(ParseResult parsed, string json, IEnumerable<string> lines) =>
-        terminal.Output.WriteLine(parsed.GetValue(_json) ? json : string.Join(terminal.Output.NewLine, lines.Select(line => PlainText.Escape(line))));
+    private void Write(ParseResult parsed, string json, IEnumerable<string> lines) => terminal.WriteReport(parsed.GetValue(_json), json, lines);
 }

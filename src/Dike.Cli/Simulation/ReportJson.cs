@@ -21,6 +21,8 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(TransactionReport))]
 [JsonSerializable(typeof(OutboxReport))]
 [JsonSerializable(typeof(OutboxChange))]
+[JsonSerializable(typeof(DikeConsumerReport))]
+[JsonSerializable(typeof(DikeConsumerChange))]
 [JsonSerializable(typeof(RecoveryReport))]
 [JsonSerializable(typeof(ContractDocument[]))]
 [JsonSerializable(typeof(ChangeDocument[]))]
@@ -41,6 +43,7 @@ internal sealed partial class ReportJson : JsonSerializerContext
         Converters =
         {
             new JsonStringEnumConverter<GroupRole>(), new JsonStringEnumConverter<NodeState>(), new JsonStringEnumConverter<OutboxEntryKind>(),
+            new JsonStringEnumConverter<DikeConsumerState>(),
         },
         WriteIndented = true,
         NewLine = "\n",

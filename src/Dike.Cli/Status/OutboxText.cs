@@ -9,7 +9,9 @@ internal static class OutboxText
         Invariant($"Outbox of ring '{ring.Ring}': messages {ring.Messages:N0}, effects {ring.Effects:N0}, dead letters {ring.DeadLetters:N0}")
         + (ring.Messages + ring.Effects > 0 ? $", oldest {Age(ring.OldestAge)}" : "")
         + Invariant($", {ring.UsagePercent}% full.")
-        + (ring.PausedPartitions > 0 ? Invariant($" Partitions with effects paused until 'dike outbox resume': {ring.PausedPartitions}.") : "")
+        + (ring.PausedPartitions > 0
+            ? Invariant($" Partitions with effects and consumers paused until 'dike outbox resume': {ring.PausedPartitions}.")
+            : "")
         + (ring.LastError is null ? "" : $" Last error: {ring.LastError}");
 
     public static IEnumerable<string> LinesOf(OutboxReport report) =>
@@ -19,8 +21,11 @@ internal static class OutboxText
         .. report.Problems,
         Invariant($"Entries: {report.Entries.Length + report.Omitted:N0}.")
             + (report.Omitted > 0 ? Invariant($" Not shown: {report.Omitted:N0}. Raise --rows, or select fewer.") : "")
-            + (report.Problems.IsEmpty ? "" : Invariant($" The list is incomplete. Partitions that did not answer: {report.Problems.Length}.")),
+            + Incomplete(report.Problems),
     ];
+
+    public static string Incomplete(IReadOnlyList<string> problems) =>
+        problems.Count == 0 ? "" : Invariant($" The list is incomplete. Partitions that did not answer: {problems.Count}.");
 
     private static IEnumerable<string> LinesOf(DikeOutboxEntry entry)
     {
@@ -41,7 +46,7 @@ internal static class OutboxText
         }
     }
 
-    private static string Age(TimeSpan age) => age switch
+    public static string Age(TimeSpan age) => age switch
     {
         { Days: > 0 } => Invariant($"{age.Days}d {age.Hours}h"),
         { Hours: > 0 } => Invariant($"{age.Hours}h {age.Minutes}m"),

@@ -25,6 +25,9 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// <summary>The rings that have pending work, dead letters or paused effects.</summary>
     public IReadOnlyList<RingOutbox> Outboxes => [.. RingOutbox.Sum(Nodes.SelectMany(node => node.Outboxes))];
 
+    /// <summary>The consumers that are not removed.</summary>
+    public IReadOnlyList<DikeConsumerStatus> Consumers => [.. DikeConsumerStatus.Sum(Nodes.SelectMany(node => node.Consumers))];
+
     /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>
     public int MovesLeft { get; init; }
 

@@ -128,7 +128,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         }
 
         IEnumerable<string> notes = status.Deploys.SelectMany(deploy => deploy.Lines()).Concat(status.Outboxes.Select(OutboxText.LineOf))
-            .Concat(status.Warnings.Select(text => $"Warning: {text}"));
+            .Concat(status.Consumers.Select(ConsumerText.LineOf)).Concat(status.Warnings.Select(text => $"Warning: {text}"));
         foreach (string finding in notes.Concat(status.Findings.Take(rows)))
         {
             terminal.Output.WriteLine(PlainText.Escape(finding));

@@ -17,6 +17,7 @@ internal static partial class BackupLog
     [LoggerMessage(2803, LogLevel.Warning, "Node {Node} serves no ring: {Reason}")]
     public static partial void Waiting(ILogger logger, string node, string reason);
 
-    [LoggerMessage(2804, LogLevel.Warning, "Node {Node}: effects of partition {Partition} of ring {Ring} are paused until 'dike outbox resume'")]
+    [LoggerMessage(
+        2804, LogLevel.Warning, "Node {Node}: effects and consumers of partition {Partition} of ring {Ring} are paused until 'dike outbox resume'")]
     public static partial void EffectsPaused(ILogger logger, string node, int partition, string ring);
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Diagnostics;
 
-/// <summary>The log events about messages and effects. Each is written at most once in 10 s for one method or ring.</summary>
+/// <summary>The log events about messages, effects and consumers. Each is written at most once in 10 s for one method or ring.</summary>
 internal static partial class OutboxLog
 {
     [LoggerMessage(2510, LogLevel.Warning, "Node {Node}: attempt {Attempt} of the effect {Effect} {Id} on key '{Key}' failed, and {Next}")]
@@ -14,4 +14,7 @@ internal static partial class OutboxLog
 
     [LoggerMessage(2512, LogLevel.Warning, "Node {Node}: messages from ring '{Ring}' to ring '{Target}' wait, and are kept. {Reason}")]
     public static partial void DeliveryFails(ILogger logger, string node, string ring, string target, string reason);
+
+    [LoggerMessage(2513, LogLevel.Warning, "Node {Node}: {Warning}")]
+    public static partial void ConsumerIsStuck(ILogger logger, string node, string warning);
 }

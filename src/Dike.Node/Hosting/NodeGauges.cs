@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Dike.Client;
+using Dike.Node.Shards;
 using Dike.Security;
 
 namespace Dike.Node.Hosting;
@@ -26,9 +27,17 @@ internal static class NodeGauges
         CreateByRing("dike.outbox.effects", "{effect}", "Effects that have not ended.", ring => ring.Effects);
         CreateByRing("dike.outbox.dead_letters", "{entry}", "Dead letters.", ring => ring.DeadLetters);
         CreateByRing("dike.outbox.oldest_age", "s", "The age of the oldest pending message or effect.", ring => (long)ring.OldestAge.TotalSeconds);
-        CreateByRing("dike.outbox.paused", "{partition}", "Partitions whose effects are paused.", ring => ring.PausedPartitions);
+        CreateByRing("dike.outbox.paused", "{partition}", "Partitions whose effects and consumers are paused.", ring => ring.PausedPartitions);
         CreateByRing("dike.outbox.failing", "1", "1 while a pending message or effect has an error.", ring => ring.LastError is null ? 0 : 1);
         CreateByRing("dike.outbox.usage", "%", "The fullest outbox.", ring => ring.UsagePercent);
+        CreateByFeed("dike.events.retained", "{event}", "Events that are kept.", feed => feed.Events);
+        CreateByFeed("dike.events.size", "By", "The memory of those events.", feed => feed.Bytes);
+        CreateByFeed("dike.events.reach", "s", "How far back no event is missing.", feed => (long)feed.Reach.TotalSeconds);
+        CreateByConsumer("dike.consumer.lag", "{event}", "Events that the consumer has not handled.", parts => parts.Sum(one => one.Lag));
+        CreateByConsumer("dike.consumer.oldest_age", "s", "Its oldest event's age.", parts => (long)parts.Max(one => one.OldestAge).TotalSeconds);
+        CreateFlag("dike.consumer.failing", "1 while its last batch in a partition has failed.", one => one.LastError is not null);
+        CreateFlag("dike.consumer.paused", "1 while it is paused or held.", one => one.IsHeld || one.State == DikeConsumerState.Paused);
+        CreateFlag("dike.consumer.abandoned", "1 while it keeps events, and the node does not register it.", one => one.IsAbandoned);
     }
 
     public static void Add(NodeMonitor node, TlsContext? tls, Task completion)
@@ -43,13 +52,29 @@ internal static class NodeGauges
         Instrumentation.Meter.CreateObservableGauge(name, () => Measure(read), unit, description);
 
     private static void CreateByRing(string name, string unit, string description, Func<RingOutbox, long> read) =>
-        Instrumentation.Meter.CreateObservableGauge(name, () => MeasureRings(read), unit, description);
+        CreateTagged(name, unit, description, (watch, node) =>
+            watch.Rings.Select(ring => new Measurement<long>(read(ring), node, new(Instrumentation.RingTag, ring.Ring))));
 
-    private static IEnumerable<Measurement<long>> MeasureRings(Func<RingOutbox, long> read) =>
-        from node in Nodes
-        where !node.Value.Completion.IsCompleted
-        from ring in node.Key.Replicas?.Outboxes.Rings ?? []
-        select new Measurement<long>(read(ring), new(Instrumentation.NodeTag, node.Key.Name), new(Instrumentation.RingTag, ring.Ring));
+    private static void CreateByFeed(string name, string unit, string description, Func<FeedSample, long> read) =>
+        CreateTagged(name, unit, description, (watch, node) =>
+            watch.Feeds.Rings.Select(feed => new Measurement<long>(read(feed), node, new(Instrumentation.RingTag, feed.Ring))));
+
+    private static void CreateByConsumer(string name, string unit, string description, Func<IEnumerable<DikeConsumerStatus>, long> read) =>
+        CreateTagged(name, unit, description, (watch, node) => watch.Feeds.Consumers.GroupBy(
+            one => (one.Ring, one.Name),
+            (key, parts) => new Measurement<long>(read(parts), node, new(Instrumentation.RingTag, key.Ring), new("dike.consumer", key.Name))));
+
+    private static void CreateFlag(string name, string description, Func<DikeConsumerStatus, bool> isSet) =>
+        CreateByConsumer(name, "1", description, parts => parts.Any(isSet) ? 1 : 0);
+
+    private static void CreateTagged(
+        string name, string unit, string description, Func<OutboxWatch, KeyValuePair<string, object?>, IEnumerable<Measurement<long>>> read) =>
+        Instrumentation.Meter.CreateObservableGauge(
+            name,
+            () => Nodes.Where(node => !node.Value.Completion.IsCompleted)
+                .SelectMany(node => node.Key.Replicas is { } replicas ? read(replicas.Outboxes, new(Instrumentation.NodeTag, node.Key.Name)) : []),
+            unit,
+            description);
 
     private static IEnumerable<Measurement<long>> Measure(Func<NodeMonitor, long?> read)
     {

@@ -77,7 +77,7 @@ internal sealed class LayoutStatus(ClusterLayout layout, ClusterFacts facts)
         foreach (LayoutRing ring in layout.Rings.Where(ring => ring.IsDeleting))
         {
             yield return $"ring '{ring.Name}' is deleted when each partition has a leader and no open transaction, effect or message "
-                + "to another ring ('dike outbox list' shows those)";
+                + "to another ring ('dike outbox list' shows those), and no consumer lags ('dike consumers list')";
         }
 
         foreach (GroupPlacement group in layout.Groups.Skip(1).Where(group => facts.LeaderOf(group.Group) != group.Desired[0]))

@@ -12,7 +12,7 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
 {
     public const byte FormatWithKeys = 2;
 
-    /// <summary>As format 2, but stored results may name the layout of an earlier build, and partitions may have outboxes.</summary>
+    /// <summary>As format 2, but stored results may name the layout of an earlier build, and partitions may have outboxes and events.</summary>
     public const byte FormatWithLayouts = 3;
 
     private const int FirstReadBytes = 4096;

@@ -10,9 +10,9 @@ namespace Dike;
 /// <param name="Rings">Its rings.</param>
 public sealed record BackupInfo(string Id, DateTimeOffset CreatedAt, TimeSpan TransactionPause, long Bytes, ImmutableArray<BackupRing> Rings)
 {
-    /// <summary>After a restore: the rings whose effects are paused until an operator resumes them.</summary>
+    /// <summary>After a restore: the rings whose effects and consumers are paused until an operator resumes them.</summary>
     public ImmutableArray<string> PausedRings { get; init; } = [];
 
-    /// <summary>What the operator must know about messages and effects, and what to do.</summary>
+    /// <summary>What the operator must know about messages, effects and events, and what to do.</summary>
     public ImmutableArray<string> Notices { get; init; } = [];
 }

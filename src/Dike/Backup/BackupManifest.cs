@@ -15,6 +15,9 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
     /// <summary>Then each partition's <see cref="OutboxSummary"/> follows those numbers.</summary>
     public bool HasOutbox => Partitions.Any(partition => partition.Outbox is not null);
 
+    /// <summary>Likewise its <see cref="EventSummary"/>.</summary>
+    public bool HasEvents => Partitions.Any(partition => partition.Events is not null);
+
     public static string NameOf(ulong id) => id.ToString("x16", CultureInfo.InvariantCulture);
 
     public static BackupManifest Read(ref WireReader reader)
@@ -42,12 +45,12 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
-        foreach (PartitionSummary partition in HasIdempotencyKeys || HasOutbox ? Partitions : [])
+        foreach (PartitionSummary partition in HasIdempotencyKeys || HasOutbox || HasEvents ? Partitions : [])
         {
             writer.Int32(partition.IdempotencyKeys);
         }
 
-        foreach (PartitionSummary partition in HasOutbox ? Partitions : [])
+        foreach (PartitionSummary partition in HasOutbox || HasEvents ? Partitions : [])
         {
             partition.WriteOutbox(writer);
         }
@@ -103,5 +106,6 @@ internal sealed record ManifestRing(string Name, string Machine, int Replicas, I
             Messages = Partitions.Sum(one => one.Outbox?.Messages ?? 0L),
             Effects = Partitions.Sum(one => one.Outbox?.Effects ?? 0L),
             DeadLetters = Partitions.Sum(one => one.Outbox?.DeadLetters ?? 0L),
+            Events = Partitions.Sum(one => one.Events?.Count ?? 0L),
         };
 }

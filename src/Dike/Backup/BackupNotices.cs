@@ -11,15 +11,20 @@ internal static class BackupNotices
     private const string OtherRings = "The cluster has rings that are not in this backup. Messages that they sent to the restored rings after the "
         + "backup are not sent again. Messages that they received stay applied, and a restored timer or effect may send them once more.";
 
+    private const string Events = "Readers of events must start over, because their cursors are refused. Consumers continue where the backup has "
+        + "them. What they built from later events is not undone, so check or rebuild it.";
+
     public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, BackupOptions options) =>
         manifest.HasOutbox && options.Rings.Count > 0 ? info with { Notices = [SomeRings] } : info;
 
     public static BackupInfo OfRestore(BackupInfo info, BackupManifest manifest, RoutingTable before, ImmutableArray<string> paused)
     {
         bool hasOthers = manifest.HasOutbox && before.Rings.ExceptBy(manifest.Rings.Select(ring => ring.Name), ring => ring.Name).Any();
-        string pause = $"Effects are paused in {string.Join(", ", paused)}, because the old cluster may have run them since the backup. "
-            + "Review them with 'dike outbox list', then run 'dike outbox resume' (in code: Admin.ResumeEffectsAsync).";
+        string pause = $"Effects are paused and consumers are held in {string.Join(", ", paused)}, "
+            + "because the old cluster may have run them since the backup. "
+            + "Review them with 'dike outbox list' and 'dike consumers list', then run 'dike outbox resume' (in code: Admin.ResumeEffectsAsync).";
         info = hasOthers ? info with { Notices = [OtherRings] } : info;
+        info = manifest.HasEvents ? info with { Notices = info.Notices.Add(Events) } : info;
         return paused.IsEmpty ? info : info with { PausedRings = paused, Notices = info.Notices.Add(pause) };
     }
 }

@@ -17,4 +17,7 @@ public sealed record BackupRing(string Name, string Machine, int Partitions, int
 
     /// <summary>The number of dead letters.</summary>
     public long DeadLetters { get; init; }
+
+    /// <summary>The number of retained events.</summary>
+    public long Events { get; init; }
 }

@@ -6,7 +6,7 @@ namespace Dike;
 public static class DikeBackup
 {
     /// <summary>
-    /// Writes the states, timers and outboxes of all rings, or of <see cref="BackupOptions.Rings"/>.
+    /// Writes the states, timers, outboxes and events of all rings, or of <see cref="BackupOptions.Rings"/>.
     /// The backup holds every command that was acknowledged before this call, and splits no transaction.
     /// </summary>
     /// <param name="client">A client of the cluster.</param>
@@ -43,7 +43,7 @@ public static class DikeBackup
     /// <summary>
     /// Loads a backup into a new cluster of any size, whose rings are missing or empty. Calls to those rings wait until all data is loaded.
     /// The backup of another build is migrated, as in a deploy. After an interruption, call it again with the same backup.
-    /// Effects start paused; see <see cref="BackupInfo.Notices"/>.
+    /// Effects and consumers start paused; see <see cref="BackupInfo.Notices"/>.
     /// </summary>
     /// <param name="client">A client of the new cluster.</param>
     /// <param name="source">Must be able to seek, because it is verified before it is loaded. Stays open.</param>

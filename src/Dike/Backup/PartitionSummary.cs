@@ -18,15 +18,21 @@ internal sealed record PartitionSummary(
     int Group, string Node, long Index, long LogTime, long Horizon, int Version, int Keys, int Timers, ImmutableArray<string> TimerCommands,
     int IdempotencyKeys = 0)
 {
+    private const int OutboxBit = 1;
+    private const int EventsBit = 2;
+
     /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithLayouts"/>. Only the answer to a capture has it.</summary>
     public bool HasLayouts { get; init; }
 
     /// <summary>Null if the partition has never used its outbox.</summary>
     public OutboxSummary? Outbox { get; init; }
 
-    public bool NeedsFormat3 => HasLayouts || Outbox is not null;
+    /// <summary>Null if the partition has never had an event or a consumer.</summary>
+    public EventSummary? Events { get; init; }
 
-    public long Items => (long)Keys + Timers + IdempotencyKeys + (Outbox?.Items ?? 0);
+    public bool NeedsFormat3 => HasLayouts || Outbox is not null || Events is not null;
+
+    public long Items => (long)Keys + Timers + IdempotencyKeys + (Outbox?.Items ?? 0) + (Events?.Items ?? 0);
 
     public static bool IsTime(long ticks) => ticks >= 0 && ticks <= DateTime.MaxValue.Ticks;
 
@@ -55,7 +61,13 @@ internal sealed record PartitionSummary(
         return reader.Remaining > 0 ? (read with { HasLayouts = reader.Bool() }).ReadOutbox(ref reader) : read;
     }
 
-    public PartitionSummary ReadOutbox(ref WireReader reader) => reader.Bool() ? this with { Outbox = OutboxSummary.Read(ref reader) } : this;
+    public PartitionSummary ReadOutbox(ref WireReader reader) => reader.Byte() is <= (OutboxBit | EventsBit) and byte parts
+        ? this with
+        {
+            Outbox = (parts & OutboxBit) == 0 ? null : OutboxSummary.Read(ref reader),
+            Events = (parts & EventsBit) == 0 ? null : EventSummary.Read(ref reader),
+        }
+        : throw new InvalidFrameException($"group {Group} has a part of an unknown kind");
 
     public PartitionSummary ReadIdempotencyKeys(ref WireReader reader) => reader.Int32() is >= 0 and int count
         ? this with { IdempotencyKeys = count }
@@ -79,8 +91,9 @@ internal sealed record PartitionSummary(
 
     public void WriteOutbox(WireWriter writer)
     {
-        writer.Bool(Outbox is not null);
+        writer.Byte((byte)((Outbox is null ? 0 : OutboxBit) | (Events is null ? 0 : EventsBit)));
         Outbox?.Write(writer);
+        Events?.Write(writer);
     }
 
     public void Write(WireWriter writer)

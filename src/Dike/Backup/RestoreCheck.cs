@@ -64,7 +64,7 @@ internal static class RestoreCheck
             : [];
         return writer.Sheet.Head is not null && (ValueConverter.ForState(writer, reader) is not null
             || answered.Any(name => ValueConverter.ForResult(writer, reader, name) is not null)
-            || answered.Union(PendingMethods.Of(writer.Sheet.Machine, partitions).All)
+            || answered.Union(PendingMethods.Of(writer.Sheet.Machine, partitions).All).Union(partitions.SelectMany(one => one.Events?.Methods ?? []))
                 .Any(name => ValueConverter.ForArguments(writer, reader, name) is not null));
     }
 

@@ -13,7 +13,7 @@ internal sealed record RestoreStatus(ulong Id, bool IsClosed, bool HasData, long
     /// <summary>Whether its effects are paused. Sent only to a client that knows outboxes.</summary>
     public bool IsPaused { get; init; }
 
-    /// <summary>Whether its machine has effects. Likewise.</summary>
+    /// <summary>Whether its machine has effects or consumers. Likewise.</summary>
     public bool HasEffects { get; init; }
 
     public static RestoreStatus Read(ref WireReader reader) =>

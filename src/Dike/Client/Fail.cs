@@ -318,7 +318,7 @@ internal static class Fail
     private static string Name(PendingCall call) => call.Request switch
     {
         KeyedRequest { Method.Tag: TransactionPart.Tag, Aim: null } keyed => $"The transaction with key '{ShownKey(keyed.Key)}' in ring '{keyed.Ring}'",
-        KeyedRequest keyed when keyed.Method == OutboxOrder.Command => "The outbox order",
+        KeyedRequest keyed when keyed.Method == OutboxOrder.Command => "The order",
         KeyedRequest { Extras.IsClaim: true } keyed => $"Reserving the idempotency key of a transaction in ring '{keyed.Ring}'",
         KeyedRequest { Aim.Partition: int partition } keyed => $"Query {keyed.Machine}.{keyed.Method.Name} of partition {partition} in ring '{keyed.Ring}'",
         KeyedRequest keyed =>

@@ -46,9 +46,9 @@ public interface IDikeClusterAdmin
     /// <returns>A task that ends when the order is committed.</returns>
     Task SetReplicasAsync(string ring, int replicas, CancellationToken cancellationToken = default);
 
-    /// <summary><b>Deletes a ring and all its data</b>, once its transactions, effects and messages to other rings have ended.</summary>
+    /// <summary><b>Deletes a ring and all its data</b>, once its transactions, effects, consumers and messages to other rings are done.</summary>
     /// <param name="ring">The ring's name.</param>
-    /// <param name="force">Does not wait. Pending messages and effects are lost, and an open transaction may take effect only in part.</param>
+    /// <param name="force">Does not wait. Pending messages, effects and events are lost, and an open transaction may apply only in part.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>A task that ends when the order is committed.</returns>
     Task DeleteRingAsync(string ring, bool force = false, CancellationToken cancellationToken = default);

@@ -25,6 +25,9 @@ public sealed record NodeStatus(string Name, string Address)
     /// <summary>The pending work of the partitions that it leads, sampled about once a second. Of very many rings, those with the oldest.</summary>
     public ImmutableArray<RingOutbox> Outboxes { get; init; } = [];
 
+    /// <summary>Likewise their consumers, unless they are removed.</summary>
+    public ImmutableArray<DikeConsumerStatus> Consumers { get; init; } = [];
+
     /// <summary>The cluster's feature level as this node sees it; null if it did not answer.</summary>
     public FeatureLevelStatus? FeatureLevel { get; init; }
 

@@ -7,10 +7,10 @@ namespace Dike;
 /// <param name="DeadLetters">The items that stay until an operator retries or discards them.</param>
 public sealed record RingOutbox(string Ring, long Messages, long Effects, long DeadLetters)
 {
-    /// <summary>The number of partitions whose effects are paused.</summary>
+    /// <summary>The number of partitions whose effects and consumers are paused.</summary>
     public int PausedPartitions { get; init; }
 
-    /// <summary>The fullest outbox, in percent of <c>Dike:Limits:MaxOutboxBytes</c>.</summary>
+    /// <summary>The fullest outbox with the events that consumers pin, in percent of <c>Dike:Limits:MaxOutboxBytes</c>.</summary>
     public int UsagePercent { get; init; }
 
     /// <summary>The age of the oldest pending message or effect, or zero.</summary>

@@ -57,7 +57,7 @@ public static class DikeOutboxAdmin
         this IDikeAdmin admin, OutboxFilter filter, CancellationToken cancellationToken = default) =>
         Calls(admin, filter, cancellationToken).OrderAsync(OutboxAction.Discard);
 
-    /// <summary>Cancels running attempts of effects, and starts no more. Commands can still add effects, and messages continue.</summary>
+    /// <summary>Cancels running effects and consumers, and starts no more. Commands can still add effects, and messages continue.</summary>
     /// <param name="admin">The cluster.</param>
     /// <param name="ring">The ring. Default: all that exist now.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
@@ -65,7 +65,7 @@ public static class DikeOutboxAdmin
     public static Task<OutboxChange> PauseEffectsAsync(this IDikeAdmin admin, string? ring = null, CancellationToken cancellationToken = default) =>
         Calls(admin, Everything with { Ring = ring }, cancellationToken).OrderAsync(OutboxAction.Pause);
 
-    /// <summary>Lets effects run again after a pause or a restore.</summary>
+    /// <summary>Lets effects and consumers run again after a pause or a restore.</summary>
     /// <param name="admin">The cluster.</param>
     /// <param name="ring">The ring. Default: all that exist now.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>

@@ -13,40 +13,52 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
     public async Task<OutboxReport> ListAsync(int maxEntries)
     {
         (List<RingOutbox> totals, ImmutableArray<DikeOutboxEntry> first, long selected) = ([], [], 0);
-        ImmutableArray<string> problems = await VisitAsync(group: null, async (at, _) =>
+        PartitionProblem[] problems = await ReadAllAsync(maxEntries, page =>
         {
-            OutboxPage page = await ReadAsync(at, (OutboxLists)filter.Parts, maxEntries).ConfigureAwait(false);
-            lock (_gate)
-            {
-                totals.Add(page.Totals);
-                selected += page.Selected;
-                first = [.. first.Concat(page.Entries).OrderByDescending(entry => (entry.IsDeadLetter, entry.Age)).Take(maxEntries)];
-            }
+            totals.Add(page.Totals);
+            selected += page.Selected;
+            first = [.. first.Concat(page.Entries).OrderByDescending(entry => (entry.IsDeadLetter, entry.Age)).Take(maxEntries)];
         }).ConfigureAwait(false);
-        return new OutboxReport([.. RingOutbox.Sum(totals)], first, selected - first.Length, problems);
+        return new OutboxReport([.. RingOutbox.Sum(totals)], first, selected - first.Length, PartitionProblem.TextsOf(problems));
     }
 
-    public async Task<OutboxChange> OrderAsync(OutboxAction action, OutboxEntryId? id = null)
+    public Task<OutboxChange> OrderAsync(OutboxAction action, OutboxEntryId? id = null) => OrderAsync(
+        TransactionMessageKind.OutboxOrder,
+        new OutboxOrder(action, (OutboxLists)filter.Parts, id?.Sequence ?? 0, filter.PeerRing ?? "").Write,
+        (_, group) => id is null || group == id.Value.Group);
+
+    /// <summary>Sends an order to the partitions that <paramref name="selects"/> chooses by ring and group, and adds up their results.</summary>
+    public async Task<OutboxChange> OrderAsync(TransactionMessageKind kind, Action<WireWriter> order, Func<string, int, bool> selects)
     {
         (long entries, int partitions) = (0, 0);
-        var order = new OutboxOrder(action, (OutboxLists)filter.Parts, id?.Sequence ?? 0, filter.PeerRing ?? "");
-        ImmutableArray<string> problems = await VisitAsync(id?.Group, async (at, machine) =>
+        byte[] arguments = [(byte)kind, .. Payloads.Encode(order).Span];
+        PartitionProblem[] problems = await VisitAsync(selects, async (at, machine) =>
         {
-            CallResult answer = await SendAsync(order, at, machine).ConfigureAwait(false);
+            CallResult answer = await SendAsync(arguments, at, machine).ConfigureAwait(false);
             Interlocked.Add(ref entries, Payloads.Decode(answer.Value, static (ref reader) => reader.Int32()));
             Interlocked.Increment(ref partitions);
         }).ConfigureAwait(false);
-        return new OutboxChange(entries, partitions, problems);
+        return new OutboxChange(entries, partitions, PartitionProblem.TextsOf(problems));
     }
 
+    /// <summary>Passes on the page of each partition, one at a time.</summary>
+    public Task<PartitionProblem[]> ReadAllAsync(int maxEntries, Action<OutboxPage> take) => VisitAsync((_, _) => true, async (at, _) =>
+    {
+        OutboxPage page = await ReadAsync(at, (OutboxLists)filter.Parts, maxEntries).ConfigureAwait(false);
+        lock (_gate)
+        {
+            take(page);
+        }
+    });
+
     /// <summary>Calls <paramref name="visit"/> with each partition and its machine, and returns the problems.</summary>
-    private async Task<ImmutableArray<string>> VisitAsync(int? group, Func<RingPartition, string, Task> visit)
+    private async Task<PartitionProblem[]> VisitAsync(Func<string, int, bool> selects, Func<RingPartition, string, Task> visit)
     {
         Dictionary<string, RingRoute> rings = (await ReadRingsAsync().ConfigureAwait(false)).ToDictionary(ring => ring.Name);
         RingPartition[] partitions =
-            Array.FindAll(RingPartition.AllOf(rings.Values), at => group is null || rings[at.Ring].Partitions[at.Partition].Group == group);
+            Array.FindAll(RingPartition.AllOf(rings.Values), at => selects(at.Ring, rings[at.Ring].Partitions[at.Partition].Group));
         string?[] problems = await _tools.ForEachAsync(partitions, TryAsync).ConfigureAwait(false);
-        return [.. partitions.Zip(problems, (at, problem) => problem is null ? null : $"In {at}: {problem}").OfType<string>()];
+        return [.. partitions.Zip(problems, (at, problem) => problem is null ? null : new PartitionProblem(at, problem)).OfType<PartitionProblem>()];
 
         async Task<string?> TryAsync(RingPartition at)
         {
@@ -89,11 +101,10 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
         return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, OutboxPage.Read);
     }
 
-    private async Task<CallResult> SendAsync(OutboxOrder order, RingPartition at, string machine)
+    private async Task<CallResult> SendAsync(byte[] arguments, RingPartition at, string machine)
     {
         // This fails clearly at a node of an earlier release, which would take the order for a malformed transaction.
         await ReadAsync(at, OutboxLists.None, 0).ConfigureAwait(false);
-        byte[] arguments = [(byte)TransactionMessageKind.OutboxOrder, .. Payloads.Encode(order.Write).Span];
         var request = new KeyedRequest(at.Ring, machine, OutboxOrder.Command, Consistency.Linearizable, "outbox", arguments, null)
         {
             Aim = new Aim(null, at.Partition, null),

@@ -4,9 +4,11 @@ using Dike.Wire;
 namespace Dike.Outboxes;
 
 /// <summary>The answer to <see cref="ListOutbox"/>: the first of <paramref name="Selected"/> entries.</summary>
-internal sealed record OutboxPage(RingOutbox Totals, int Selected, ImmutableArray<DikeOutboxEntry> Entries)
+internal sealed record OutboxPage(
+    RingOutbox Totals, int Selected, ImmutableArray<DikeOutboxEntry> Entries, ImmutableArray<DikeConsumerStatus> Consumers)
 {
-    public static OutboxPage Read(ref WireReader reader) => new(RingOutboxCodec.Read(ref reader), reader.Int32(), reader.List(ReadEntry));
+    public static OutboxPage Read(ref WireReader reader) =>
+        new(RingOutboxCodec.Read(ref reader), reader.Int32(), reader.List(ReadEntry), reader.List(ConsumerStatusCodec.Read));
 
     public static void Write(WireWriter writer, DikeOutboxEntry entry)
     {
@@ -35,6 +37,7 @@ internal sealed record OutboxPage(RingOutbox Totals, int Selected, ImmutableArra
         Totals.Write(writer);
         writer.Int32(Selected);
         writer.List(Entries, entry => Write(writer, entry));
+        writer.List(Consumers, consumer => consumer.Write(writer));
     }
 
     private static DikeOutboxEntry ReadEntry(ref WireReader reader)

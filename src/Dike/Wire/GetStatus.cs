@@ -85,6 +85,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         }
 
         NodeNotices? notices = reader.Remaining == 0 ? page.Notices : page.Notices! with { Outboxes = reader.List(RingOutboxCodec.Read) };
+        notices = reader.Remaining == 0 ? notices : notices! with { Consumers = reader.List(ConsumerStatusCodec.Read) };
         return page with { Groups = groups.MoveToImmutable(), Notices = notices };
     }
 
@@ -127,7 +128,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
                 WriteTexts(writer, notices.Findings);
                 WriteTexts(writer, notices.Warnings);
                 WriteDeploys(writer);
-                WriteOutboxes(writer, notices.Outboxes);
+                WriteOutboxes(writer, notices);
             }
         }
     }
@@ -171,13 +172,20 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         }
     }
 
-    private static void WriteOutboxes(WireWriter writer, ImmutableArray<RingOutbox> rings)
+    private static void WriteOutboxes(WireWriter writer, NodeNotices notices)
     {
         int room = MaxOutboxesBytes;
-        if (!rings.IsEmpty)
+        if (!notices.Outboxes.IsEmpty || !notices.Consumers.IsEmpty)
         {
-            writer.List<RingOutbox>([.. rings.TakeWhile(ring => (room -= Payloads.Encode(ring.Write).Length) >= 0)], ring => ring.Write(writer));
+            writer.List<RingOutbox>([.. notices.Outboxes.TakeWhile(ring => Fits(ring.Write))], ring => ring.Write(writer));
         }
+
+        if (!notices.Consumers.IsEmpty)
+        {
+            writer.List<DikeConsumerStatus>([.. notices.Consumers.TakeWhile(one => Fits(one.Write))], one => one.Write(writer));
+        }
+
+        bool Fits(Action<WireWriter> write) => (room -= Payloads.Encode(write).Length) >= 0;
     }
 
     private static ImmutableArray<string> ReadTexts(ref WireReader reader)

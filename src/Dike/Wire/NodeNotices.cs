@@ -9,4 +9,7 @@ internal sealed record NodeNotices(ImmutableArray<string> Findings, ImmutableArr
 
     /// <inheritdoc cref="NodeStatus.Outboxes"/>
     public ImmutableArray<RingOutbox> Outboxes { get; init; } = [];
+
+    /// <inheritdoc cref="NodeStatus.Consumers"/>
+    public ImmutableArray<DikeConsumerStatus> Consumers { get; init; } = [];
 }

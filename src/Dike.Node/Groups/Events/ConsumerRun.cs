@@ -19,6 +19,9 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
 
     public ConsumerPolicy Policy => policy;
 
+    /// <summary>The sequence up to which it has handled events.</summary>
+    public long Through => _through;
+
     /// <summary>How often the next event has failed in a row.</summary>
     public int Failures { get; private set; }
 

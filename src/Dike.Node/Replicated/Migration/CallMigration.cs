@@ -20,16 +20,17 @@ internal sealed class CallMigration
     private readonly MachineContract _contract;
     private readonly Dictionary<string, ValueConverter?> _arguments;
     private readonly bool _changesResults;
-    private readonly EventMigration _events;
 
     private CallMigration(MachineCalls stored, MachineType type)
     {
         (_stored, _contract) = (stored, type.Contract);
         _arguments = stored.Schema.Sheet.Commands.IntersectBy(type.Schema.Sheet.Commands.Select(line => line.Name), line => line.Name)
             .ToDictionary(line => line.Name, line => ValueConverter.ForArguments(stored.Schema, type.Schema, line.Name));
-        _events = new EventMigration(stored, type);
+        Events = new EventMigration(stored, type);
         _changesResults = _arguments.Keys.Any(method => ValueConverter.ForResult(stored.Schema, type.Schema, method) is not null);
     }
+
+    public EventMigration Events { get; }
 
     private bool IsNeeded => _changesResults || _arguments.Values.Count(converter => converter is null) < _stored.Schema.Sheet.Commands.Count();
 
@@ -66,7 +67,7 @@ internal sealed class CallMigration
         Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
         PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
         OutboxItem[] items = [.. table.Outbox.ToArray().Select(Convert)];
-        EventQueue events = _events.Convert(table.Events.Retained);
+        EventQueue events = Events.Convert(table.Events.Retained);
         Array.ForEach(items, item => RequireReceivable(item, table.Outbox.Head));
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
         {
@@ -180,7 +181,7 @@ internal sealed class CallMigration
         });
 
     private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]
-        : _events.Convert(draft.Item.Method, draft.Item.Key, draft.Item.Arguments) is not { } data ? []
+        : Events.Convert(draft.Item.Method, draft.Item.Key, draft.Item.Arguments) is not { } data ? []
         : [draft with { Item = draft.Item with { Arguments = data } }];
 
     /// <summary>A message to this very machine would block its lane under a build without its command.</summary>

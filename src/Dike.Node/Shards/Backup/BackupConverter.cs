@@ -100,9 +100,18 @@ internal sealed class BackupConverter(StateMachineCollection machines)
         var reader = new WireReader(item.Span);
         (var kind, string key) = ((BackupItemKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes));
         ReadOnlyMemory<byte> body = item[^reader.Remaining..];
-        if (kind == BackupItemKind.State || partition.Calls is null)
+        if (kind is BackupItemKind.State or BackupItemKind.FeedHead || partition.Calls is null)
         {
             Add(partition, new(kind, key, kind == BackupItemKind.State && partition.States is { } states ? states.Convert(key, body.Span) : body));
+        }
+        else if (kind == BackupItemKind.Event)
+        {
+            // One by one, because the events of all partitions may not fit this node's memory.
+            StoredEvent stored = Payloads.Decode(body, StoredEvent.Read);
+            if (partition.Calls.Events.Convert(stored.Type, stored.Key, stored.Data) is { } data)
+            {
+                Add(partition, new(kind, key, Payloads.Encode((stored with { Data = data }).Write)));
+            }
         }
         else if (RecordTable.Kinds.FirstOrDefault(one => one.InBackup == kind)
             ?.Restore(partition.Table, key, ref reader, item.Span, Slot.First) != true)

@@ -72,8 +72,11 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write));
     }
 
-    /// <summary>A restore ends with an order to pause effects, which a node of an earlier release could not apply.</summary>
-    private int LevelFor(string machine) => setup.Machines.Find(machine) is { Effects.IsEmpty: false } ? FeatureLevels.Outbox : FeatureLevels.Restore;
+    /// <summary>A restore ends with an order to pause effects and consumers, which a node of an earlier release could not apply.</summary>
+    private int LevelFor(string machine) => ActsOutside(machine) ? FeatureLevels.Outbox : FeatureLevels.Restore;
+
+    private bool ActsOutside(string machine) =>
+        setup.Machines.Find(machine) is { Effects.IsEmpty: false } || !setup.GroupOptions.FeedOf(machine).Consumers.IsEmpty;
 
     private string? FindConflict(PendingMethods methods) => methods.FindConflict(setup.Machines.Find(methods.Machine)?.Contract);
 
@@ -182,7 +185,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with
         {
             IsPaused = request.KnowsOutbox && applier.Outbox.Head.IsPaused,
-            HasEffects = request.KnowsOutbox && !applier.Type.Effects.IsEmpty,
+            HasEffects = request.KnowsOutbox && ActsOutside(applier.Contract.Name),
         };
         setup.RestoreGate.Note(status);
         if (request.Call.Action == BackupAction.Open && status.Id == request.Call.Id && !status.IsClosed)

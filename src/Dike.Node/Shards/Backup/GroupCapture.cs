@@ -33,7 +33,7 @@ internal sealed class GroupCapture
             [.. RecordTable.Kinds.Select(kind => (kind.Capture(applier.Tables, out int count), count))];
         _frozen = _states.Dirty?.Freeze(applier.Applied);
         _others = kinds.SelectMany(kind => kind.Items).Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
-        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier));
+        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier));
         _writer = new WireWriter(_head);
         _cursor = new StateCursor(_states);
         _states.Changing += _frozen is null ? BeforeChange : null;
@@ -69,8 +69,8 @@ internal sealed class GroupCapture
         _frozen?.Release();
     }
 
-    /// <summary>The format counts keys, timers, the outbox, and all other records.</summary>
-    private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys, OutboxSummary? outbox) => new(
+    /// <summary>The format counts keys, timers, the outbox, events, and all other records.</summary>
+    private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys, OutboxSummary? outbox, EventSummary? events) => new(
         applier.Description.Group.Value,
         node,
         applier.Applied.Value + applier.States.IndexOffset,
@@ -80,11 +80,16 @@ internal sealed class GroupCapture
         applier.States.Count,
         applier.Timers.Count,
         NamesOf(applier.Timers.Methods, applier),
-        besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0))
+        besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
         Outbox = outbox,
+        Events = events,
     };
+
+    private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
+        ? new EventSummary(events.Count, NamesOf(events.After(0).Select(one => one.Type), applier))
+        : null;
 
     private static OutboxSummary? SummarizeOutbox(Applier applier)
     {

@@ -41,7 +41,7 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
 
         PartitionSummary summary = spool.Capture(applier, setup.Identity.Name);
         return summary.NeedsFormat3 && !request.KnowsOutbox
-            ? request.Failed("it holds messages, effects or migrated results, which this client cannot back up. Use release 0.3 or later")
+            ? request.Failed("it holds messages, effects, events or migrated results, which this client cannot back up. Use release 0.3 or later")
             : request.Done(Payloads.Encode(summary.WriteCaptured));
     }
 

@@ -50,6 +50,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed;
 
+    public bool UsesEvents { get; } = core.Applier.Events.IsUsed || !core.Outbox.FeedPolicy.Consumers.IsEmpty;
+
     public int Version { get; } = core.Version.Number;
 
     public long MessageBytes { get; } = core.Applier.Outbox.Messages.Bytes;

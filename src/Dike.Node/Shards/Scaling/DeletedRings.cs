@@ -1,4 +1,5 @@
 using Dike.Node.Directory;
+using Dike.Node.Groups;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Paxos;
@@ -14,8 +15,9 @@ internal static class DeletedRings
         && call.Purpose is not (CallPurpose.GroupDecision or CallPurpose.GroupQuestion or CallPurpose.Results or CallPurpose.OutboxOrder);
 
     /// <summary>Whether a group may have work for the world outside its ring. Messages within the ring and dead letters go with its data.</summary>
-    public static bool OwesWork(GroupHost host) => host.Summary.UsesOutbox && (host.IsBusy || (host.Core.Applier.Outbox is var outbox
-        && (outbox.Effects.Count + outbox.Inbox.Count > 0 || outbox.Messages.All.Any(message => message.PeerRing != host.Description.Ring))));
+    public static bool OwesWork(GroupHost host) => (host.Summary.UsesOutbox || host.Summary.UsesEvents)
+        && (host.IsBusy || OwesEvents(host.Core) || (host.Core.Applier.Outbox is var outbox
+            && (outbox.Effects.Count + outbox.Inbox.Count > 0 || outbox.Messages.All.Any(message => message.PeerRing != host.Description.Ring))));
 
     /// <summary>Answers for a group that is gone. It had no open transaction, so it knows of none and has finished all.</summary>
     public static GroupCallEnded Settle(ClusterMap? map, GroupCallEnded ended)
@@ -29,4 +31,7 @@ internal static class DeletedRings
         };
         return isGone ? ended with { Result = StoredResult.Done(Slot.None, new byte[1]) } : ended;
     }
+
+    private static bool OwesEvents(GroupCore core) =>
+        FeedSample.PositionsOf(core).Any(one => one.State != DikeConsumerState.Removed && core.Applier.Events.Retained.HasAfter(one.Through));
 }

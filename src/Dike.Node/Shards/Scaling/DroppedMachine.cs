@@ -40,7 +40,7 @@ internal static class DroppedMachine
         }
     }
 
-    /// <summary>Whether a snapshot has no key, timer or transaction. It needs no machine, because it imports nothing.</summary>
+    /// <summary>Whether a snapshot has no key, pending work or event. It needs no machine, because it imports nothing.</summary>
     public static bool IsEmpty(ISnapshotStore store, GroupId group, SnapshotInfo snapshot)
     {
         using ISnapshotReader? found = store.Find(group, snapshot.Slot, snapshot.ContentHash);
@@ -56,7 +56,7 @@ internal static class DroppedMachine
             SnapshotSection section = Enum.GetValues<SnapshotSection>().FirstOrDefault(content.IsNext);
             for (int left = content.Section(section); left > 0; left--)
             {
-                if (section is SnapshotSection.Timers or SnapshotSection.Transactions or SnapshotSection.Outbox)
+                if (section is SnapshotSection.Timers or SnapshotSection.Transactions or SnapshotSection.Outbox or SnapshotSection.Events)
                 {
                     return false;
                 }

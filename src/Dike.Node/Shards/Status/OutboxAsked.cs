@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
@@ -6,7 +7,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
-/// <summary>An operator asks for the outbox of a group. Only reads, and needs no quorum.</summary>
+/// <summary>An operator asks for the outbox and the consumers of a group. Only reads, and needs no quorum.</summary>
 internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : ShardInput
 {
     public CallTicket Ticket => new(Sink, Question.Correlation);
@@ -50,7 +51,8 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
 
     private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
     {
-        (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes);
+        ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, setup.GroupOptions, utcTicks).Consumers;
+        (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));
         IEnumerable<OutboxItem>[] lists =
         [
             Select(table.Messages, OutboxLists.Messages), Select(table.Inbox, OutboxLists.Messages),
@@ -60,7 +62,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
             .OrderBy(item => (item.Failure is null, item.Sequence)).Take(Question.MaxItems)
             .Select(item => Describe(item, core, utcTicks))
             .TakeWhile(entry => (room -= Payloads.Encode(writer => OutboxPage.Write(writer, entry)).Length) >= 0);
-        return new OutboxPage(OutboxWatch.TotalsOf(core, setup.GroupOptions, utcTicks), lists.Sum(list => list.Count()), [.. first]);
+        return new OutboxPage(OutboxWatch.TotalsOf(core, setup.GroupOptions, utcTicks), lists.Sum(list => list.Count()), [.. first], consumers);
     }
 
     private IEnumerable<OutboxItem> Select(ItemList list, OutboxLists flag) =>

@@ -4,23 +4,26 @@ using static System.FormattableString;
 
 namespace Dike.Node.Shards;
 
-/// <summary>Samples the outboxes of the groups that a node leads, for metrics and status. Owned by the shard.</summary>
+/// <summary>Samples the outboxes and events of the groups that a node leads, for metrics and status. Owned by the shard.</summary>
 internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 {
-    private const int WarningPercent = 80;
+    public const int WarningPercent = 80;
+
     private const int LookTicks = 20;
 
-    private static readonly TimeSpan WarningAge = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan WarningAge = TimeSpan.FromMinutes(1);
 
-    private Dictionary<GroupHost, RingOutbox?> _samples = [];
+    private Dictionary<GroupHost, (RingOutbox? Outbox, FeedSample? Feed)> _samples = [];
     private int _ticks;
 
-    /// <summary>The totals of the rings that have used their outboxes. Safe from any thread.</summary>
+    /// <summary>The totals of the rings that have used their outboxes or events. Safe from any thread.</summary>
     public IReadOnlyList<RingOutbox> Rings { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = [];
 
-    /// <summary>One for each ring that needs an operator. They are not findings, because the remedy is often a deploy.</summary>
-    public IEnumerable<string> Warnings =>
-        Rings.Where(ring => TroublesOf(ring).Any()).Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}");
+    public ConsumerWatch Feeds { get; } = new(setup);
+
+    /// <summary>One for each ring or consumer that needs an operator. They are not findings, because the remedy is often a deploy.</summary>
+    public IEnumerable<string> Warnings => Rings.Where(ring => !ring.IsIdle && TroublesOf(ring).Any())
+        .Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}").Concat(Feeds.Warnings);
 
     public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Since) ?? 0));
 
@@ -30,7 +33,7 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
         return new RingOutbox(core.Description.Ring, table.Messages.Count + table.Inbox.Count, table.Effects.Count, table.DeadLetters.Count)
         {
             PausedPartitions = table.Head.IsPaused ? 1 : 0,
-            UsagePercent = int.CreateSaturating(100 * table.Bytes / options.MaxOutboxBytes),
+            UsagePercent = int.CreateSaturating(100 * (table.Bytes + core.Applier.Events.PinnedBytes) / options.MaxOutboxBytes),
             OldestAge = new[] { table.Messages, table.Inbox, table.Effects }.Max(list => AgeOf(list.Oldest, utcTicks)),
             LastError = core.Outbox.Error,
         };
@@ -44,21 +47,26 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
         }
 
         // A group that is on its apply shard keeps its previous sample until it is back.
-        GroupHost[] led = [.. groups.All.Where(static host => host is { IsHalted: false, Summary: { IsLeader: true, UsesOutbox: true } })];
+        GroupHost[] led =
+            [.. groups.All.Where(static host => !host.IsHalted && host.Summary.IsLeader && (host.Summary.UsesOutbox || host.Summary.UsesEvents))];
         _samples = led.ToDictionary(host => host, _samples.GetValueOrDefault);
         foreach (GroupHost host in led.Where(static host => !host.IsBlocked))
         {
-            host.WhenFree(later => _samples[host] = host.IsHalted ? null : TotalsOf(host.Core, setup.GroupOptions, later.UtcTicks), now);
+            host.WhenFree(later => _samples[host] = host.IsHalted ? default : Sample(host, later.UtcTicks), now);
         }
 
-        Rings = [.. RingOutbox.Sum(_samples.Values.OfType<RingOutbox>())];
+        Rings = [.. RingOutbox.Sum(_samples.Values.Select(one => one.Outbox).OfType<RingOutbox>())];
+        Feeds.Update(_samples.Values.Select(one => one.Feed).OfType<FeedSample>(), now.MonotonicMs);
     }
+
+    private (RingOutbox, FeedSample?) Sample(GroupHost host, long utcTicks) =>
+        (TotalsOf(host.Core, setup.GroupOptions, utcTicks), host.Summary.UsesEvents ? FeedSample.Of(host.Core, setup.GroupOptions, utcTicks) : null);
 
     private static IEnumerable<string> TroublesOf(RingOutbox ring)
     {
         if (ring.PausedPartitions > 0)
         {
-            yield return "Effects are paused. Run 'dike outbox resume'.";
+            yield return "Effects are paused, and consumers are held. Run 'dike outbox resume'.";
         }
 
         if (ring.DeadLetters > 0)

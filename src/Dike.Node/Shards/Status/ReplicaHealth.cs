@@ -44,6 +44,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     public NodeNotices AddTo(NodeNotices own) => new([.. own.Findings, .. Findings()], [.. own.Warnings, .. Outboxes.Warnings])
     {
         Outboxes = [.. Outboxes.Rings.Where(ring => !ring.IsIdle).OrderByDescending(ring => ring.OldestAge)],
+        Consumers = [.. Outboxes.Feeds.Consumers],
     };
 
     /// <summary>What needs an operator although every replica may work.</summary>
@@ -72,8 +73,9 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
         foreach (LayoutRing ring in control.Map?.Layout.Rings.Where(ring => ring.IsDeleting && control.LeaderOf(0) == setup.Identity.Name) ?? [])
         {
-            yield return $"Ring '{ring.Name}' is being deleted, and waits for its transactions, its effects and its messages to other rings. "
-                + "If that lasts, see 'dike transactions' and 'dike outbox list', or repeat the order with --force to drop them.";
+            yield return $"Ring '{ring.Name}' is being deleted, and waits for its transactions, effects, consumers and messages to other rings. "
+                + "If that lasts, see 'dike transactions', 'dike outbox list' and 'dike consumers list', "
+                + "or repeat the order with --force to drop them.";
         }
     }
 

@@ -1,0 +1,68 @@
+using Dike.Node.Diagnostics;
+using static System.FormattableString;
+
+namespace Dike.Node.Shards;
+
+/// <summary>Turns the <see cref="OutboxWatch"/>'s samples of events into totals, warnings and log lines. Owned by the shard.</summary>
+internal sealed class ConsumerWatch(ShardSetup setup)
+{
+    private const int LogIntervalMs = 60_000;
+
+    private long _nextLogMs = long.MinValue;
+
+    /// <summary>The totals of the rings that have events or consumers. Safe from any thread.</summary>
+    public IReadOnlyList<FeedSample> Rings { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = [];
+
+    /// <summary>Those that are not removed, the one with the oldest event first.</summary>
+    public IEnumerable<DikeConsumerStatus> Consumers => Rings.SelectMany(ring => ring.Consumers)
+        .Where(one => one.State != DikeConsumerState.Removed).OrderByDescending(one => one.OldestAge).Select(one => one with { FailingEvents = [] });
+
+    public IEnumerable<string> Warnings => Consumers.Select(WarningOf).OfType<string>();
+
+    public void Update(IEnumerable<FeedSample> samples, long nowMs)
+    {
+        Rings = [.. FeedSample.Sum(samples)];
+        if (nowMs < _nextLogMs)
+        {
+            return;
+        }
+
+        // In a rolling deploy, a new consumer is briefly abandoned wherever the old build leads.
+        IEnumerable<DikeConsumerStatus> stuck =
+            Consumers.Where(one => one.OldestAge >= OutboxWatch.WarningAge || one.UsagePercent >= OutboxWatch.WarningPercent);
+        foreach (string warning in stuck.Select(WarningOf).OfType<string>())
+        {
+            _nextLogMs = nowMs + LogIntervalMs;
+            OutboxLog.ConsumerIsStuck(setup.Logger, setup.Identity.Name, warning);
+        }
+    }
+
+    private static string? WarningOf(DikeConsumerStatus consumer) =>
+        TroublesOf(consumer).Any() ? $"Consumer '{consumer.Name}' of ring '{consumer.Ring}': {string.Join(' ', TroublesOf(consumer))}" : null;
+
+    private static IEnumerable<string> TroublesOf(DikeConsumerStatus consumer)
+    {
+        if (consumer.State == DikeConsumerState.Paused)
+        {
+            yield return $"It is paused. Run 'dike consumers resume {consumer.Name}'.";
+        }
+
+        if (consumer.IsAbandoned)
+        {
+            yield return "It is abandoned: this build does not register it, and its events are kept until commands are refused. "
+                + $"Register it again, or run 'dike consumers remove {consumer.Name}'.";
+        }
+
+        if (consumer.UsagePercent >= OutboxWatch.WarningPercent)
+        {
+            yield return Invariant($"Its events take {consumer.UsagePercent}% of Dike:Limits:MaxOutboxBytes in a partition, ")
+                + "which refuses commands from 100%. Let it catch up, remove it, or raise the limit.";
+        }
+
+        if (consumer.LastError is { } error && consumer.OldestAge >= OutboxWatch.WarningAge)
+        {
+            yield return Invariant($"It is failing, and its oldest event has waited {(long)consumer.OldestAge.TotalMinutes} min. ")
+                + $"See 'dike consumers list'. Last error: {error}";
+        }
+    }
+}

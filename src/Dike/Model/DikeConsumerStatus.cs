@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+
+namespace Dike;
+
+/// <summary>A consumer in one ring. After an order that only some partitions applied, there is one for each state.</summary>
+/// <param name="Ring">The ring whose events it gets.</param>
+/// <param name="Name">The name under which it is registered.</param>
+/// <param name="State">What an operator has decided.</param>
+public sealed record DikeConsumerStatus(string Ring, string Name, DikeConsumerState State)
+{
+    /// <summary>The number of partitions that this covers.</summary>
+    public int Partitions { get; init; } = 1;
+
+    /// <summary>Whether a restore or <c>dike outbox pause</c> stops it in some partition.</summary>
+    public bool IsHeld { get; init; }
+
+    /// <summary>Whether some partition keeps events for it, although its leader's build does not register it.</summary>
+    public bool IsAbandoned { get; init; }
+
+    /// <summary>The number of events after its replicated position; 0 if it is removed.</summary>
+    public long Lag { get; init; }
+
+    /// <summary>The age of the oldest of those, or zero.</summary>
+    public TimeSpan OldestAge { get; init; }
+
+    /// <summary>The most that it takes of <c>Dike:Limits:MaxOutboxBytes</c> in a partition where it is the slowest consumer, in percent.</summary>
+    public int UsagePercent { get; init; }
+
+    /// <summary>Why its last batch in some partition failed under the current leader, or null.</summary>
+    public string? LastError { get; init; }
+
+    /// <summary>The next event of each partition where that has failed in a batch of its own. A <see cref="NodeStatus"/> leaves them out.</summary>
+    public ImmutableArray<DikeFailingEvent> FailingEvents { get; init; } = [];
+
+    /// <summary>Adds up the parts of each consumer.</summary>
+    internal static IEnumerable<DikeConsumerStatus> Sum(IEnumerable<DikeConsumerStatus> parts) => parts.OrderByDescending(one => one.OldestAge)
+        .GroupBy(one => (one.Ring, one.Name, one.State), (_, same) => same.First() with
+        {
+            Partitions = same.Sum(one => one.Partitions),
+            IsHeld = same.Any(one => one.IsHeld),
+            IsAbandoned = same.Any(one => one.IsAbandoned),
+            Lag = same.Sum(one => one.Lag),
+            UsagePercent = same.Max(one => one.UsagePercent),
+            LastError = same.FirstOrDefault(one => one.LastError is not null)?.LastError,
+            FailingEvents = [.. same.SelectMany(one => one.FailingEvents)],
+        })
+        .OrderBy(one => one.Ring, StringComparer.Ordinal).ThenBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.State);
+}
