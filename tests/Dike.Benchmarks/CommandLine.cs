@@ -27,6 +27,7 @@ internal static class CommandLine
         root.Add(ScaleVerb.Make());
         root.Add(ManyKeys.KeysVerb.Make());
         root.Add(Outbox.OutboxVerb.Make());
+        root.Add(Watches.WatchesVerb.Make());
         root.Add(ManyKeys.SavingsHost.Make());
         root.Add(Deploys.DeployVerb.Make());
         root.Add(Deploys.WalletHost.Make());

@@ -203,7 +203,7 @@ internal sealed class ClusterPump : IAsyncDisposable
         return true;
     }
 
-    /// <summary>A watch in the background must not move the clock. A test that stays silent awaits it, and then time passes as it really does.</summary>
+    /// <summary>A watch in the background must not move the clock. A test that stays silent awaits it, so time then passes at real speed.</summary>
     private TimeSpan PauseWithoutCalls() => _shell.Watching == 0 ? Timeout.InfiniteTimeSpan : _graceAt == TimeSpan.MaxValue ? Slice : Grace;
 
     private bool Hurries(TimeSpan now) => now < _hurryUntil && _cluster.UntilOutboxWork < _hurryUntil - now;

@@ -108,7 +108,9 @@ internal sealed class KeyChannel : ICallChannel
         CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
         return new KeyedRequest(_ring, _machine.Name, method, _options?.Consistency ?? method.Consistency, _key, arguments, userId)
         {
-            Timeout = _shell.Settings.WaitsLong?.Invoke() == true && (_options?.Timeout ?? _options?.MaxWait) is null ? ClientSettings.MaxTimeout : _timeout,
+            Timeout = _shell.Settings.WaitsLong?.Invoke() == true && (_options?.Timeout ?? _options?.MaxWait) is null
+                ? ClientSettings.MaxTimeout
+                : _timeout,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
             Extras = _options?.IdempotencyKey is { } key && !method.IsQuery ? new CallExtras { IdempotencyKey = key } : null,
             Schema = _machine.Sheet is null ? null : _machine.Schema,

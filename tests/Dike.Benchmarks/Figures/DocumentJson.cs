@@ -23,4 +23,5 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(DeployOptions))]
 [JsonSerializable(typeof(ManyKeys.KeysOptions))]
 [JsonSerializable(typeof(Outbox.OutboxOptions))]
+[JsonSerializable(typeof(Watches.WatchesOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

@@ -198,6 +198,22 @@ public sealed class AccessRulesTests : IDisposable
     }
 
     [Fact]
+    public async Task HostRule_Changes_EndsAWatchAtItsNextPoll()
+    {
+        string allowed = "k";
+        await using TestCluster cluster = await _ca.StartAsync(
+            1, options => options.Access.Authorize = request => request.Method == "Read" && request.Key == allowed);
+        await cluster.Client.Tally("k").AddAsync(1);
+        await using DikeClient client = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.ClientToken));
+        await using IAsyncEnumerator<long> values = client.Tally("k").WatchReadAsync().GetAsyncEnumerator();
+        Assert.Equal((true, 1), (await values.MoveNextAsync(), values.Current));
+
+        allowed = "other";
+
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => values.MoveNextAsync().AsTask());
+    }
+
+    [Fact]
     public async Task HostRule_FirstPartNamesAnotherMachine_SeesTheCalledOne()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request => request.Machine != "Tally");

@@ -41,6 +41,21 @@ public sealed class OutcomeTests
     }
 
     [Fact]
+    public void OldNode_GetsNoPollOrEventScan_AndARunningWatchWaitsForItsUpgrade()
+    {
+        var shell = new FakeShell("a");
+        long first = shell.Begin(FakeShell.Query() with { Extras = new() { Poll = new("", 0) } });
+        long scan = shell.Begin(FakeShell.Query() with { Aim = new(new Scan(ScanKind.KeyEvents), null, null) });
+        shell.Begin(FakeShell.Query() with { Extras = new() { Poll = new("seen", 0) } });
+        shell.Settle(One);
+        shell.Advance(TimeSpan.FromMinutes(1), One);
+
+        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
+        Assert.All([first, scan], call => Assert.Matches("no watches or events", shell.Error<DikeUnavailableException>(call).Message));
+        Assert.Equal(1, shell.Core.Watching);
+    }
+
+    [Fact]
     public void Retry_NeverSent_IsUnknown()
     {
         var full = new FakeShell(1, "a");

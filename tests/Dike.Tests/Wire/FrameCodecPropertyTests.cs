@@ -26,6 +26,7 @@ public sealed class FrameCodecPropertyTests
             AnsweredUpTo = 0,
             Consistency = stale ? Consistency.Stale : Consistency.Linearizable,
             MaxStalenessMs = stale ? bound : 0,
+            Extras = stale || bound % 2 == 0 ? null : new CallExtras { Poll = new Poll(Poll.HashOf(call.Arguments.Span), 1) },
         });
 
     private static readonly Gen<CallResult> Results = Gen.Select(

@@ -69,6 +69,7 @@ public sealed class FrameInvalidTests
         (new BackupCall(1, 1, BackupAction.Capture, 1, 0, 1, default), "no page size"),
         (new BackupCall(1, 1, BackupAction.Load, 0, 0, 1, default), "the id 0"),
         (new ReadEvidence(1, 1, "", -2), "offset -2 is negative"),
+        (Command with { Extras = new() { Poll = new("", 0) } }, "a poll must be a linearizable query"),
         (new ListOutbox(1, 1, OutboxLists.All, "", -2), "count -2 is out of range"),
         (new ListTransactions(1, -2), "group -2 is negative"),
         (new GetStatus(1, -1), "group -1 is negative"),

@@ -30,8 +30,8 @@ internal static class SampleFrames
         new BackupCall(12, 7, BackupAction.Load, 0x0102030405060708, 256, 1000, new byte[] { 4, 5 }),
         new ListTransactions(13, 7),
         new ReadEvidence(13, 7, "k", ReadEvidence.Hashes),
-        new CancelPoll(14),
         new ListOutbox(13, 7, OutboxLists.Effects, "r", 50),
+        new CancelPoll(14),
         new AccessDenied(5, "no"),
     ];
 
