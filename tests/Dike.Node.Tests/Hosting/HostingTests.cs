@@ -106,7 +106,7 @@ public sealed class HostingTests
         await ReadinessAsync(entry => entry.Status == HealthStatus.Healthy);
         await host.StopAsync();
 
-        Task<HealthReportEntry> ReadinessAsync(Func<HealthReportEntry, bool> isAwaited) => Eventually.GetAsync(
+        Task<HealthReportEntry> ReadinessAsync(Predicate<HealthReportEntry> isAwaited) => Eventually.GetAsync(
             async () => (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["dike_ready"],
             isAwaited,
             "the readiness");
