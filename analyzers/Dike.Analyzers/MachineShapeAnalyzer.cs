@@ -23,6 +23,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
         DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
+        DIKE0083_EventInvalid.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -47,7 +48,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                     [.. types.MachinesIn(start.Compilation.Assembly.GlobalNamespace).Select(type => new StateParts(MachineShape.Of(type, types.MachineAttribute(type)!, start.Compilation)))]);
                 var states = new Lazy<ILookup<SyntaxTree, INamedTypeSymbol>>(() =>
                     StateTypes.Behind(types.MachinesIn(start.Compilation.Assembly.GlobalNamespace), type => type.IsOf(start.Compilation)).OfType<INamedTypeSymbol>().ByFile());
-                start.RegisterSemanticModelAction(file => OnFile(file, states.Value, machines));
+                start.RegisterSemanticModelAction(file => OnFile(file, types, states.Value, machines));
                 start.RegisterSemanticModelAction(file => DIKE0072_ConverterFaulty.Check(types.Converters, file.SemanticModel.SyntaxTree).ToList().ForEach(file.ReportDiagnostic));
                 if (DIKE0069_GeneratedCodeUnseen.MayApply(start.Compilation))
                 {
@@ -68,9 +69,15 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     }
 
     /// <summary>To ask for operations has the compiler make them for a whole body, so it is done only beside the types of which a state is made.</summary>
-    private static void OnFile(SemanticModelAnalysisContext context, ILookup<SyntaxTree, INamedTypeSymbol> states, Lazy<IReadOnlyList<StateParts>> machines)
+    private static void OnFile(
+        SemanticModelAnalysisContext context, KnownTypes types, ILookup<SyntaxTree, INamedTypeSymbol> states, Lazy<IReadOnlyList<StateParts>> machines)
     {
         (SemanticModel model, CancellationToken cancellation) = (context.SemanticModel, context.CancellationToken);
+        foreach (Diagnostic undeclared in states.Contains(model.SyntaxTree) ? DIKE0083_EventInvalid.CheckCalls(model, types, cancellation) : [])
+        {
+            context.ReportDiagnostic(undeclared);
+        }
+
         foreach (SyntaxNode node in states.Contains(model.SyntaxTree) ? model.SyntaxTree.GetRoot(cancellation).DescendantNodes().Where(DIKE0017_NestedComparer.MayMake) : [])
         {
             if (model.GetOperation(node, cancellation) is { } creation
@@ -128,6 +135,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0027_PackableNotBounded.Check(machine))
                 .Concat(DIKE0028_PackableLosesContent.Check(parts))
                 .Concat(DIKE0076_MigrationInvalid.Check(machine))
-                .Concat(DIKE0080_EffectInvalid.Check(machine));
+                .Concat(DIKE0080_EffectInvalid.Check(machine))
+                .Concat(DIKE0083_EventInvalid.Check(machine));
     }
 }

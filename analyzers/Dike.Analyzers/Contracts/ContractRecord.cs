@@ -32,6 +32,7 @@ internal sealed class ContractRecord
         _types.MachineAttribute(type) is { } attribute
         && MachineShape.Of(type, attribute, _compilation) is { Problem: MachineProblem.None } machine
         && machine.Handlers.All(handler => handler.Problem == HandlerProblem.None)
+        && machine.Events.All(declared => declared.Problem is null)
         && _names.Value.NamesakeOf(machine) is null
             ? new MachineContract(machine, Contracts, _compilation, cancellation)
             : null;

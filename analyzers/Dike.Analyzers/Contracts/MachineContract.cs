@@ -99,7 +99,8 @@ internal sealed class MachineContract
 
     /// <summary>What only contract files hold is missing in one that was made of an assembly.</summary>
     private string? FindLack() =>
-        _recorded!.Methods.Any(line => line.Body is null && !Machine.Handlers.Any(one => one.IsEffect && one.WireName == line.Name))
+        _recorded!.Methods.Any(line => line.Body is null && !EventShape.IsEvent(line.Name)
+            && !Machine.Handlers.Any(one => one.IsEffect && one.WireName == line.Name))
             ? "the handlers have bodies, whose hashes the file lacks"
         : Present.Lines.Any(line => line.IsMember && line.Member.InitialValue is not null && _recorded.Find(line.Kind, line.Name)?.Member.InitialValue is null) ? "appended members have initial values, which the file lacks"
         : Present.Lines.Any(line => line.Kind == LineKind.Tuples && _recorded.Find(line.Kind, line.Name) is null) ? "the elements of tuples have names, which the file lacks"

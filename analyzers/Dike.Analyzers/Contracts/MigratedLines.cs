@@ -12,6 +12,10 @@ internal static class MigratedLines
         HashSet<string> titles = [.. sheet.Lines.Where(line => line.IsMember && IsMigrated(line, migration)).Select(line => line.Title)];
         bool hasSnapshot = migration.Methods.Any(method => method.Place == SchemaNote.Snapshot);
         titles.UnionWith(sheet.Lines.Where(line => hasSnapshot && line.Kind == LineKind.Snapshot).Select(line => line.Title));
+        titles.UnionWith(
+            from line in sheet.Commands
+            where EventShape.IsEvent(line.Name) && migration.ValuesOf(SchemaNote.Removed, "").Contains(line.Name)
+            select line.Title);
         return new ContractSheet(sheet.Machine, sheet.Lines.Where(line => !titles.Contains(line.Kind == LineKind.Tuples ? line.Name : line.Title)));
     }
 

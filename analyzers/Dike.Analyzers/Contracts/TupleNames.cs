@@ -19,6 +19,7 @@ internal static class TupleNames
     private static IEnumerable<(ContractLine? Line, IEnumerable<ITypeSymbol?> Types)> PlacesOf(MachineShape machine, ContractSheet contract) =>
     [
         .. machine.Handlers.Select(handler => (contract.Find(LineKind.Command, handler.WireName), handler.WireParameters.Select(parameter => (ITypeSymbol?)parameter.Type).Prepend(handler.Result))),
+        .. machine.ValidEvents.Select(declared => (contract.Find(LineKind.Command, declared.WireName), Only(declared.Type))),
         .. machine.State.Select(member => (contract.Find(LineKind.State, member.Name), Only(member.Field.Type))),
         .. machine.Snapshots.Select(snapshot => (contract.Find(LineKind.Snapshot, ""), Only(snapshot.Type))),
         .. from part in TypePart.AllOf(machine)

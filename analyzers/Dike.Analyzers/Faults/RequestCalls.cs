@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Faults;
 
-/// <summary>Calls that ask for a message, effect, timer or cancellation, and the ways to get them wrong.</summary>
+/// <summary>Calls that ask for a message, effect, event, timer or cancellation, and the ways to get them wrong.</summary>
 internal static class RequestCalls
 {
     /// <returns>Whether the call is not to be followed.</returns>
@@ -29,12 +29,13 @@ internal static class RequestCalls
 
     private static string? FindLoss(IMethodSymbol method, IOperation call)
     {
-        if (!SymbolNames.IsSchedule(call.Type) || !method.ContainingType.Is(KnownNames.CommandContext))
+        bool isEvent = EventShape.IsPublish(method);
+        if (!(isEvent || SymbolNames.IsSchedule(call.Type)) || !method.ContainingType.Is(KnownNames.CommandContext))
         {
             return null;
         }
 
-        if (call.Parent is IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation })
+        if (!isEvent && call.Parent is IExpressionStatementOperation or IAssignmentOperation { Target: IDiscardOperation })
         {
             return $"{method.Name} alone does nothing, so call {(method.Name == "Start" ? "an effect" : "a command")} on its result";
         }

@@ -122,7 +122,7 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
 
     private ShownOrder? OfCall(IInvocationOperation call, IMethodSymbol method)
     {
-        bool isNumbered = (method.Name is "NewGuid" or "Complete" or "Reject" && method.ContainingType.Is(KnownNames.CommandContext))
+        bool isNumbered = (method.Name is "NewGuid" or "Complete" or "Reject" or "Publish" && method.ContainingType.Is(KnownNames.CommandContext))
             || (method.Name == "Defer" && method.ContainingType.Is(KnownNames.Reply))
             || (method.ContainingType.Is(KnownNames.DeterministicRandom) && call.Instance is not IPropertyReferenceOperation)
             || (method.IsExtensionMethod && SymbolNames.IsSchedule(call.Subject()?.Type));

@@ -7,7 +7,7 @@ namespace Dike.Analyzers.Rules;
 /// <param name="Shape">How it is written.</param>
 /// <param name="Path">The way down to it, for example <c>order.Lines</c>.</param>
 /// <param name="Location">Of the member, handler or parameter where that begins.</param>
-/// <param name="IsCompared">Whether replicas compare its bytes: those of the state, and of what commands answer.</param>
+/// <param name="IsCompared">Whether replicas compare its bytes: those of the state, and of what commands answer or publish.</param>
 internal sealed record TypePart(TypeShape Shape, string Path, Location Location, bool IsCompared)
 {
     /// <summary>Whether it is a part of the state, or of the machine's own snapshot.</summary>
@@ -22,6 +22,7 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
         [
             .. machine.State.Where(member => member.Problem is null).Select(member => new Root(member.Field.Type, member.Name, member.Field.Declared, IsCompared: true)),
             .. machine.Snapshots.Where(snapshot => snapshot.Problem is null).Select(snapshot => new Root(snapshot.Type, "snapshot", machine.Type, IsCompared: true)),
+            .. machine.ValidEvents.Select(declared => new Root(declared.Type, declared.Name, machine.Type, IsCompared: true, IsEvent: true)),
             .. HandlersOf(machine).Where(handler => handler.Result is not null).Select(handler => new Root(handler.Result!, "result", handler.Method, !handler.IsQuery)),
             .. ArgumentsOf(machine),
         ]);
@@ -60,7 +61,7 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
 
             parts.Add(new TypePart(shape, path, MachineLocation.Of(machine, root.Symbol), root.IsCompared)
             {
-                IsState = root.Symbol is not (IMethodSymbol or IParameterSymbol),
+                IsState = !root.IsEvent && root.Symbol is not (IMethodSymbol or IParameterSymbol),
                 IsInSubclass = root.IsSubclass,
             });
             foreach (ITypeSymbol subclass in machine.Types.SubclassesOf(shape))
@@ -80,5 +81,5 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
         }
     }
 
-    private sealed record Root(ITypeSymbol Type, string Path, ISymbol Symbol, bool IsCompared, bool IsSubclass = false);
+    private sealed record Root(ITypeSymbol Type, string Path, ISymbol Symbol, bool IsCompared, bool IsSubclass = false, bool IsEvent = false);
 }

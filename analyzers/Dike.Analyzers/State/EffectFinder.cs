@@ -63,7 +63,7 @@ internal sealed class EffectFinder(BodyCollector body)
     private void AddAssignment(IOperation place)
     {
         ISymbol? member = place.Symbol();
-        if (member is { Name: "Random" or "NewGuid" or "Forget" or "After" or "Complete" or "Reject" or "Send" or "Start" or "Cancel" }
+        if (member is { Name: "Random" or "NewGuid" or "Forget" or "After" or "Complete" or "Reject" or "Send" or "Start" or "Cancel" or "Publish" }
             && member.ContainingType.Is(KnownNames.CommandContext)
             || (place.Receiver() is ILocalReferenceOperation { Type: var drawn } && drawn.Is(KnownNames.DeterministicRandom)))
         {

@@ -36,6 +36,9 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
         var reach = new Reach(machine, sources);
         reach.AddFact(machine.Types.Compilation.Options.CheckOverflow ? "checked" : "unchecked");
         reach.AddData(machine.Snapshots.Select(snapshot => snapshot.Type));
+
+        // Any command may publish, even through a library. The header has the names of the events.
+        reach.AddData(machine.ValidEvents.Select(declared => declared.Type));
         foreach (INamedTypeSymbol level in MachineLevels.Of(machine.Type))
         {
             AddHeader(reach, level.OriginalDefinition);

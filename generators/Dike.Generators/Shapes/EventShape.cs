@@ -46,7 +46,7 @@ internal sealed record EventShape(AttributeData Attribute, ITypeSymbol Type, str
     }
 
     /// <summary>Whether every value of a type is an instance of another.</summary>
-    public static bool IsA(ITypeSymbol type, ITypeSymbol other, Compilation compilation) =>
+    private static bool IsA(ITypeSymbol type, ITypeSymbol other, Compilation compilation) =>
         compilation.ClassifyConversion(type, other) is { IsIdentity: true } or { IsBoxing: true } or { IsImplicit: true, IsReference: true };
 
     // Publish finds the declaration by the object's runtime type, which does not tell collections or nullables apart reliably.

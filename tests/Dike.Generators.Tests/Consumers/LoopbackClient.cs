@@ -35,6 +35,10 @@ internal sealed class LoopbackClient(MachineProbe probe) : IDikeClient, ICallCha
         return Task.CompletedTask;
     }
 
+    public IAsyncEnumerable<TResult> WatchAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
+        AsyncEnumerable.Repeat(MachineProbe.Decode(Call(method, arguments, encode, cancellationToken), decode), 1);
+
     private byte[] Call<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, CancellationToken cancellationToken)
     {
         byte[] bytes = MachineProbe.Encode(arguments, encode);
