@@ -7,7 +7,7 @@ internal static class Chromium
     public const int TimeoutMs = 120_000;
 
     /// <summary>Starts a headless browser that reaches only loopback, or skips the test.</summary>
-    public static Task<IBrowser> LaunchAsync()
+    public static Task<IBrowser> LaunchAsync(string loopback = "127.0.0.1")
     {
         IEnumerable<string> candidates =
             from folder in (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
@@ -19,7 +19,7 @@ internal static class Chromium
         List<string> arguments =
         [
             "--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-component-update", "--no-proxy-server",
-            "--host-resolver-rules=\"MAP * ~NOTFOUND, EXCLUDE 127.0.0.1\"",
+            $"--host-resolver-rules=\"MAP * ~NOTFOUND, EXCLUDE {loopback}\"",
         ];
         if (Environment.IsPrivilegedProcess)
         {

@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using Dike.TestCluster.Tests.Web;
+using Dike.Tests;
+using PuppeteerSharp;
+
+namespace Dike.EndToEnd.Tests;
+
+public sealed class TicketsBrowserTests
+{
+    private static readonly int[] Nodes = [0, 1, 2];
+
+    private readonly string _host = Loopback.OfItsOwn().Split(':')[0];
+    private readonly ConcurrentQueue<string> _errors = [];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task TwoPages_FollowEachOther_WhileNodesAreKilled()
+    {
+        Tier.FullOnly();
+        await using IBrowser browser = await Chromium.LaunchAsync(_host);
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var dev = new WatchedProcess([
+            "Dike.Cli.dll", "dev", "--project", WatchedProcess.Sample("Tickets"), "--host", _host, "--port", "17500", "--http-port", "15200",
+            "--", "--HoldSeconds=600", "--Dike:Client:Timeout=60s",
+        ]);
+        await Task.WhenAll(Nodes.Select(node => dev.ServesAsync(http, UrlOf(node))));
+        int leader = await FindLeaderAsync().WaitAsync(TimeSpan.FromMinutes(2), Token);
+        (int first, int second) = ((leader + 1) % 3, (leader + 2) % 3);
+        (IPage alice, IPage bob) = (await OpenAsync(browser, first, "alice"), await OpenAsync(browser, second, "bob"));
+
+        await ClickAsync(alice, Seat(1));
+        await ShowsAsync(bob, Seat(1) + ".Held:disabled");
+        await ClickAsync(alice, "#mine button", "Pay");
+        await ShowsAsync(bob, Seat(1) + ":is(.Paying, .Paid)");
+        await dev.Input.WriteLineAsync($"kill {leader}");
+        await dev.PrintsAsync($"dike-{leader} exited");
+        await ShowsAsync(bob, Seat(1) + ".Paid");
+        await ClickAsync(alice, "#mine button", "Refund");
+        await ShowsAsync(bob, "#orders", "#1A1aliceRefunded");
+        Assert.All(await Task.WhenAll(DropsOf(alice), DropsOf(bob)), drops => Assert.Equal(0, drops));
+
+        await dev.Input.WriteLineAsync($"start {leader}");
+        await dev.ServesAsync(http, UrlOf(leader));
+        await dev.Input.WriteLineAsync($"kill {first}");
+        await ShowsAsync(alice, "#link", "Offline");
+        for (int seat = 1; seat <= 6; seat++)
+        {
+            await ClickAsync(bob, Seat(seat));
+            await ShowsAsync(bob, Seat(seat) + ".mine");
+        }
+
+        await dev.Input.WriteLineAsync($"start {first}");
+        await ShowsAsync(alice, Seat(6) + ".Held");
+        await ClickAsync(alice, "#older");
+        await ShowsAsync(alice, "#orders tr:only-child", "#1A1aliceRefunded");
+        await bob.EvaluateExpressionAsync("setInterval(() => report.click(), 500)");
+        await ShowsAsync(bob, "#sales", "Held6$270.00Refunded1$45.00");
+        Assert.Empty(_errors);
+        await dev.Input.WriteLineAsync("quit");
+        Assert.Equal(0, await dev.ExitAsync());
+    }
+
+    private static string Seat(int number) => $"#seats :nth-child({number})";
+
+    private static Task<int> DropsOf(IPage page) => page.EvaluateExpressionAsync<int>("drops");
+
+    private static async Task ShowsAsync(IPage page, string selector, string text = "") => await page.WaitForFunctionAsync(
+        "(selector, text) => document.querySelector(selector)?.textContent.includes(text)",
+        new WaitForFunctionOptions { PollingInterval = 50, Timeout = Chromium.TimeoutMs },
+        selector,
+        text);
+
+    /// <summary>Clicks by script, because the page replaces its buttons at every change.</summary>
+    private static async Task ClickAsync(IPage page, string selector, string text = "")
+    {
+        await ShowsAsync(page, selector + ":enabled", text);
+        await page.EvaluateFunctionAsync("selector => document.querySelector(selector).click()", selector);
+    }
+
+    private string UrlOf(int node) => $"http://{_host}:{15200 + node}/";
+
+    private async Task<IPage> OpenAsync(IBrowser browser, int node, string buyer)
+    {
+        IPage page = await browser.NewPageAsync();
+        page.DefaultTimeout = Chromium.TimeoutMs;
+        page.PageError += (_, error) => _errors.Enqueue(error.Message);
+        await page.GoToAsync($"{UrlOf(node)}?buyer={buyer}");
+        await ShowsAsync(page, "#link", "Live");
+        await page.EvaluateExpressionAsync(
+            "var drops = 0; new MutationObserver(() => drops += link.textContent !== 'Live').observe(link, { childList: true })");
+        return page;
+    }
+
+    private async Task<int> FindLeaderAsync()
+    {
+        await using DikeClient client = await DikeClient.ConnectAsync(
+            [$"{_host}:17500"], new DikeClientOptions { Timeout = TimeSpan.FromMinutes(1) }, Token);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        while (true)
+        {
+            if ((await client.Admin.GetStatusAsync(Token)).FirstOrDefault(node => node.Groups.Any(LeadsTheShow)) is { } leader)
+            {
+                return leader.Name[^1] - '0';
+            }
+
+            await poll.WaitForNextTickAsync(Token);
+        }
+
+        static bool LeadsTheShow(GroupStatus group) =>
+            group is { Ring: "Show", Role: GroupRole.Leader } && group.Partition == KeyRing.PartitionOf("Hamlet", 4);
+    }
+}
