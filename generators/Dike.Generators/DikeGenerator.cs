@@ -44,13 +44,11 @@ public sealed class DikeGenerator : IIncrementalGenerator
             .Select(static (machine, _) => new ClientClaim(machine.Type, machine.Client.Namespace, machine.ClientName))
             .Collect()
             .Select(static (claims, _) => new EquatableArray<string>(ClientNames.Clashes(claims).Select(clash => clash.Machine)));
-        IncrementalValueProvider<ImmutableArray<string>> takenFeeds = machines
-            .Select(static (machine, _) => machine.ClientName)
-            .Where(static name => name.EndsWith(ClientNames.FeedSuffix, StringComparison.Ordinal))
-            .Collect();
-        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(takenFeeds)
-            .Select(static (all, _) =>
-                all.Right.Contains(all.Left.ClientName + ClientNames.FeedSuffix) ? all.Left with { HasFeed = false } : all.Left)
+        IncrementalValueProvider<EquatableArray<string>> taken = machines.SelectMany(static (machine, _) => TakenMethods.By(machine)).Collect()
+            .Combine(context.CompilationProvider.Select(static (compilation, _) => TakenMethods.In(compilation)))
+            .Select(static (all, _) => new EquatableArray<string>(all.Left.Concat(all.Right)));
+        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(taken)
+            .Select(static (all, _) => TakenMethods.Apply(all.Left, all.Right))
             .Combine(contracts.Combine(displaced))
             .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
             .WithTrackingName(RecordedStep);

@@ -54,7 +54,9 @@ public sealed class DescriptorTests
 
         const string Generated = "partial void OnRestored();";
         foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => block.Split("```")[0])
-            .Select(code => code.Contains("[assembly: S", StringComparison.Ordinal) ? Verify.WithUsings(code + "[StateMachine] partial class M;") : Verify.InMachine(Generated + code)))
+            .Select(code => id == DIKE0083_EventInvalid.Id ? Verify.WithUsings(code)
+                : code.Contains("[assembly: S", StringComparison.Ordinal) ? Verify.WithUsings(code + "[StateMachine] partial class M;")
+                : Verify.InMachine(Generated + code)))
         {
             Assert.Empty(AnalyzerRun.Compile(example).GetDiagnostics(TestContext.Current.CancellationToken).Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error));
             Assert.Equal(

@@ -12,6 +12,8 @@ public sealed class WatchTests
             [Query("one")] public int Sum(int a) => a;
             [Query] public Reply<int> Count(params int[] all) => all.Length;
             [Query] public int List() => 0;
+            [Query] public int Polled() => 0;
+            [Query] public int Pulled() => 0;
             [Command] public void WatchList() { }
         }
 
@@ -22,6 +24,8 @@ public sealed class WatchTests
         {
             public static IAsyncEnumerable<int> Watch(IDikeClient dike, CancellationToken token) =>
                 dike.M("k").WatchSumAsync(3, 4, token).Concat(dike.M("k").WatchSumAsync(3)).Concat(dike.M("k").WatchCountAsync(0, 0));
+            public static Task WatchPolledAsync(this IM m) => m.WatchPulledAsync();
+            extension(global::IM m) { public Task WatchPulledAsync() => m.WatchListAsync(); }
             public static object Faked() => ((ISmall)new Fake()).WatchReadAsync();
         }
         """).Load());
@@ -37,7 +41,13 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public void Handler_KeepsItsName() => Assert.Equal(typeof(Task), Built.Value.GetType("IM")!.GetMethod("WatchListAsync")!.ReturnType);
+    public void HandlersAndExtensionMethods_KeepTheirNames()
+    {
+        Type client = Built.Value.GetType("IM")!;
+
+        Assert.Equal(typeof(Task), client.GetMethod("WatchListAsync")!.ReturnType);
+        Assert.Null(client.GetMethod("WatchPolledAsync") ?? client.GetMethod("WatchPulledAsync"));
+    }
 
     [Fact]
     public void Fake_CompilesWithoutWatches_AndSaysWhatItLacks() => Assert.StartsWith(

@@ -26,7 +26,8 @@ internal static class DIKE0083_EventInvalid
         from declared in machine.Events
         where declared.Problem is not null && declared.Type.TypeKind != TypeKind.Error
         let location = declared.Attribute.ApplicationSyntaxReference?.GetSyntax().GetLocation()
-        select Diagnostic.Create(Descriptor, location, NameOf(declared.Type), declared.Problem);
+        let path = FaultPath.Of(declared.Type.Name, declared.Type, inState: false, machine.Types)
+        select Diagnostic.Create(Descriptor, location, NameOf(declared.Type), path.Contains('.') ? $"{path}: {declared.Problem}" : declared.Problem);
 
     /// <summary>Only in the instance members of a machine: any other code may run for several machines.</summary>
     public static IEnumerable<Diagnostic> CheckCalls(SemanticModel model, KnownTypes types, CancellationToken cancellation) =>

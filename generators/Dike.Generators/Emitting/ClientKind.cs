@@ -35,7 +35,7 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
 
     public bool IsWatch => ReferenceEquals(this, Watches);
 
-    /// <summary>The methods of this interface for a handler. A query also gets a watch, unless another handler has its name.</summary>
+    /// <summary>The methods of this interface for a handler. A query also gets a watch, unless another method has its name.</summary>
     public IEnumerable<(ClientKind Kind, HandlerModel Method)> MethodsOf(MachineModel machine, HandlerModel handler)
     {
         if (Has(handler))
@@ -43,7 +43,7 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
             yield return (this, handler);
         }
 
-        if (ReferenceEquals(this, Plain) && Watches.Has(handler) && "Watch" + handler.ClientMethod is var name
+        if (ReferenceEquals(this, Plain) && Watches.Has(handler) && !handler.IsWatchTaken && "Watch" + handler.ClientMethod is var name
             && !machine.Handlers.Any(other => Has(other) && other.ClientMethod == name))
         {
             yield return (Watches, handler with { ClientMethod = name, Documentation = new(DocumentWatch(handler)) });

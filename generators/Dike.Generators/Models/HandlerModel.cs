@@ -76,6 +76,9 @@ internal sealed record HandlerModel(
     /// <summary>Null for a command or query.</summary>
     public EffectModel? Effect { get; init; }
 
+    /// <summary>Whether the project has an extension method with the name of its watch.</summary>
+    public bool IsWatchTaken { get; init; }
+
     /// <summary>An event has a contract line and a codec, but no method.</summary>
     public bool IsEvent { get; init; }
 

@@ -137,7 +137,7 @@ internal sealed record MachineModel(
 
     public bool HasStateCollections { get; init; }
 
-    /// <summary>Whether it declares events, and no other machine's accessor has the name of their feed.</summary>
+    /// <summary>Whether it declares events, and no other extension method has the name of their feed.</summary>
     public bool HasFeed { get; init; }
 
     public MigrationModel Migration { get; init; } = MigrationModel.None;

@@ -47,6 +47,11 @@ public interface IArithmetic
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Threading.Tasks.Task<long> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
 
+    /// <summary>Watches <c>ReadAsync</c>: its current value, then changed ones. It may skip values, and never goes back.</summary>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    global::System.Collections.Generic.IAsyncEnumerable<long> WatchReadAsync(global::System.Threading.CancellationToken cancellationToken = default) =>
+        throw new global::System.NotSupportedException(this.GetType() + " does not implement WatchReadAsync. Add that method to it.");
+
     /// <summary>Command <c>Sub</c>.</summary>
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Threading.Tasks.Task<long> SubAsync(long n, global::System.Threading.CancellationToken cancellationToken = default);
@@ -417,6 +422,10 @@ file sealed class ArithmeticProxy : global::Samples.IArithmetic, global::Samples
 
     global::System.Threading.Tasks.Task<long> global::Samples.IArithmetic.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<global::System.ValueTuple, long>(
+            global::Samples.ArithmeticContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Samples.ArithmeticProxy.EncodeNothing, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+
+    global::System.Collections.Generic.IAsyncEnumerable<long> global::Samples.IArithmetic.WatchReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.WatchAsync<global::System.ValueTuple, long>(
             global::Samples.ArithmeticContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Samples.ArithmeticProxy.EncodeNothing, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
 
     global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.ReplicaResult<long>>> global::Samples.IArithmeticReplicas.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>

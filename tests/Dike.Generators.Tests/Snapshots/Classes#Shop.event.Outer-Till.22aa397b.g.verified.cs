@@ -39,6 +39,11 @@ internal interface IRegister
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Threading.Tasks.Task<(int Count, int Limit)> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
 
+    /// <summary>Watches <c>ReadAsync</c>: its current value, then changed ones. It may skip values, and never goes back.</summary>
+    /// <param name="cancellationToken">Ends the watch.</param>
+    global::System.Collections.Generic.IAsyncEnumerable<(int Count, int Limit)> WatchReadAsync(global::System.Threading.CancellationToken cancellationToken = default) =>
+        throw new global::System.NotSupportedException(this.GetType() + " does not implement WatchReadAsync. Add that method to it.");
+
     /// <summary>Pays <paramref name="int" />.</summary>
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     [global::System.ObsoleteAttribute("Use a card.")]
@@ -380,6 +385,10 @@ file sealed class RegisterProxy : global::Shop.@event.IRegister, global::Shop.@e
 
     global::System.Threading.Tasks.Task<(int Count, int Limit)> global::Shop.@event.IRegister.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.CallAsync<global::System.ValueTuple, global::System.ValueTuple<int, int>>(
+            global::Shop.@event.RegisterContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Shop.@event.RegisterProxy.EncodeNothing, global::Shop.@event.RegisterCodec.DecodeTupleOfInt32AndInt32, cancellationToken);
+
+    global::System.Collections.Generic.IAsyncEnumerable<(int Count, int Limit)> global::Shop.@event.IRegister.WatchReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
+        this._channel.WatchAsync<global::System.ValueTuple, global::System.ValueTuple<int, int>>(
             global::Shop.@event.RegisterContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Shop.@event.RegisterProxy.EncodeNothing, global::Shop.@event.RegisterCodec.DecodeTupleOfInt32AndInt32, cancellationToken);
 
     global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.ReplicaResult<(int Count, int Limit)>>> global::Shop.@event.IRegisterReplicas.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
