@@ -56,7 +56,7 @@ internal sealed class WatchIndex(MachineContract contract)
 
     public WatchedQuery[] TakeChanged()
     {
-        WatchedQuery[] changed = _changed.Count == 0 ? [] : [.. _changed.SelectMany(key => _byKey[key].Values)];
+        WatchedQuery[] changed = _changed.Count == 0 ? [] : [.. _changed.Order(StringComparer.Ordinal).SelectMany(key => _byKey[key].Values)];
         _changed.Clear();
         return changed;
     }

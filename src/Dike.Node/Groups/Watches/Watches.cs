@@ -156,7 +156,8 @@ internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, 
         }
 
         _generation = applier.Events.Generation;
-        foreach (LinkedListNode<ParkedPoll> node in _polls.Values.Where(node => node.Value.Call.Scan?.Kind == ScanKind.KeyEvents))
+        foreach (LinkedListNode<ParkedPoll> node in
+            _polls.Values.Where(node => node.Value.Call.Scan?.Kind == ScanKind.KeyEvents).OrderBy(node => node.Value.Number))
         {
             node.Value = node.Value with { DueMs = 0 };
             Enqueue(node.Value.Query);
