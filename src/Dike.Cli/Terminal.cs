@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
 
 namespace Dike.Cli;
@@ -25,6 +26,9 @@ internal sealed class Terminal
     /// <summary>Results, as text.</summary>
     public TextWriter Output { get; }
 
+    /// <summary>Results without an end. Outside Windows, a write fails once a pipe's reader has left, which <see cref="Output"/> hides.</summary>
+    public TextWriter Lines => field ??= (IsOfProcess ? OpenPipe() : null) ?? Output;
+
     /// <summary>Diagnostics, as text.</summary>
     public TextWriter Error { get; }
 
@@ -36,6 +40,8 @@ internal sealed class Terminal
 
     /// <summary>Progress bars.</summary>
     public IAnsiConsole Progress { get; }
+
+    private bool IsOfProcess { get; init; }
 
     /// <summary>The process's own streams.</summary>
     public static Terminal OfProcess()
@@ -50,12 +56,26 @@ internal sealed class Terminal
 
         TextWriter output = isOutputWide ? Console.Out : new StreamWriter(Console.OpenStandardOutput(), Utf8) { AutoFlush = true };
         TextWriter error = isErrorWide ? Console.Error : new StreamWriter(Console.OpenStandardError(), Utf8) { AutoFlush = true };
-        return new Terminal(output, error, !Console.IsOutputRedirected, !Console.IsErrorRedirected);
+        return new Terminal(output, error, !Console.IsOutputRedirected, !Console.IsErrorRedirected) { IsOfProcess = true };
     }
 
     /// <summary>Writes a document or its lines, in which no key or error can begin another line.</summary>
     public void WriteReport(bool asJson, string json, IEnumerable<string> lines) =>
         Output.WriteLine(asJson ? json : string.Join(Output.NewLine, lines.Select(line => PlainText.Escape(line))));
+
+    private static PlainTextWriter? OpenPipe()
+    {
+        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
+        {
+            return null;
+        }
+
+#pragma warning disable CA2000 // Standard output stays open until the process ends.
+        // In a file, a FileStream would keep its own position, and overwrite what others write there.
+        var stream = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        return stream.CanSeek ? null : new PlainTextWriter(new StreamWriter(stream, Utf8) { AutoFlush = true });
+#pragma warning restore CA2000
+    }
 
     private static IAnsiConsole ConsoleOver(TextWriter writer, bool isSeen)
     {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using Dike.Compatibility;
+using Dike.Migration;
 using Dike.Settings;
 
 namespace Dike.Cli.Calls;
@@ -42,8 +43,6 @@ internal static class ScalarWriter
 
     public static byte[] WithLength(byte[] bytes) => [.. Bytes(bytes.Length), .. bytes];
 
-    public static bool IsUnsigned(string scalar) => scalar is "Byte" or ['U', ..];
-
     private static byte[] Parse(string scalar, string text) => scalar switch
     {
         "Boolean" => [bool.Parse(text) ? (byte)1 : (byte)0],
@@ -79,6 +78,6 @@ internal static class ScalarWriter
     private static byte[] Integer(string scalar, BigInteger number)
     {
         byte[] bytes = [.. Enumerable.Repeat(number.Sign < 0 ? byte.MaxValue : byte.MinValue, WireType.SizeOf(scalar)!.Value)];
-        return number.TryWriteBytes(bytes, out _, IsUnsigned(scalar)) ? bytes : throw new OverflowException();
+        return number.TryWriteBytes(bytes, out _, JsonScalars.IsUnsigned(scalar)) ? bytes : throw new OverflowException();
     }
 }

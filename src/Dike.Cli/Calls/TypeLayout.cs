@@ -1,4 +1,5 @@
 using Dike.Compatibility;
+using Dike.Migration;
 
 namespace Dike.Cli.Calls;
 
@@ -7,7 +8,7 @@ internal sealed class TypeLayout
 {
     public const byte NullHeader = 255;
     public const byte WideTag = 250;
-    public const string CaseProperty = "$type";
+    public const string CaseProperty = JsonRenderer.CaseProperty;
 
     public TypeLayout(ContractSheet sheet, string text)
     {
@@ -49,11 +50,7 @@ internal sealed class TypeLayout
 
     public string Item => Arguments is [string only] ? only : $"tuple<{string.Join(", ", Arguments)}>";
 
-    /// <summary>A case's class name, with its namespace only where two cases need it.</summary>
-    public string NameOf(ContractPart option) =>
-        Cases.Count(other => ShortName(other) == ShortName(option)) == 1 ? ShortName(option) : option.Type[1..^1];
+    public string NameOf(ContractPart option) => JsonRenderer.NameOf(option.Type, Cases.Select(one => one.Type));
 
-    public FormatException Undescribed() => new($"the contract does not describe this {Name}. Use the generated client.");
-
-    private static string ShortName(ContractPart option) => option.Type[1..^1].Split('<')[0].Split('.')[^1];
+    public FormatException Undescribed() => JsonRenderer.Undescribed(Name);
 }

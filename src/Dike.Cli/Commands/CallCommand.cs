@@ -6,10 +6,10 @@ namespace Dike.Cli.Commands;
 /// <summary><c>call</c>: its arguments and help. The work is <see cref="CallJob"/>.</summary>
 internal sealed class CallCommand : ICliVerb
 {
-    private const int TimeoutSeconds = 10;
+    public const int TimeoutSeconds = 10;
 
     // The first nodes of 'dike dev', so that a call still works after one of them is killed.
-    private const string DevNodes = "127.0.0.1:7400,127.0.0.1:7401,127.0.0.1:7402";
+    public const string DevNodes = "127.0.0.1:7400,127.0.0.1:7401,127.0.0.1:7402";
 
     public CallCommand(Terminal terminal)
     {

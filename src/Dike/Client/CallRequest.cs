@@ -46,6 +46,9 @@ internal sealed record KeyedRequest(
     /// <summary>What the caller was built with, to be held against what the node was; null if that is left to the node.</summary>
     public MachineSchema? Schema { get; init; }
 
+    /// <summary>Whether a query's value stays as the node wrote it, and follows the text of the node's schema. For tools without a build.</summary>
+    public bool WantsLayout { get; init; }
+
     /// <summary>Null unless it is one of the queries to all partitions or replicas.</summary>
     public Aim? Aim { get; init; }
 

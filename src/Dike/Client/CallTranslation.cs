@@ -11,6 +11,7 @@ internal static class CallTranslation
     /// <exception cref="MigrationException">The node cannot take the call.</exception>
     public static KeyedRequest ToNode(KeyedRequest request, BuildContracts node) =>
         request.Plan is { } plan ? ToNode(request, plan, node)
+        : request.WantsLayout ? request with { Arguments = FitOf(request, node)?.Arguments?.Convert(request.Arguments.Span) ?? request.Arguments }
         : FitOf(request, node) is { } fit ? request with { Arguments = fit.ToNode(request.Arguments) }
         : request;
 
@@ -19,6 +20,7 @@ internal static class CallTranslation
     /// <exception cref="InvalidFrameException">It is malformed.</exception>
     public static ReadOnlyMemory<byte> ToCaller(KeyedRequest request, BuildContracts node, ReadOnlyMemory<byte> value) =>
         request.Plan is { } plan ? ConvertValues(value.Span, plan.Commands.Select(command => FitOf(command, node)?.Result))
+        : request.WantsLayout ? WithLayout(node.SchemaOf(request.Machine), value)
         : FitOf(request, node)?.Result is not { } converter ? value
         : request.Aim?.Scan is { } scan ? ConvertScan(value.Span, scan.Kind == ScanKind.Values, converter)
         : converter.Convert(value.Span);
@@ -36,6 +38,12 @@ internal static class CallTranslation
 
         return output.WrittenMemory;
     }
+
+    private static ReadOnlyMemory<byte> WithLayout(MachineSchema schema, ReadOnlyMemory<byte> value) => Payloads.Encode(writer =>
+    {
+        writer.String(schema.Text);
+        writer.Bytes(value.Span);
+    });
 
     private static CallFit? FitOf(KeyedRequest request, BuildContracts node) => request.Schema is { } own ? node.FitOf(own, request.Method) : null;
 

@@ -46,7 +46,7 @@ internal sealed class BuildContracts(string node, string text)
         return judged.Unless?.Check(arguments) == Fit.Yes ? null : judged.Reason;
     }
 
-    private MachineSchema SchemaOf(string machine) =>
+    public MachineSchema SchemaOf(string machine) =>
         _schemas.GetValueOrDefault(machine) ?? (_schemas[machine] = MachineSchema.Parse(text, machine));
 
     private Judgement Judge(MachineContract machine, MethodContract method)

@@ -1,0 +1,65 @@
+using System.Globalization;
+using Dike.Client;
+using Dike.Compatibility;
+
+namespace Dike.Cli.Calls;
+
+/// <summary>The machine of a ring, known only by the contract that a node publishes.</summary>
+internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions options, ContractSheet sheet)
+{
+    public ContractSheet Sheet => sheet;
+
+    public IEnumerable<ContractLine> Methods => sheet.Methods.Where(line => !IsEvent(line));
+
+    public bool HasEvents => sheet.Methods.Any(IsEvent);
+
+    public static async Task<PublishedMachine> FindAsync(IDikeClient client, DikeCallOptions options, CancellationToken cancellationToken)
+    {
+        // A declared ring may not exist yet. It has its machine's name, and the call waits for it.
+        RoutingTable table = await client.Admin.GetRoutingTableAsync(cancellationToken);
+        string? machine = table.Rings.FirstOrDefault(ring => ring.Name == options.Ring)?.Machine;
+        string rings = string.Join(", ", table.Rings.Select(ring => ring.Name).DefaultIfEmpty("none"));
+        return new(client, options, ToolChannel.Of(client.Admin).Contract(machine ?? options.Ring!) ?? throw new UsageException(machine is null
+            ? $"There is no ring '{options.Ring}'. The cluster has: {rings}."
+            : $"The node publishes no contract for '{machine}'. Give --node a node that has this machine."));
+    }
+
+    public static string SignatureOf(ContractLine line) => $"{line.Title}{line.Fields[1]} -> {line.Result}";
+
+    public static MethodContract ContractOf(ContractLine line) => new(
+        uint.Parse(line.Fields[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture),
+        line.Name,
+        line.Kind == LineKind.Query,
+        Consistency.Linearizable,
+        line.Fields[1]);
+
+    /// <exception cref="UsageException">It has no such method.</exception>
+    public ContractLine Find(string name, bool mustBeQuery = false)
+    {
+        ContractLine[] choices = [.. Methods.Where(line => !mustBeQuery || line.Kind == LineKind.Query)];
+        return Names.Find(choices, one => one.Name, name) ?? throw new UsageException(
+            $"{sheet.Machine} has no {(mustBeQuery ? "query" : "method")} '{name}'. Choose one of these:\n"
+            + string.Join('\n', choices.Select(SignatureOf)));
+    }
+
+    /// <summary>The channel that a generated client would use.</summary>
+    public KeyChannel Open(string key)
+    {
+        // With the text, the client refuses to send the call to a node whose build would misread it.
+        StateScope scope = sheet.Head!.Scope == "key" ? StateScope.Key : StateScope.Partition;
+        var machine = new MachineContract(sheet.Machine, scope, (int)sheet.Head.Version, (int)sheet.Head.MinVersion, "", "published")
+        {
+            Text = sheet.ToString(),
+        };
+        try
+        {
+            return client.Get(new ClientContract<KeyChannel>(machine, channel => (KeyChannel)channel), key, options);
+        }
+        catch (ArgumentException error)
+        {
+            throw new UsageException(error.Message, error);
+        }
+    }
+
+    private static bool IsEvent(ContractLine line) => line.Name.StartsWith(EventContract.Prefix, StringComparison.Ordinal);
+}

@@ -1,0 +1,25 @@
+using System.CommandLine;
+using Dike.Cli.Calls;
+using Dike.Compatibility;
+
+namespace Dike.Cli.Commands;
+
+/// <summary><c>watch</c>: its arguments and help. The work is <see cref="LiveLines"/>.</summary>
+internal sealed class WatchCommand : ICliVerb
+{
+    public WatchCommand(Terminal terminal)
+    {
+        var key = new Argument<string>("KEY") { Description = "The key." };
+        var name = new Argument<string>("QUERY") { Description = "The query." };
+        var values = new Argument<string[]>("VALUE") { Description = "One for each parameter: plain text, or JSON for records and collections." };
+        Command = new Command("watch", "Prints a query's value, and then changed ones, as lines of JSON.") { key, name, values };
+        Command.Printing(terminal, (parsed, machine, token) =>
+        {
+            ContractLine query = machine.Find(parsed.GetRequiredValue(name), mustBeQuery: true);
+            byte[] arguments = new ArgumentWriter(machine.Sheet, terminal.Error).Encode(query, parsed.GetValue(values) ?? []);
+            return new LiveLines(machine).WatchAsync(parsed.GetRequiredValue(key), query, arguments, token);
+        });
+    }
+
+    public Command Command { get; }
+}
