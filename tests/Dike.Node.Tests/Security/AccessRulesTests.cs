@@ -98,7 +98,7 @@ public sealed class AccessRulesTests : IDisposable
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
             .. Enum.GetValues<TransactionMessageKind>()
                 .Except([TransactionMessageKind.Begin, TransactionMessageKind.BeginWithValues, TransactionMessageKind.Described])
-                .Where(kind => kind != TransactionMessageKind.OutboxOrder)
+                .Where(kind => kind is not (TransactionMessageKind.OutboxOrder or TransactionMessageKind.ConsumerOrder))
                 .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];
 
@@ -138,9 +138,13 @@ public sealed class AccessRulesTests : IDisposable
         await using RawCaller shop = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
         await shop.AskAsync(RawCaller.ClientHello(TestAuthority.ClientToken));
 
-        Frame? answer = await shop.AskAsync(Transaction("Tally") with { Arguments = new OrderMessage(new(OutboxAction.Pause)).Encode() });
+        OutboxMessage[] orders = [new OrderMessage(new(OutboxAction.Pause)), new ConsumerOrderMessage(new(ConsumerAction.Remove, "search"))];
+        foreach (OutboxMessage order in orders)
+        {
+            Frame? answer = await shop.AskAsync(Transaction("Tally") with { Arguments = order.Encode() });
+            Assert.Matches("role Admin", Assert.IsType<AccessDenied>(answer).Reason);
+        }
 
-        Assert.Matches("role Admin", Assert.IsType<AccessDenied>(answer).Reason);
         Assert.Empty((await ops.Admin.PauseEffectsAsync("Tally")).Problems);
         Assert.Matches("'ops'.*Pause.*ring 'Tally'", cluster.Logs[0].Lines.Last(line => line is { EventId: 2713, Level: LogLevel.Information }).Text);
     }

@@ -51,7 +51,7 @@ public sealed class OutboxDeletionTests
         Assert.Equal(sales, _supplier.Sales.Count);
     }
 
-    private static async Task<bool> ExistsLaterAsync(DikeTestCluster cluster)
+    internal static async Task<bool> ExistsLaterAsync(DikeTestCluster cluster)
     {
         await SettleAsync(cluster);
         return (await cluster.Client.Admin.GetRoutingTableAsync()).Rings.Any(ring => ring.Name == "old");

@@ -65,7 +65,7 @@ public sealed class OutboxCommandTests
     }
 
     /// <summary>Repeats a verb, because status is sampled and a new cluster takes a moment to reach its feature level.</summary>
-    private static async Task<string> UntilAsync(int code, string pattern, string[] arguments)
+    internal static async Task<string> UntilAsync(int code, string pattern, string[] arguments)
     {
         long start = TimeProvider.System.GetTimestamp();
         while (true)
@@ -80,7 +80,7 @@ public sealed class OutboxCommandTests
         }
     }
 
-    private static long Gauge(string name)
+    internal static long Gauge(string name, string ring = "Courier")
     {
         long sum = 0;
         using var listener = new MeterListener();
@@ -91,7 +91,7 @@ public sealed class OutboxCommandTests
                 own.EnableMeasurementEvents(instrument);
             }
         };
-        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => sum += tags is [_, { Value: "Courier" }] ? value : 0);
+        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => sum += tags is [_, { Value: string own }, ..] && own == ring ? value : 0);
         listener.Start();
         listener.RecordObservableInstruments();
         return sum;

@@ -21,6 +21,7 @@ public sealed class DikeExceptionTests
         (new DikeNotFoundException("m", Id), DikeErrorCode.NotFound, Outcome.NotApplied),
         (new PartitionsFailedException("m", new Dictionary<int, DikeException> { [0] = new DikeUnavailableException("m", CommandId.None) }), DikeErrorCode.PartitionsFailed, Outcome.NotApplied),
         (new DikeAbortedException("m", Id), DikeErrorCode.Aborted, Outcome.Refused),
+        (new DikeCursorException(DikeCursorProblem.Expired, "m"), DikeErrorCode.Cursor, Outcome.NotApplied),
     ];
 
     [Fact]
@@ -35,8 +36,8 @@ public sealed class DikeExceptionTests
                 _ => throw new InvalidOperationException($"{error.GetType()} answers nothing"),
             };
 
-            // Only queries go to all partitions, and they have no id.
-            Assert.Equal((code, outcome, error is PartitionsFailedException ? CommandId.None : Id), actual);
+            // Only queries go to all partitions or read events, and they have no id.
+            Assert.Equal((code, outcome, error is PartitionsFailedException or DikeCursorException ? CommandId.None : Id), actual);
         }
     }
 
