@@ -145,6 +145,19 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         Task UntilAsync(string pattern, params string[] verb) => OutboxCommandTests.UntilAsync(ExitCode.Done, pattern, [.. verb, .. node.As("ops")]);
     }
 
+    [Fact]
+    public async Task DroppedMachine_WithNothingButEvents_HasData()
+    {
+        await using var own = new KioskNode();
+        await own.InitializeAsync();
+        await own.Client.Kiosk("first").CloseAsync(Token);
+        await own.Client.Admin.Cluster.SnapshotAsync(cancellationToken: Token);
+
+        await own.RestartAsync(register: null);
+
+        await OutboxCommandTests.UntilAsync(ExitCode.Failed, "ring 'Kiosk' has data, which is kept", ["status", .. own.As("ops")]);
+    }
+
     private async Task StockUntilAsync(string key, Task done)
     {
         for (done = done.WaitAsync(Bound, Token); !done.IsCompleted;)

@@ -12,6 +12,9 @@ internal sealed partial class Kiosk
         context.Publish(new Stocked(count));
     }
 
+    [Command]
+    public void Close(CommandContext context) => context.Forget();
+
     [Query]
     public Worth Value(int price) => new(_count, _count * price);
 

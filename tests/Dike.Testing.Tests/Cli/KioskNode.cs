@@ -23,6 +23,12 @@ public sealed class KioskNode : IAsyncLifetime
     public async Task DeployAsync<T>()
         where T : class, IStateMachine<T>
     {
+        await RestartAsync(machines => machines.Add<T>(machine => machine.Partitions = 2).AddConsumer<T, KioskAudit>("audit"));
+        await Client.Kiosk("first").StockAsync(1, TestContext.Current.CancellationToken);
+    }
+
+    public async Task RestartAsync(Action<StateMachineCollection>? register)
+    {
         var options = new DikeNodeOptions
         {
             Node = { Name = "a", Listen = _node?.Address ?? Loopback.OfItsOwn(), DataDirectory = _files.PathOf("data") },
@@ -34,10 +40,9 @@ public sealed class KioskNode : IAsyncLifetime
             Judged.Enqueue(request);
             return request is { Key: not "secret", Caller: not "guest" };
         };
-        options.StateMachines.Add<T>(machine => machine.Partitions = 2).AddConsumer<T, KioskAudit>("audit");
+        register?.Invoke(options.StateMachines);
         await (_node?.DisposeAsync() ?? ValueTask.CompletedTask);
         _node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken);
-        await Client.Kiosk("first").StockAsync(1, TestContext.Current.CancellationToken);
     }
 
     public string[] As(string name) =>
