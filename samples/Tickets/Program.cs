@@ -19,12 +19,9 @@ app.UseFileServer();
 app.MapDikeDashboard("/dike");
 app.MapGet("/sales", (Sales sales) => sales.Report());
 
-// A watch ends when its browser leaves. It must also end at a stop, because the web server waits for open responses.
-CancellationToken stopping = app.Lifetime.ApplicationStopping;
 RouteGroupBuilder shows = app.MapGroup("/shows/{show:maxlength(64)}");
-shows.MapGet("/seats", (string show, IDikeClient dike) => TypedResults.ServerSentEvents(dike.Show(show).WatchSeatsAsync(stopping)));
-shows.MapGet("/orders", (string show, int? from, IDikeClient dike) =>
-    TypedResults.ServerSentEvents(dike.Show(show).WatchOrdersAsync(from, stopping)));
+shows.MapGet("/seats", (string show, IDikeClient dike, HttpContext http) => StreamAsync(dike.Show(show).WatchSeatsAsync(), http));
+shows.MapGet("/orders", (string show, int? from, IDikeClient dike, HttpContext http) => StreamAsync(dike.Show(show).WatchOrdersAsync(from), http));
 
 var holdTime = TimeSpan.FromSeconds(app.Configuration.GetValue("HoldSeconds", 20));
 RouteGroupBuilder buyers = shows.MapGroup("/buyers/{buyer:maxlength(32)}");
@@ -33,3 +30,17 @@ buyers.MapPost("/pay/{order}", (string show, string buyer, int order, string car
 buyers.MapPost("/cancel/{order}", (string show, string buyer, int order, IDikeClient dike) => dike.Show(show).CancelAsync(order, buyer));
 
 app.Run();
+
+async Task StreamAsync<T>(IAsyncEnumerable<T> watch, HttpContext http)
+{
+    // The watch ends with its request. Without this, a stopping web server would wait for the browser to leave.
+    using CancellationTokenRegistration stop = app.Lifetime.ApplicationStopping.Register(http.Abort);
+    try
+    {
+        await TypedResults.ServerSentEvents(watch).ExecuteAsync(http);
+    }
+    catch (DikeException error) when (error.IsTransient)
+    {
+        // A watch cannot start without a quorum. Browsers reconnect after an empty stream, but never after an error status.
+    }
+}

@@ -59,6 +59,7 @@ public sealed class TicketsBrowserTests
         Assert.Empty(_errors);
         await dev.Input.WriteLineAsync("quit");
         Assert.Equal(0, await dev.ExitAsync());
+        Assert.DoesNotContain("unhandled exception", dev.Output, StringComparison.Ordinal);
     }
 
     private static string Seat(int number) => $"#seats :nth-child({number})";
