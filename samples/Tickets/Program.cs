@@ -20,8 +20,10 @@ app.MapDikeDashboard("/dike");
 app.MapGet("/sales", (Sales sales) => sales.Report());
 
 RouteGroupBuilder shows = app.MapGroup("/shows/{show:maxlength(64)}");
-shows.MapGet("/seats", (string show, IDikeClient dike, HttpContext http) => StreamAsync(dike.Show(show).WatchSeatsAsync(), http));
-shows.MapGet("/orders", (string show, int? from, IDikeClient dike, HttpContext http) => StreamAsync(dike.Show(show).WatchOrdersAsync(from), http));
+shows.MapGet("/seats", (string show, IDikeClient dike, HttpContext http) =>
+    StreamAsync(dike.Show(show).WatchSeatsAsync(http.RequestAborted), http));
+shows.MapGet("/orders", (string show, int? from, IDikeClient dike, HttpContext http) =>
+    StreamAsync(dike.Show(show).WatchOrdersAsync(from, http.RequestAborted), http));
 
 var holdTime = TimeSpan.FromSeconds(app.Configuration.GetValue("HoldSeconds", 20));
 RouteGroupBuilder buyers = shows.MapGroup("/buyers/{buyer:maxlength(32)}");

@@ -59,6 +59,7 @@ public sealed class TicketsBrowserTests
         Assert.Empty(_errors);
         await dev.Input.WriteLineAsync("quit");
         Assert.Equal(0, await dev.ExitAsync());
+        Assert.All(Nodes, node => Assert.Contains($"dike-{node} exited with code 0", dev.Output, StringComparison.Ordinal));
         Assert.DoesNotContain("unhandled exception", dev.Output, StringComparison.Ordinal);
     }
 
