@@ -70,7 +70,8 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
 
     /// <summary>To ask for operations has the compiler make them for a whole body, so it is done only beside the types of which a state is made.</summary>
     private static void OnFile(
-        SemanticModelAnalysisContext context, KnownTypes types, ILookup<SyntaxTree, INamedTypeSymbol> states, Lazy<IReadOnlyList<StateParts>> machines)
+        SemanticModelAnalysisContext context, KnownTypes types, ILookup<SyntaxTree, INamedTypeSymbol> states,
+        Lazy<IReadOnlyList<StateParts>> machines)
     {
         (SemanticModel model, CancellationToken cancellation) = (context.SemanticModel, context.CancellationToken);
         foreach (Diagnostic undeclared in states.Contains(model.SyntaxTree) ? DIKE0083_EventInvalid.CheckCalls(model, types, cancellation) : [])

@@ -187,7 +187,8 @@ internal static class ClientEmitter
 
         if (kind.Returns is not null)
         {
-            writer.Line($"/// <param name=\"{TokenOf(handler)}\">{(kind.IsWatch ? "Ends the watch." : "Stops the waiting, not the command.")}</param>");
+            string meaning = kind.IsWatch ? "Ends the watch." : "Stops the waiting, not the command.";
+            writer.Line($"/// <param name=\"{TokenOf(handler)}\">{meaning}</param>");
         }
 
         // A stub has its body here, so that the client need not repeat a signature which may be generic.
