@@ -92,6 +92,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Idempotency(terminal),
             SimulateWorkloadCommand.Deploy(terminal),
             SimulateWorkloadCommand.Outbox(terminal),
+            SimulateWorkloadCommand.Feeds(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);
         OptionNumbers.Require(_seeds, 1, int.MaxValue);

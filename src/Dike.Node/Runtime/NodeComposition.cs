@@ -46,14 +46,7 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = tuning.Groups with
-            {
-                Telemetry = telemetry,
-                ClusterLevel = () => host.Features.Active,
-                Switches = new(SwitchBytes),
-                FeedOf = options.StateMachines.FeedOf,
-                Cluster = host.Membership.ClusterId,
-            },
+            GroupOptions = GroupOptionsOf(tuning.Groups, options, host) with { Telemetry = telemetry },
             SavesAtRest = options.SavesAtRest,
             Stops = host.Stops,
             ElectionTimeout = options.ElectionTimeout,
