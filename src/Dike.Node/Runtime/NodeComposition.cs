@@ -109,6 +109,14 @@ internal static class NodeComposition
             }
         }
     }
+
+    private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host) => tuned with
+    {
+        ClusterLevel = () => host.Features.Active,
+        Switches = new(SwitchBytes),
+        FeedOf = options.StateMachines.FeedOf,
+        Cluster = host.Membership.ClusterId,
+    };
 }
 
 /// <summary>The parts of a member that its host drives or watches.</summary>

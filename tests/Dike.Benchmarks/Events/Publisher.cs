@@ -1,3 +1,5 @@
+using Dike.Benchmarks.Killing;
+
 namespace Dike.Benchmarks.Events;
 
 internal sealed record Credited(long Amount, long Balance);

@@ -49,6 +49,7 @@ internal static class SavingsHost
         var options = new DikeNodeOptions { Node = { Name = $"n{index}", Listen = seeds[index], DataDirectory = Path.Combine(root, $"{index}") } };
         Array.ForEach(seeds, options.Cluster.Seeds.Add);
         options.StateMachines.Add<Savings>().Add<Outbox.Payer>();
+        options.StateMachines.Add<Events.Publisher>().AddConsumer<Events.Publisher, Events.Projection>("projection");
         await using DikeNode node = await DikeNode.StartAsync(rocksDb ? options.UseRocksDb() : options);
         while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is not null)
         {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Dike.Benchmarks.Events;
 using Dike.Benchmarks.Figures;
 using Dike.Benchmarks.Killing;
 using Dike.Benchmarks.ManyKeys;
@@ -26,7 +27,7 @@ internal sealed class WatchesVerb(WatchesOptions options, Process[] nodes, IDike
         Option<int> rounds = CommandLine.Number("--rounds", "How often the loads take turns", 1, 100, normal: 3);
         Option<int> watchers = CommandLine.Number("--watchers", "How many idle keys are watched", 1, 100_000, normal: 10_000);
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
-        var command = new Command("watches", "Measures the cost and the latency of watches.") { callers, seconds, rounds, watchers, json };
+        var command = new Command("watches", "Measures watches, and a consumer under load.") { callers, seconds, rounds, watchers, json };
         command.SetAction((parsed, token) => RunAsync(
             new(parsed.GetValue(callers), parsed.GetValue(seconds), parsed.GetValue(rounds), parsed.GetValue(watchers)),
             parsed.GetValue(json),
@@ -82,6 +83,23 @@ internal sealed class WatchesVerb(WatchesOptions options, Process[] nodes, IDike
                 ["change_of_command"] = change / command,
             });
             before = after;
+        }
+
+        runs.Figures().ToList().ForEach(report.Add);
+        await MeasureConsumerAsync(report);
+    }
+
+    private async Task MeasureConsumerAsync(Report report)
+    {
+        await client.Admin.CreateRingAsync(nameof(Publisher), 16, nodes.Length, cancellationToken: cancellationToken);
+        var load = new ConsumerLoad(client, Keys, options.Callers, Math.Min(options.Seconds, 5));
+        var runs = new RunSet("consumer", options.Callers);
+
+        // For the JIT.
+        await load.MeasureAsync(cancellationToken);
+        for (int round = 0; round < options.Rounds; round++)
+        {
+            runs.Add(await load.MeasureAsync(cancellationToken));
         }
 
         runs.Figures().ToList().ForEach(report.Add);
