@@ -107,6 +107,20 @@ public sealed class FeedTests
         Tiny);
 
     [Fact]
+    public Task Events_OfAKeyThatKeepsNoState_WakeItsReader_HoweverManyTheyAre() => RunAsync(async run =>
+    {
+        await run.RingAsync("a", 1, "forget");
+        ValueTask<DikeEvent[]> read = run.Client.BellEvents("a").ReadAsync().Skip(1).Take(5000).ToArrayAsync();
+        await run.WaitAsync(1);
+
+        await run.RingAsync("a", 5000, "forget");
+        await run.WaitAsync(1);
+
+        Assert.True(read.IsCompleted);
+        Assert.Equal(Enumerable.Range(1, 5000), (await read).Times());
+    });
+
+    [Fact]
     public Task Batches_OfAQuietKey_BringAFreshCursor() => RunAsync(
         async run =>
         {

@@ -19,6 +19,11 @@ internal sealed partial class Bell
             context.Publish(new Rung(++_times, note));
         }
 
+        if (note == "forget")
+        {
+            context.Forget();
+        }
+
         return note == "reject" ? Reply.Reject("rejected") : note == "throw" ? throw new InvalidOperationException() : Reply.Done;
     }
 

@@ -93,6 +93,9 @@ internal sealed record CommandOutput(
             else if (draft.Item.Kind == WorkKind.Event)
             {
                 table.Events.Commit(draft.Item);
+
+                // A command that forgets a new key changes no state, and must still wake the readers.
+                table.States.Touched?.Invoke(draft.Item.Key);
             }
             else
             {

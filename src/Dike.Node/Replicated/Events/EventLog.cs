@@ -34,7 +34,8 @@ internal sealed class EventLog
     public bool IsUsed => Last > 0 || !Consumers.IsEmpty || Retention != default;
 
     /// <summary>What consumers keep beyond the retention. It counts towards the outbox's limit.</summary>
-    public long PinnedBytes => Retention == default ? 0 : Math.Max(0, Retained.Bytes - Retention.Bytes);
+    public long PinnedBytes =>
+        Retention != default && Retained.Bytes > Retention.Bytes && Retained[0].Sequence > Slowest?.Through ? Retained.Bytes - Retention.Bytes : 0;
 
     /// <summary>The consumer that keeps the most events, or null.</summary>
     public ConsumerPosition? Slowest { get; private set; }

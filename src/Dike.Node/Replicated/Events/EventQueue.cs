@@ -87,6 +87,11 @@ internal sealed class EventQueue
         for (long at = _lastOfKey.GetValueOrDefault(key, -1); at >= _first && At(at).Event.Sequence > sequence; at = At(at).Previous)
         {
             numbers.Push(at);
+            if (numbers.Count > 16 * ChunkLength)
+            {
+                // For each page of a long backlog, a scan costs less than a walk back from its end.
+                return After(sequence).Where(one => one.Key == key);
+            }
         }
 
         return numbers.Select(number => At(number).Event);

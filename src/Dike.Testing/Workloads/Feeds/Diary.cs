@@ -27,6 +27,8 @@ internal abstract class DiaryBase
     }
 }
 
+#pragma warning disable CA1822 // A command is an instance method, even if it only sends.
+
 /// <summary>The first build.</summary>
 [StateMachine, Publishes<Written>]
 internal sealed partial class Diary : DiaryBase
