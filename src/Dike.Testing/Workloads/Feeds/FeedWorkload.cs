@@ -65,6 +65,9 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
                 {
                     transaction.Diary(one).Write(entry);
                     transaction.Diary(other).Write(++_lastEntry);
+
+                    // A third group can reject after the second has prepared.
+                    Array.ForEach(entry % 2 == 0 ? Keys : [], key => transaction.Diary(key).Write(++_lastEntry));
                 }),
                 1 when entry % 7 != 0 => run.Client.Diary(one).ForwardAsync(entry, other),
                 _ => run.Client.Diary(one).WriteAsync(entry),
