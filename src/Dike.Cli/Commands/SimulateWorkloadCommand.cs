@@ -27,6 +27,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Feeds(Terminal terminal) => new SimulateWorkloadCommand(terminal, "feeds", seed => new FeedWorkload(seed))
         .Create("Follows changes by watches, event feeds and a consumer, on whole nodes under virtual time and faults.");
 
+    public static Command Transactions(Terminal terminal) => new SimulateWorkloadCommand(terminal, "transactions", seed => new LedgerWorkload(seed))
+        .Create("Runs transactions and queries over spread and busy keys, on whole nodes under virtual time and faults.");
+
     private Command Create(string description)
     {
         var from = new Option<int>("--from") { HelpName = "N", Description = "The first seed.", DefaultValueFactory = _ => 1 };

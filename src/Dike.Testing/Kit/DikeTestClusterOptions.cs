@@ -49,6 +49,12 @@ public sealed class DikeTestClusterOptions
     /// <summary>Whether a simulation has no faults but those of its workload.</summary>
     internal bool IsCalm { get; set; }
 
+    /// <summary>Replaces a simulation's crashes, partitions and membership changes.</summary>
+    internal Func<Virtual.VirtualCluster, FaultSource>? CreateFaults { get; set; }
+
+    /// <summary>Replaces a simulation's longest time of a sync, and of a frame between nodes.</summary>
+    internal TimeSpan? NodeLatency { get; set; }
+
     /// <summary>Changes the options of one node, at each of its starts.</summary>
     internal Action<Virtual.VirtualNode, DikeNodeOptions>? ConfigureNode { get; set; }
 

@@ -4,7 +4,7 @@ using Dike.Testing.Virtual;
 namespace Dike.Testing;
 
 /// <summary>One seed of a user's simulation. It is also the synchronization context that keeps the user's awaits on the loop.</summary>
-internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, bool isCalm) : SynchronizationContext
+internal sealed class SeededRun(VirtualCluster cluster, FaultSource source, bool isCalm) : SynchronizationContext
 {
     // Slow, so that even a short workload spans several faults and meets them with commands under way.
     private static readonly TimeSpan NodeLatency = TimeSpan.FromMilliseconds(15);
@@ -12,7 +12,7 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
     private static readonly TimeSpan Longest = TimeSpan.FromHours(1);
     private static readonly TimeSpan LongIdleWait = TimeSpan.FromMinutes(1);
 
-    private readonly FaultSource _faults = changesMembership ? new MembershipFaults(cluster) : new FaultInjector(cluster);
+    private readonly FaultSource _faults = source;
     private FaultSource[] _sources = [];
     private Task[] _running = [];
     private TimeSpan _deadline = Longest;
@@ -24,12 +24,14 @@ internal sealed class SeededRun(VirtualCluster cluster, bool changesMembership, 
     public static async Task<IReadOnlyList<string>> RunAsync(
         DikeTestClusterOptions options, int seed, Func<SimulationContext, Task> workload, Func<SimulationContext, Task> invariant)
     {
-        using var cluster = new VirtualCluster(options, seed, NodeLatency)
+        using var cluster = new VirtualCluster(options, seed, options.NodeLatency ?? NodeLatency)
         {
             HasFaultyHardware = options.InjectsHardwareFaults,
             RepeatsEffects = true,
         };
-        var run = new SeededRun(cluster, options.ChangesMembership, options.IsCalm);
+        FaultSource faults = options.CreateFaults?.Invoke(cluster)
+            ?? (options.ChangesMembership ? new MembershipFaults(cluster) : new FaultInjector(cluster));
+        var run = new SeededRun(cluster, faults, options.IsCalm);
         await cluster.Loop.RunAsync(() => run.Run(workload, invariant)).ConfigureAwait(false);
         return cluster.Faults.ConvertAll(fault => fault.Kind);
     }

@@ -8,6 +8,11 @@ internal sealed class VirtualClock(EventLoop loop, bool isWork = false) : TimePr
     /// <summary>Whether its process was killed: no timer fires any more.</summary>
     public bool IsStopped { get; set; }
 
+    /// <summary>No timer fires before this time of the loop.</summary>
+    public TimeSpan PausedUntil { get; set; }
+
+    public TimeSpan PauseLeft => PausedUntil - loop.Elapsed;
+
     public HostClock? Host { get; init; }
 
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
@@ -52,6 +57,12 @@ internal sealed class VirtualClock(EventLoop loop, bool isWork = false) : TimePr
         {
             if (setting != Volatile.Read(ref _setting) || clock.IsStopped)
             {
+                return;
+            }
+
+            if (clock.PauseLeft > TimeSpan.Zero)
+            {
+                Change(clock.PauseLeft, period);
                 return;
             }
 

@@ -77,11 +77,18 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     public void Post(TimeSpan delay, Action work) => loop.Add(delay, () =>
     {
-        if (IsAlive)
+        if (((VirtualClock)Time).PauseLeft is { Ticks: > 0 } left)
+        {
+            Post(left, work);
+        }
+        else if (IsAlive)
         {
             work();
         }
     });
+
+    /// <summary>Suspends the process. Its clocks run on, and what is due meanwhile runs afterwards, in order.</summary>
+    public void Pause(TimeSpan time) => ((VirtualClock)Time).PausedUntil = loop.Elapsed + time;
 
     public void Kill()
     {
