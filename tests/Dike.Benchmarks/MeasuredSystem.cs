@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using System.Globalization;
 using Dike.Benchmarks.Control;
 
@@ -12,6 +13,10 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
 {
     // Processes that are warm still compile a method now and then; cold ones compile thousands.
     private const int FewMethods = 100;
+
+    // Tiered compilation pauses between its tiers, so one quiet run proves nothing.
+    private const int QuietRuns = 3;
+    private const double QuietPercent = 3;
 
     public string Name => name;
 
@@ -29,6 +34,22 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
             await client.AskAsync(new Order { Kind = OrderKind.Run, Load = load }, cancellationToken);
             compiled = (await ReportAsync(cancellationToken)).Zip(before, (now, then) => now.CompiledMethods - then.CompiledMethods).Sum();
         }
+    }
+
+    /// <summary>The longer warm-up of comparisons: repeats a load until every process has almost stopped compiling, and reports that.</summary>
+    public async Task SettleAsync(Load load, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        (Stopwatch clock, int quiet) = (Stopwatch.StartNew(), 0);
+        while (quiet < QuietRuns && clock.Elapsed < limit)
+        {
+            Answer[] before = await ReportAsync(cancellationToken);
+            Answer answer = await client.AskAsync(new Order { Kind = OrderKind.Run, Load = load }, cancellationToken);
+            Answer[] after = await ReportAsync(cancellationToken);
+            quiet = CompilingPercent(answer.Result!, after.Zip(before, Difference)) < QuietPercent ? quiet + 1 : 0;
+        }
+
+        string outcome = quiet == QuietRuns ? "settled" : "had NOT settled";
+        await Console.Error.WriteLineAsync($"Compilation in {name} {outcome} after {clock.Elapsed.TotalSeconds:F0} s.");
     }
 
     /// <summary>Puts load on it.</summary>
@@ -50,8 +71,20 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
             await Console.Error.WriteLineAsync($"{result.Errors} calls of {name} failed; the first error: {result.FirstError}");
         }
 
-        return Measure(result, [.. after.Zip(before, Difference)]);
+        ImmutableArray<Answer> used = [.. after.Zip(before, Difference)];
+        OrderedDictionary<string, double> measures = Measure(result, used);
+        if (load.Workload is not null)
+        {
+            measures["aborts"] = result.Aborts;
+            measures["jit_percent"] = CompilingPercent(result, used);
+        }
+
+        return measures;
     }
+
+    /// <summary>The largest share of a run that any process spent compiling.</summary>
+    private static double CompilingPercent(LoadResult result, IEnumerable<Answer> used) =>
+        100 * used.Max(process => process.CompileSeconds) / result.Seconds;
 
     private static OrderedDictionary<string, double> Measure(LoadResult result, ImmutableArray<Answer> used)
     {
@@ -85,10 +118,11 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
         Syncs = after.Syncs - before.Syncs,
         AllocatedBytes = after.AllocatedBytes - before.AllocatedBytes,
         CpuSeconds = after.CpuSeconds - before.CpuSeconds,
+        CompileSeconds = after.CompileSeconds - before.CompileSeconds,
         Sleeps = after.Sleeps - before.Sleeps,
     };
 
     /// <summary>What all have used up to now, the client first.</summary>
-    private Task<Answer[]> ReportAsync(CancellationToken cancellationToken) =>
+    public Task<Answer[]> ReportAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(nodes.Prepend(client).Select(process => process.AskAsync(new Order { Kind = OrderKind.Report }, cancellationToken)));
 }

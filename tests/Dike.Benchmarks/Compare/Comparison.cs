@@ -12,6 +12,8 @@ internal sealed record Row(Scenario Scenario, int Callers, RunSet Runs);
 /// <summary>Runs scenarios in turns, so that a slow phase of the machine affects them all and their ratios hold.</summary>
 internal sealed class Comparison(ImmutableArray<int> callers, double seconds, int runs)
 {
+    private const int MaxWarmUpRuns = 40;
+
     private static readonly TimeSpan HandlerTime = TimeSpan.FromMicroseconds(50);
 
     private readonly int _rounds = CalibrateHandler();
@@ -20,7 +22,7 @@ internal sealed class Comparison(ImmutableArray<int> callers, double seconds, in
     {
         List<Row> rows = [];
         TimeSpan limit = TimeSpan.FromMinutes(10)
-            + TimeSpan.FromSeconds(scenarios.Length * callers.Length * (runs + RunOptions.MaxWarmUps) * seconds);
+            + TimeSpan.FromSeconds(scenarios.Length * callers.Length * (runs + MaxWarmUpRuns) * seconds);
         DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-benchmark-");
         try
         {
@@ -66,7 +68,8 @@ internal sealed class Comparison(ImmutableArray<int> callers, double seconds, in
         {
             MeasuredSystem system = await deployments.GetAsync(row.Scenario, cancellationToken);
             await Console.Error.WriteLineAsync($"Warming up {row.Scenario.Name} with {row.Callers} callers.");
-            await system.WarmUpAsync(LoadOf(row) with { Seconds = Math.Min(1, LoadOf(row).Seconds) }, cancellationToken);
+            Load load = LoadOf(row);
+            await system.SettleAsync(load with { Seconds = Math.Min(1, load.Seconds) }, TimeSpan.FromSeconds(MaxWarmUpRuns * seconds), cancellationToken);
         }
 
         for (int run = 1; run <= runs; run++)

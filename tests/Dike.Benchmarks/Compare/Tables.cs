@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Reflection;
 using Dike.Benchmarks.Figures;
 
 namespace Dike.Benchmarks.Compare;
@@ -11,6 +12,11 @@ internal static class Tables
         ("dike-16", "orleans"), ("dike-16", "dotnext"), ("dike-16", "etcd"), ("dike-16", "skeleton"), ("dike-1", "skeleton"),
         ("dike-256", "dike-16"), ("dike-reads", "etcd-reads"), ("dike-transactions", "etcd-transactions"), ("shards-2", "shards-1"),
     ];
+
+    /// <summary>Empty in a Release build.</summary>
+    public static string BuildWarning => typeof(DikeClient).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration == "Release"
+        ? ""
+        : "**Debug build: do not publish these figures. Build with `-c Release`.**\n\n";
 
     public static string Of(List<Row> rows)
     {
@@ -58,9 +64,9 @@ internal static class Tables
             ? WithRange(first.Runs.RatioTo(second.Runs, rows.Key == 1 ? "p50_us" : "ops_s"))
             : "";
 
-    private static string WithRange(Figure figure) => $"{Number(figure.Median)} ({Number(figure.Min)}–{Number(figure.Max)})";
+    public static string WithRange(Figure figure) => $"{Number(figure.Median)} ({Number(figure.Min)}–{Number(figure.Max)})";
 
-    private static string[] Header(string[] cells) => [Line(cells), Line([.. cells.Select(_ => "---")])];
+    public static string[] Header(string[] cells) => [Line(cells), Line([.. cells.Select(_ => "---")])];
 
-    private static string Line(string[] cells) => $"| {string.Join(" | ", cells)} |";
+    public static string Line(string[] cells) => $"| {string.Join(" | ", cells)} |";
 }

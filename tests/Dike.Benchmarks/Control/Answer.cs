@@ -30,6 +30,12 @@ internal sealed record Answer
     /// <summary>Methods compiled since the start of the process, again for each better version.</summary>
     public long CompiledMethods { get; init; }
 
+    /// <summary>Elapsed time in the JIT compiler since the start of the process.</summary>
+    public double CompileSeconds { get; init; }
+
+    /// <summary>For <see cref="OrderKind.Audit"/>: the sum of all balances.</summary>
+    public long Total { get; init; }
+
     /// <summary>Processor time since the start of the process, with that of any server it has started.</summary>
     public double CpuSeconds { get; init; }
 

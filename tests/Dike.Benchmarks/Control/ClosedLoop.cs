@@ -5,7 +5,8 @@ namespace Dike.Benchmarks.Control;
 
 /// <summary>Runs the callers of a load. Dike and the systems it is compared with share this loop.</summary>
 /// <typeparam name="TError">The exception that counts as a failed call. Any other ends the benchmark.</typeparam>
-internal sealed class ClosedLoop<TError>
+/// <param name="isAbort">Whether a failed call was an aborted transaction.</param>
+internal sealed class ClosedLoop<TError>(Func<TError, bool>? isAbort = null)
     where TError : Exception
 {
     private readonly Tally _tally = new();
@@ -34,7 +35,7 @@ internal sealed class ClosedLoop<TError>
             }
             catch (TError error)
             {
-                _tally.RecordError(error.Message);
+                _tally.RecordError(error.Message, isAbort?.Invoke(error) ?? false);
             }
 
             begun = Stopwatch.GetTimestamp();

@@ -25,6 +25,7 @@ internal static class ControlLoop
             {
                 AllocatedBytes = GC.GetTotalAllocatedBytes(),
                 CompiledMethods = JitInfo.GetCompiledMethodCount(),
+                CompileSeconds = JitInfo.GetCompilationTime().TotalSeconds,
                 CpuSeconds = done.CpuSeconds + Environment.CpuUsage.TotalTime.TotalSeconds,
                 Sleeps = ThreadSleeps.Count(),
             };

@@ -17,4 +17,7 @@ internal sealed record Load(int Callers, double Seconds, bool IsRead)
 
     /// <summary>How many rounds of arithmetic each command's handler runs.</summary>
     public int Rounds { get; init; }
+
+    /// <summary>For the bank's client: the name of the workload.</summary>
+    public string? Workload { get; init; }
 }

@@ -7,4 +7,8 @@ namespace Dike.Benchmarks.Control;
 /// <param name="P99Us">The 99th percentile.</param>
 /// <param name="Errors">Calls that failed.</param>
 /// <param name="FirstError">Why the first of them did.</param>
-internal sealed record LoadResult(long Operations, double Seconds, double P50Us, double P99Us, long Errors, string? FirstError);
+internal sealed record LoadResult(long Operations, double Seconds, double P50Us, double P99Us, long Errors, string? FirstError)
+{
+    /// <summary>The failed calls that were aborted transactions.</summary>
+    public long Aborts { get; init; }
+}

@@ -17,4 +17,7 @@ internal enum OrderKind
 
     /// <summary>Stop the node as planned; the process goes on.</summary>
     Stop,
+
+    /// <summary>Sum the balances of the bank.</summary>
+    Audit,
 }

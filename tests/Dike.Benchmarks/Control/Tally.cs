@@ -12,12 +12,14 @@ internal sealed class Tally
 
     private readonly LongConcurrentHistogram _latencies = new(1, MaxNanoseconds, Digits);
     private long _errors;
+    private long _aborts;
     private string? _firstError;
 
     public void Reset()
     {
         _latencies.Reset();
         _errors = 0;
+        _aborts = 0;
         _firstError = null;
     }
 
@@ -26,16 +28,20 @@ internal sealed class Tally
     public void Record(TimeSpan latency) => _latencies.RecordValue(Math.Min((long)latency.TotalNanoseconds, MaxNanoseconds));
 
     /// <summary>A call that failed.</summary>
-    public void RecordError(string message)
+    public void RecordError(string message, bool isAbort = false)
     {
         Interlocked.Increment(ref _errors);
+        Interlocked.Add(ref _aborts, isAbort ? 1 : 0);
         Interlocked.CompareExchange(ref _firstError, message, null);
     }
 
     /// <summary>The sum of the run.</summary>
     /// <param name="start">When it began, by <see cref="Stopwatch"/>.</param>
     public LoadResult Close(long start) =>
-        new(_latencies.TotalCount, Stopwatch.GetElapsedTime(start).TotalSeconds, Microseconds(50), Microseconds(99), _errors, _firstError);
+        new(_latencies.TotalCount, Stopwatch.GetElapsedTime(start).TotalSeconds, Microseconds(50), Microseconds(99), _errors, _firstError)
+        {
+            Aborts = _aborts,
+        };
 
     private double Microseconds(double percentile) => _latencies.TotalCount == 0 ? 0 : _latencies.GetValueAtPercentile(percentile) / 1000.0;
 }

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using Dike.Benchmarks.Control;
+using Dike.Benchmarks.Killing;
+
+namespace Dike.Benchmarks.Banking;
+
+/// <summary>The process that opens the accounts in Dike and calls them, through one client.</summary>
+internal sealed class BankClientRole
+{
+    private const int Partitions = 16;
+
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly ClosedLoop<DikeException> _loop = new(isAbort: error => error is DikeAbortedException);
+    private readonly string[] _keys;
+    private DikeClient? _client;
+
+    public BankClientRole(int accounts) => _keys = [BusyKey, .. Enumerable.Range(1, accounts).Select(number => $"account-{number}")];
+
+    /// <summary>A key in the middle partition, because the order of a transaction's groups decides which one coordinates.</summary>
+    private static string BusyKey =>
+        Enumerable.Range(0, 1000).Select(number => $"busy-{number}").First(key => KeyRing.PartitionOf(key, Partitions) == Partitions / 2);
+
+    private DikeClient Client => _client ?? throw new InvalidOperationException("The client has not joined.");
+
+    public async Task<Answer> AnswerAsync(Order order) => order switch
+    {
+        { Kind: OrderKind.Join } => await OpenAsync(order.Addresses),
+        { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load) },
+        { Kind: OrderKind.Audit } => await AuditAsync(),
+        { Kind: OrderKind.Report } => new Answer(),
+        _ => throw new InvalidOperationException($"A bank client does not know {order.Kind}."),
+    };
+
+    private async Task<Answer> OpenAsync(ImmutableArray<string> nodes)
+    {
+        _client = await DikeClient.ConnectAsync(nodes, new DikeClientOptions { Timeout = CallTimeout });
+        await Client.Admin.CreateRingAsync(nameof(Checking), Partitions, nodes.Length);
+        var callers = new ParallelOptions { MaxDegreeOfParallelism = 1024 };
+        await Parallel.ForAsync(0, _keys.Length, callers, (index, _) => new(Client.Checking(_keys[index]).AddAsync(1, CancellationToken.None)));
+        return new Answer();
+    }
+
+    private async Task<Answer> AuditAsync()
+    {
+        (long total, int count) = (0, 0);
+        await foreach ((_, long balance) in Client.CheckingPartitions().BalanceAsync())
+        {
+            (total, count) = (total + balance, count + 1);
+        }
+
+        return count == _keys.Length ? new Answer { Total = total } : throw new BenchmarkException($"Dike has {count} of {_keys.Length} accounts.");
+    }
+
+    private async Task<LoadResult> RunAsync(Load load)
+    {
+        Workload workload = Workload.All.Single(one => one.Name == load.Workload).Within(_keys.Length - 1);
+        LoadResult result = await _loop.RunAsync(load, _ => () => new ValueTask(CallAsync(workload)));
+        return workload.Call == BankCall.Message ? result with { Seconds = result.Seconds + await AwaitDeliveryAsync() } : result;
+    }
+
+    private Task CallAsync(Workload workload)
+    {
+        int index = Random.Shared.Next(workload.Accounts);
+        (string first, string other) = (_keys[1 + index], _keys[1 + ((index + Random.Shared.Next(1, workload.Accounts)) % workload.Accounts)]);
+        DikeCallOptions? options = workload.IsKeyed ? new() { IdempotencyKey = Guid.NewGuid().ToString() } : null;
+        return workload.Call switch
+        {
+            BankCall.Deposit => Client.Checking(first, options).AddAsync(1),
+            BankCall.Transfer => TransferAsync(first, other, options),
+            BankCall.BusyTransfer => TransferAsync(first, _keys[0], options),
+            BankCall.Message => Client.Checking(first, options).PayAsync(other, 1),
+        };
+    }
+
+    private Task TransferAsync(string from, string to, DikeCallOptions? options) => Client.TransactAsync(
+        transaction =>
+        {
+            transaction.Checking(from).Add(-1);
+            transaction.Checking(to).Add(1);
+        },
+        options);
+
+    /// <returns>The seconds until every outbox was empty.</returns>
+    private async Task<double> AwaitDeliveryAsync()
+    {
+        var clock = Stopwatch.StartNew();
+        while (clock.Elapsed < DeliveryTimeout)
+        {
+            OutboxReport report = await Client.Admin.GetOutboxAsync(maxEntries: 0);
+            if (report.Problems.IsEmpty && report.Rings.All(ring => ring.Messages == 0))
+            {
+                return clock.Elapsed.TotalSeconds;
+            }
+
+            await KilledCluster.PassAsync(10, CancellationToken.None);
+        }
+
+        throw new BenchmarkException($"Some messages are undelivered {DeliveryTimeout.TotalSeconds} s after the last transfer.");
+    }
+}

@@ -1,0 +1,105 @@
+using System.Diagnostics;
+using Dike.Benchmarks.Compare;
+using Dike.Benchmarks.Control;
+using Dike.Benchmarks.Figures;
+using Dike.Benchmarks.Killing;
+
+namespace Dike.Benchmarks.Banking;
+
+/// <summary>The runs of one workload, by the name of the system.</summary>
+internal sealed record BankRow(Workload Workload, OrderedDictionary<string, RunSet> Systems);
+
+/// <summary>Runs one workload after another, each on the systems in turns.</summary>
+internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
+{
+    private const double QuietCores = 0.15;
+
+    private static readonly TimeSpan QuietTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Starts the systems, measures, and removes their processes and data.</summary>
+    /// <param name="workloads">They share the accounts.</param>
+    /// <param name="hasDike">Whether to run Dike.</param>
+    /// <param name="postgres">The directory of PostgreSQL's programs, or null to leave it out.</param>
+    public async Task<List<BankRow>> RunAsync(Workload[] workloads, bool hasDike, string? postgres, CancellationToken token)
+    {
+        int accounts = workloads.Max(workload => workload.Accounts);
+        TimeSpan limit = TimeSpan.FromMinutes(20) + TimeSpan.FromSeconds(2 * workloads.Length * (warmUpSeconds + (runs * (seconds + 30))));
+        await Console.Error.WriteLineAsync($"Opening {accounts:N0} accounts.");
+        DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-benchmark-");
+        try
+        {
+            await using PostgresCluster? cluster = postgres is null ? null : new(postgres);
+            await using var processes = new ProcessSet(limit);
+            IBank[] banks = cluster is null ? [] : [await PostgresBank.StartAsync(cluster, accounts, token)];
+            banks = hasDike ? [await DikeBank.StartAsync(processes, directory.FullName, accounts, token), .. banks] : banks;
+            List<BankRow> rows = [];
+            foreach (Workload workload in workloads)
+            {
+                rows.Add(await MeasureAsync(workload, banks, token));
+            }
+
+            return rows;
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    /// <exception cref="BenchmarkException">Transfers have changed the sum of the balances.</exception>
+    public async Task<BankRow> MeasureAsync(Workload workload, IBank[] banks, CancellationToken token)
+    {
+        IBank[] audited = workload.Call == BankCall.Deposit ? [] : banks;
+        long[] totals = await Task.WhenAll(audited.Select(bank => bank.TotalAsync(token)));
+        var row = new BankRow(workload, []);
+        await Console.Error.WriteLineAsync($"Warming up {workload.Name}.");
+        foreach (IBank bank in banks)
+        {
+            row.Systems[bank.Name] = new RunSet(bank.Name, workload.Callers);
+            await bank.WarmUpAsync(workload, warmUpSeconds, token);
+        }
+
+        for (int run = 0; run < runs; run++)
+        {
+            foreach (IBank bank in banks)
+            {
+                row.Systems[bank.Name].Add(await TakeTurnAsync(workload, bank, banks.SingleOrDefault(other => other != bank), token));
+            }
+        }
+
+        foreach ((IBank bank, long before) in audited.Zip(totals))
+        {
+            long after = await bank.TotalAsync(token);
+            if (after != before)
+            {
+                throw new BenchmarkException($"The workload '{workload.Name}' changed the sum of balances in {bank.Name} from {before} to {after}.");
+            }
+        }
+
+        return row;
+    }
+
+    /// <summary>How many cores a system uses during some work.</summary>
+    private static async Task<double> CoresDuringAsync(IBank? bank, Func<Task> work, CancellationToken token)
+    {
+        (double before, Stopwatch clock) = (bank is null ? 0 : await bank.CpuSecondsAsync(token), Stopwatch.StartNew());
+        await work();
+        return bank is null ? 0 : (await bank.CpuSecondsAsync(token) - before) / clock.Elapsed.TotalSeconds;
+    }
+
+    private async Task<OrderedDictionary<string, double>> TakeTurnAsync(Workload workload, IBank bank, IBank? idle, CancellationToken token)
+    {
+        // The other system may still be writing a snapshot or replaying its log.
+        var clock = Stopwatch.StartNew();
+        for (bool isQuiet = idle is null; !isQuiet && clock.Elapsed < QuietTimeout;)
+        {
+            isQuiet = await CoresDuringAsync(idle, () => KilledCluster.PassAsync(250, token), token) < QuietCores;
+        }
+
+        OrderedDictionary<string, double> measures = [];
+        double cores = await CoresDuringAsync(idle, async () => measures = await bank.RunAsync(workload, seconds, token), token);
+        measures["idle_percent"] = 100 * cores / Environment.ProcessorCount;
+        await Console.Error.WriteLineAsync($"{workload.Name}, {bank.Name}: {Tables.Number(measures["ops_s"])} calls/s.");
+        return measures;
+    }
+}

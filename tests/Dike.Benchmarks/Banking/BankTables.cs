@@ -1,0 +1,57 @@
+using Dike.Benchmarks.Figures;
+using static Dike.Benchmarks.Compare.Tables;
+
+namespace Dike.Benchmarks.Banking;
+
+/// <summary>The results as Markdown: throughput and ratios, then the details of each system.</summary>
+internal static class BankTables
+{
+    public static string Of(List<BankRow> rows)
+    {
+        string[] systems = [.. rows[0].Systems.Keys];
+        string[] ratio = systems.Length == 2 ? [string.Join(" / ", systems)] : [];
+        List<string> lines = [.. Header(["Calls/s", "Accounts", .. systems, .. ratio]), .. rows.Select(ThroughputOf), ""];
+        foreach (string system in systems)
+        {
+            List<(string Title, Func<RunSet, string> Cell)> columns = ColumnsOf(system, systems.SingleOrDefault(other => other != system));
+            lines.AddRange(Header([system, .. columns.Select(column => column.Title)]));
+            lines.AddRange(rows.Select(row => Line([row.Workload.Label, .. columns.Select(column => column.Cell(row.Systems[system]))])));
+            lines.Add("");
+        }
+
+        return string.Join('\n', lines);
+    }
+
+    private static string ThroughputOf(BankRow row)
+    {
+        RunSet[] sets = [.. row.Systems.Values];
+        string[] ratio = sets is [RunSet dike, RunSet postgres] ? [WithRange(dike.RatioTo(postgres, "ops_s"))] : [];
+        return Line([row.Workload.Label, Whole(row.Workload.Accounts), .. sets.Select(runs => WithRange(runs.FigureOf("ops_s"))), .. ratio]);
+    }
+
+    private static List<(string Title, Func<RunSet, string> Cell)> ColumnsOf(string system, string? other)
+    {
+        List<(string, Func<RunSet, string>)> columns =
+        [
+            ("p50, ms", runs => Number(runs.FigureOf("p50_us").Median / 1000)),
+            ("p99, ms", runs => Number(runs.FigureOf("p99_us").Median / 1000)),
+            ("Failed", runs => Whole(runs.FigureOf("errors").Runs.Sum())),
+            ("Aborted", runs => Whole(runs.FigureOf("aborts").Runs.Sum())),
+        ];
+        if (system == DikeBank.Title)
+        {
+            columns.Add(("CPU, µs", runs => Number(runs.FigureOf("cpu_us_op").Median)));
+            columns.Add(("Allocated, B", runs => Whole(runs.FigureOf("alloc_bytes_op").Median)));
+            columns.Add(("Compiling, %", runs => Number(runs.FigureOf("jit_percent").Median)));
+        }
+
+        if (other is not null)
+        {
+            columns.Add(($"Idle {other}, %", runs => Number(runs.FigureOf("idle_percent").Median)));
+        }
+
+        return columns;
+    }
+
+    private static string Whole(double value) => FormattableString.Invariant($"{value:N0}");
+}

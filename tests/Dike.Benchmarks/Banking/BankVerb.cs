@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Dike.Benchmarks.Compare;
+
+namespace Dike.Benchmarks.Banking;
+
+/// <summary>The command line of <c>compare bank</c>.</summary>
+internal static class BankVerb
+{
+    public static Command Make()
+    {
+        Option<string[]> only = Choice("--only", "The workloads to run.", [.. Workload.All.Select(workload => workload.Name)]);
+        Option<string[]> systems = Choice("--systems", "The systems to run.", ["dike", "postgres"]);
+        Option<int> seconds = CommandLine.Number("--seconds", "The length of a run", 1, 600, normal: 3);
+        Option<int> runs = CommandLine.Number("--runs", "Runs of each workload on each system", 1, 100, normal: 3);
+        Option<int> warmUp = CommandLine.Number("--warm-up", "The longest warm-up of a workload, in seconds", 0, 600, normal: 45);
+        Option<int> accounts = CommandLine.Number("--accounts", "The most accounts of any workload", 2, Workload.LargeBank, Workload.LargeBank);
+        Option<DirectoryInfo> postgres = new("--postgres") { Description = "PostgreSQL's bin directory. By default Debian's newest, or the PATH." };
+        var command = new Command("bank", "Runs deposits and transfers on Dike and PostgreSQL in turns, and prints Markdown tables.")
+        {
+            only, systems, seconds, runs, warmUp, accounts, postgres,
+        };
+        command.SetAction(async (parsed, token) =>
+        {
+            (bool hasDike, bool hasPostgres) = (Has(systems, "dike"), Has(systems, "postgres"));
+            string? binaries = hasPostgres && OperatingSystem.IsLinux() ? PostgresPrograms.Find(parsed.GetValue(postgres)?.FullName) : null;
+            if (hasPostgres && binaries is null)
+            {
+                await Console.Error.WriteLineAsync("The comparison needs Linux, and PostgreSQL's server with psql and pgbench. "
+                    + "Run 'sudo apt-get install postgresql', pass their directory as --postgres DIR, or pass --systems dike.");
+                return ExitCode.WrongUsage;
+            }
+
+            await Console.Out.WriteAsync(Tables.BuildWarning);
+            var comparison = new BankComparison(parsed.GetValue(seconds), parsed.GetValue(runs), parsed.GetValue(warmUp));
+            IEnumerable<Workload> chosen = Workload.All.Where(one => Has(only, one.Name)).Select(one => one.Within(parsed.GetValue(accounts)));
+            List<BankRow> rows = [];
+
+            // The large bank has its own processes, so that its size does not affect the other workloads.
+            foreach (IGrouping<bool, Workload> bank in chosen.GroupBy(one => one.Accounts > Workload.SmallBank))
+            {
+                rows.AddRange(await comparison.RunAsync([.. bank], hasDike, binaries, token));
+            }
+
+            await Console.Out.WriteAsync(BankTables.Of(rows));
+            return ExitCode.Done;
+
+            bool Has(Option<string[]> option, string name) => parsed.GetValue(option) is not { Length: > 0 } names || names.Contains(name);
+        });
+        return command;
+    }
+
+    private static Option<string[]> Choice(string name, string description, string[] values) =>
+        new Option<string[]>(name) { Description = description + " By default all.", AllowMultipleArgumentsPerToken = true }
+            .AcceptOnlyFromAmong(values);
+}

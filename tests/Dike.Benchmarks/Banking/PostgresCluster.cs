@@ -1,0 +1,148 @@
+using System.Diagnostics;
+using System.Globalization;
+using Dike.Benchmarks.Killing;
+
+namespace Dike.Benchmarks.Banking;
+
+/// <summary>A primary and two standbys on loopback. A commit waits for the disks of the primary and one standby.</summary>
+internal sealed class PostgresCluster : IAsyncDisposable
+{
+    private const string Primary = "primary";
+
+    // Timed vacuums and checkpoints would run during Dike's turns.
+    private const string Settings = """
+        listen_addresses = '127.0.0.1'
+        unix_socket_directories = ''
+        max_connections = 600
+        shared_buffers = 1GB
+        max_wal_size = 8GB
+        wal_keep_size = 1GB
+        checkpoint_timeout = 1d
+        autovacuum = off
+
+        """;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly List<Process> _servers = [];
+    private readonly PostgresPrograms _programs;
+    private string _port = "";
+
+    public PostgresCluster(string binaries) => _programs = new PostgresPrograms(binaries, Root);
+
+    /// <summary>Holds the data, and is the working directory of all programs.</summary>
+    public string Root { get; } = Directory.CreateTempSubdirectory("dike-benchmark-").FullName;
+
+    /// <summary>Starts the primary, runs the statements on it, and then copies it to the standbys.</summary>
+    public async Task StartAsync(string[] statements, CancellationToken token)
+    {
+        await WriteAsync("password", _programs.Password, token);
+
+        // SCRAM would take seconds for 512 connections.
+        await _programs.RunAsync("initdb", ["--username=postgres", "--auth=md5", "--pwfile=password", "--no-sync", Primary], token);
+        await File.AppendAllTextAsync(Path.Combine(Root, Primary, "postgresql.conf"), Settings, token);
+        _port = await StartServerAsync(Primary, token);
+        await QueryAsync(statements, token);
+        foreach (string standby in (string[])["standby1", "standby2"])
+        {
+            await RunAsync("pg_basebackup", ["--checkpoint=fast", "--write-recovery-conf", "--no-sync", "-D", standby], token);
+            await StartServerAsync(standby, token);
+        }
+
+        await QueryAsync(["alter system set synchronous_standby_names = 'ANY 1 (*)'", "select pg_reload_conf()"], token);
+        await CatchUpAsync(token);
+    }
+
+    /// <summary>Writes a file that the programs can read, whatever the umask.</summary>
+    public async Task WriteAsync(string name, string content, CancellationToken token)
+    {
+        string path = Path.Combine(Root, name);
+        await File.WriteAllTextAsync(path, content, token);
+        if (PostgresPrograms.User is { } user)
+        {
+            await PostgresPrograms.RunAsync(new ProcessStartInfo("chown", ["-h", user, path, Root]), token);
+        }
+    }
+
+    /// <summary>Runs a client program against the primary.</summary>
+    public Task<string> RunAsync(string program, string[] arguments, CancellationToken token) =>
+        _programs.RunAsync(program, ["-p", _port, .. arguments], token);
+
+    public Task<string> QueryAsync(string[] statements, CancellationToken token) =>
+        RunAsync("psql", ["-XAtq", "--set=ON_ERROR_STOP=1", .. statements.Select(statement => "--command=" + statement)], token);
+
+    /// <summary>Waits until both standbys are in the synchronous quorum, and have the whole log on disk.</summary>
+    public async Task CatchUpAsync(CancellationToken token)
+    {
+        const string Query = """
+            select count(*) from pg_stat_replication
+            where sync_state = 'quorum' and flush_lsn >= pg_current_wal_flush_lsn()
+              and current_setting('synchronous_commit') = 'on' and current_setting('fsync') = 'on'
+            """;
+        for (var clock = Stopwatch.StartNew(); await QueryAsync([Query], token) != "2"; await KilledCluster.PassAsync(50, token))
+        {
+            if (clock.Elapsed > Patience)
+            {
+                throw new BenchmarkException($"PostgreSQL lacks two synchronous standbys. {LogOf(Primary)}");
+            }
+        }
+
+        // The kernel would otherwise write the dirty pages during Dike's turn.
+        await PostgresPrograms.RunAsync(new ProcessStartInfo("sync", ["-f", Root]), token);
+    }
+
+    public double CpuSeconds() => _servers.Sum(server => CpuSecondsOf($"{server.Id}"));
+
+    public async ValueTask DisposeAsync()
+    {
+        _servers.ForEach(server => server.StandardInput.Close());
+        foreach (Process server in _servers)
+        {
+            await server.WaitForExitAsync();
+            server.Dispose();
+        }
+
+        Directory.Delete(Root, recursive: true);
+    }
+
+    /// <summary>The CPU time of a process and its descendants, running or ended: utime to cstime in proc_pid_stat(5).</summary>
+    private static double CpuSecondsOf(string id)
+    {
+        const double TicksPerSecond = 100;
+        double seconds = 0;
+        try
+        {
+            string[] fields = File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ');
+            seconds = fields[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond;
+            return seconds + File.ReadAllText($"/proc/{id}/task/{id}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries).Sum(CpuSecondsOf);
+        }
+        catch (IOException)
+        {
+            // It has just ended.
+            return seconds;
+        }
+    }
+
+    private async Task<string> StartServerAsync(string name, CancellationToken token)
+    {
+        string port = KilledCluster.FreeAddress().Split(':')[1];
+        _servers.Add(_programs.StartServer(name, port));
+        for (var clock = Stopwatch.StartNew(); !LogOf(name).Contains("ready to accept", StringComparison.Ordinal);)
+        {
+            if (clock.Elapsed > Patience || LogOf(name).Contains("FATAL", StringComparison.Ordinal))
+            {
+                throw new BenchmarkException($"PostgreSQL did not start. {LogOf(name)}");
+            }
+
+            await KilledCluster.PassAsync(50, token);
+        }
+
+        return port;
+    }
+
+    private string LogOf(string name)
+    {
+        string path = Path.Combine(Root, name + ".log");
+        return File.Exists(path) ? $"The log of {name}:\n{File.ReadAllText(path)}" : "";
+    }
+}

@@ -1,0 +1,35 @@
+using System.Collections.Immutable;
+
+namespace Dike.Benchmarks.Banking;
+
+internal enum BankCall
+{
+    Deposit,
+    Transfer,
+    BusyTransfer,
+    Message,
+}
+
+/// <summary>A row of the bank comparison. Callers pick among the accounts 1 to <paramref name="Accounts"/>; the busy account is 0.</summary>
+internal sealed record Workload(string Name, string Label, BankCall Call, int Accounts, int Callers = 64, bool IsKeyed = false)
+{
+    public const int SmallBank = 100_000;
+    public const int LargeBank = 3_000_000;
+
+    /// <summary>In running order. Idempotency keys stay in the state, so their workloads are the last in the small bank.</summary>
+    public static ImmutableArray<Workload> All { get; } =
+    [
+        new("deposits", "Deposits", BankCall.Deposit, 1000),
+        new("transfers", "Transfers", BankCall.Transfer, SmallBank),
+        new("busy", "Transfers into one account", BankCall.BusyTransfer, SmallBank),
+        new("busy-512", "Transfers into one account, 512 callers", BankCall.BusyTransfer, SmallBank, Callers: 512),
+        new("one-caller", "Transfers, one caller", BankCall.Transfer, SmallBank, Callers: 1),
+        new("messages", "Transfers by message", BankCall.Message, SmallBank),
+        new("deposits-keyed", "Deposits with idempotency keys", BankCall.Deposit, 1000, IsKeyed: true),
+        new("transfers-keyed", "Transfers with idempotency keys", BankCall.Transfer, SmallBank, IsKeyed: true),
+        new("deposits-large", "Deposits, large bank", BankCall.Deposit, LargeBank),
+        new("transfers-large", "Transfers, large bank", BankCall.Transfer, LargeBank),
+    ];
+
+    public Workload Within(int accounts) => this with { Accounts = Math.Min(Accounts, accounts) };
+}
