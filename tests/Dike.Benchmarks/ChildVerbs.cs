@@ -36,12 +36,11 @@ internal static class ChildVerbs
         Argument<string> path = new("path");
         Argument<int> payload = new("payload");
         Argument<int> groups = new("groups");
-        Argument<int> accounts = new("accounts");
         yield return Make(Node, [name, path], parsed => new NodeRole(parsed.GetRequiredValue(name), parsed.GetRequiredValue(path)).AnswerAsync);
         yield return Make(WatchedNode, [name, path], parsed => WatchedRole(parsed, isWhole: false));
         yield return Make(WholeLogNode, [name, path], parsed => WatchedRole(parsed, isWhole: true));
         yield return Make(Client, [payload, groups], parsed => new ClientRole(parsed.GetRequiredValue(payload), parsed.GetRequiredValue(groups)).AnswerAsync);
-        yield return Make(BankClient, [accounts], parsed => new Banking.BankClientRole(parsed.GetRequiredValue(accounts)).AnswerAsync);
+        yield return Make(BankClient, [], _ => new Banking.BankClientRole().AnswerAsync);
         yield return Make(SkeletonLeader, [path], parsed => new ReplicaRole(parsed.GetRequiredValue(path)).AnswerAsync);
         yield return Make(SkeletonFollower, [path], parsed => new ReplicaRole(parsed.GetRequiredValue(path)).AnswerAsync);
         yield return Make(SkeletonClient, [payload], parsed => new CallerRole(parsed.GetRequiredValue(payload)).AnswerAsync);

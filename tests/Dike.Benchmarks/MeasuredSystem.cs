@@ -16,7 +16,9 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
 
     // Tiered compilation pauses between its tiers, so one quiet run proves nothing.
     private const int QuietRuns = 3;
-    private const double QuietPercent = 3;
+
+    // Rare code keeps the compiler from ever stopping. Its time also includes waiting for a core, so its share of the CPU is far lower.
+    private const double QuietPercent = 10;
 
     public string Name => name;
 

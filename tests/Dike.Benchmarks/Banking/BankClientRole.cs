@@ -14,10 +14,8 @@ internal sealed class BankClientRole
     private static readonly TimeSpan DeliveryTimeout = TimeSpan.FromMinutes(2);
 
     private readonly ClosedLoop<DikeException> _loop = new(isAbort: error => error is DikeAbortedException);
-    private readonly string[] _keys;
+    private readonly List<string> _keys = [BusyKey];
     private DikeClient? _client;
-
-    public BankClientRole(int accounts) => _keys = [BusyKey, .. Enumerable.Range(1, accounts).Select(number => $"account-{number}")];
 
     /// <summary>A key in the middle partition, because the order of a transaction's groups decides which one coordinates.</summary>
     private static string BusyKey =>
@@ -27,19 +25,35 @@ internal sealed class BankClientRole
 
     public async Task<Answer> AnswerAsync(Order order) => order switch
     {
-        { Kind: OrderKind.Join } => await OpenAsync(order.Addresses),
+        { Kind: OrderKind.Join } => await JoinAsync(order.Addresses),
+        { Kind: OrderKind.Open } => await OpenAsync(order.Accounts),
         { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load) },
         { Kind: OrderKind.Audit } => await AuditAsync(),
         { Kind: OrderKind.Report } => new Answer(),
         _ => throw new InvalidOperationException($"A bank client does not know {order.Kind}."),
     };
 
-    private async Task<Answer> OpenAsync(ImmutableArray<string> nodes)
+    private async Task<Answer> JoinAsync(ImmutableArray<string> nodes)
     {
         _client = await DikeClient.ConnectAsync(nodes, new DikeClientOptions { Timeout = CallTimeout });
         await Client.Admin.CreateRingAsync(nameof(Checking), Partitions, nodes.Length);
-        var callers = new ParallelOptions { MaxDegreeOfParallelism = 1024 };
-        await Parallel.ForAsync(0, _keys.Length, callers, (index, _) => new(Client.Checking(_keys[index]).AddAsync(1, CancellationToken.None)));
+        await Client.Checking(_keys[0]).AddAsync(1);
+        return new Answer();
+    }
+
+    /// <summary>Transactions within one partition are the fastest way to create many keys.</summary>
+    private async Task<Answer> OpenAsync(int accounts)
+    {
+        while (_keys.Count <= accounts)
+        {
+            string[] keys = [.. Enumerable.Range(_keys.Count, Math.Min(10_000, accounts + 1 - _keys.Count)).Select(number => $"account-{number}")];
+            await Task.WhenAll(
+                from partition in keys.GroupBy(key => KeyRing.PartitionOf(key, Partitions))
+                from batch in partition.Chunk(128)
+                select Client.TransactAsync(transaction => Array.ForEach(batch, key => transaction.Checking(key).Add(1))));
+            _keys.AddRange(keys);
+        }
+
         return new Answer();
     }
 
@@ -51,12 +65,12 @@ internal sealed class BankClientRole
             (total, count) = (total + balance, count + 1);
         }
 
-        return count == _keys.Length ? new Answer { Total = total } : throw new BenchmarkException($"Dike has {count} of {_keys.Length} accounts.");
+        return count == _keys.Count ? new Answer { Total = total } : throw new BenchmarkException($"Dike has {count} of {_keys.Count} accounts.");
     }
 
     private async Task<LoadResult> RunAsync(Load load)
     {
-        Workload workload = Workload.All.Single(one => one.Name == load.Workload).Within(_keys.Length - 1);
+        Workload workload = Workload.All.Single(one => one.Name == load.Workload).Within(_keys.Count - 1);
         LoadResult result = await _loop.RunAsync(load, _ => () => new ValueTask(CallAsync(workload)));
         return workload.Call == BankCall.Message ? result with { Seconds = result.Seconds + await AwaitDeliveryAsync() } : result;
     }

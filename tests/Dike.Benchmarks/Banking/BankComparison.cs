@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Dike.Benchmarks.Compare;
 using Dike.Benchmarks.Control;
 using Dike.Benchmarks.Figures;
-using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -12,9 +11,7 @@ internal sealed record BankRow(Workload Workload, OrderedDictionary<string, RunS
 /// <summary>Runs one workload after another, each on the systems in turns.</summary>
 internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
 {
-    private const double QuietCores = 0.15;
-
-    private static readonly TimeSpan QuietTimeout = TimeSpan.FromSeconds(10);
+    private readonly HashSet<bool> _warmPaths = [];
 
     /// <summary>Starts the systems, measures, and removes their processes and data.</summary>
     /// <param name="workloads">They share the accounts.</param>
@@ -22,16 +19,14 @@ internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
     /// <param name="postgres">The directory of PostgreSQL's programs, or null to leave it out.</param>
     public async Task<List<BankRow>> RunAsync(Workload[] workloads, bool hasDike, string? postgres, CancellationToken token)
     {
-        int accounts = workloads.Max(workload => workload.Accounts);
         TimeSpan limit = TimeSpan.FromMinutes(20) + TimeSpan.FromSeconds(2 * workloads.Length * (warmUpSeconds + (runs * (seconds + 30))));
-        await Console.Error.WriteLineAsync($"Opening {accounts:N0} accounts.");
         DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-benchmark-");
         try
         {
             await using PostgresCluster? cluster = postgres is null ? null : new(postgres);
             await using var processes = new ProcessSet(limit);
-            IBank[] banks = cluster is null ? [] : [await PostgresBank.StartAsync(cluster, accounts, token)];
-            banks = hasDike ? [await DikeBank.StartAsync(processes, directory.FullName, accounts, token), .. banks] : banks;
+            IBank[] banks = cluster is null ? [] : [await PostgresBank.StartAsync(cluster, token)];
+            banks = hasDike ? [await DikeBank.StartAsync(processes, directory.FullName, token), .. banks] : banks;
             List<BankRow> rows = [];
             foreach (Workload workload in workloads)
             {
@@ -49,14 +44,18 @@ internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
     /// <exception cref="BenchmarkException">Transfers have changed the sum of the balances.</exception>
     public async Task<BankRow> MeasureAsync(Workload workload, IBank[] banks, CancellationToken token)
     {
+        await Console.Error.WriteLineAsync($"Preparing {workload.Name} on {workload.Accounts:N0} accounts.");
+        await Task.WhenAll(banks.Select(bank => bank.OpenAsync(workload.Accounts, token)));
         IBank[] audited = workload.Call == BankCall.Deposit ? [] : banks;
         long[] totals = await Task.WhenAll(audited.Select(bank => bank.TotalAsync(token)));
         var row = new BankRow(workload, []);
-        await Console.Error.WriteLineAsync($"Warming up {workload.Name}.");
+
+        // The first deposits and the first transfers compile most of the code.
+        int warmUp = _warmPaths.Add(workload.Call == BankCall.Deposit) ? warmUpSeconds : warmUpSeconds / 3;
         foreach (IBank bank in banks)
         {
             row.Systems[bank.Name] = new RunSet(bank.Name, workload.Callers);
-            await bank.WarmUpAsync(workload, warmUpSeconds, token);
+            await bank.WarmUpAsync(workload, warmUp, token);
         }
 
         for (int run = 0; run < runs; run++)
@@ -79,26 +78,20 @@ internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
         return row;
     }
 
-    /// <summary>How many cores a system uses during some work.</summary>
-    private static async Task<double> CoresDuringAsync(IBank? bank, Func<Task> work, CancellationToken token)
-    {
-        (double before, Stopwatch clock) = (bank is null ? 0 : await bank.CpuSecondsAsync(token), Stopwatch.StartNew());
-        await work();
-        return bank is null ? 0 : (await bank.CpuSecondsAsync(token) - before) / clock.Elapsed.TotalSeconds;
-    }
-
     private async Task<OrderedDictionary<string, double>> TakeTurnAsync(Workload workload, IBank bank, IBank? idle, CancellationToken token)
     {
-        // The other system may still be writing a snapshot or replaying its log.
-        var clock = Stopwatch.StartNew();
-        for (bool isQuiet = idle is null; !isQuiet && clock.Elapsed < QuietTimeout;)
+        OrderedDictionary<string, double> measures = [];
+        if (idle is null)
         {
-            isQuiet = await CoresDuringAsync(idle, () => KilledCluster.PassAsync(250, token), token) < QuietCores;
+            measures = await bank.RunAsync(workload, seconds, token);
+        }
+        else
+        {
+            var clock = Stopwatch.StartNew();
+            double used = await idle.IdleDuringAsync(async () => measures = await bank.RunAsync(workload, seconds, token), token);
+            measures["idle_percent"] = 100 * used / clock.Elapsed.TotalSeconds / Environment.ProcessorCount;
         }
 
-        OrderedDictionary<string, double> measures = [];
-        double cores = await CoresDuringAsync(idle, async () => measures = await bank.RunAsync(workload, seconds, token), token);
-        measures["idle_percent"] = 100 * cores / Environment.ProcessorCount;
         await Console.Error.WriteLineAsync($"{workload.Name}, {bank.Name}: {Tables.Number(measures["ops_s"])} calls/s.");
         return measures;
     }

@@ -12,7 +12,7 @@ internal static class BankVerb
         Option<string[]> systems = Choice("--systems", "The systems to run.", ["dike", "postgres"]);
         Option<int> seconds = CommandLine.Number("--seconds", "The length of a run", 1, 600, normal: 3);
         Option<int> runs = CommandLine.Number("--runs", "Runs of each workload on each system", 1, 100, normal: 3);
-        Option<int> warmUp = CommandLine.Number("--warm-up", "The longest warm-up of a workload, in seconds", 0, 600, normal: 45);
+        Option<int> warmUp = CommandLine.Number("--warm-up", "The longest warm-up of a workload, in seconds", 0, 600, normal: 60);
         Option<int> accounts = CommandLine.Number("--accounts", "The most accounts of any workload", 2, Workload.LargeBank, Workload.LargeBank);
         Option<DirectoryInfo> postgres = new("--postgres") { Description = "PostgreSQL's bin directory. By default Debian's newest, or the PATH." };
         var command = new Command("bank", "Runs deposits and transfers on Dike and PostgreSQL in turns, and prints Markdown tables.")
@@ -33,15 +33,7 @@ internal static class BankVerb
             await Console.Out.WriteAsync(Tables.BuildWarning);
             var comparison = new BankComparison(parsed.GetValue(seconds), parsed.GetValue(runs), parsed.GetValue(warmUp));
             IEnumerable<Workload> chosen = Workload.All.Where(one => Has(only, one.Name)).Select(one => one.Within(parsed.GetValue(accounts)));
-            List<BankRow> rows = [];
-
-            // The large bank has its own processes, so that its size does not affect the other workloads.
-            foreach (IGrouping<bool, Workload> bank in chosen.GroupBy(one => one.Accounts > Workload.SmallBank))
-            {
-                rows.AddRange(await comparison.RunAsync([.. bank], hasDike, binaries, token));
-            }
-
-            await Console.Out.WriteAsync(BankTables.Of(rows));
+            await Console.Out.WriteAsync(BankTables.Of(await comparison.RunAsync([.. chosen], hasDike, binaries, token)));
             return ExitCode.Done;
 
             bool Has(Option<string[]> option, string name) => parsed.GetValue(option) is not { Length: > 0 } names || names.Contains(name);

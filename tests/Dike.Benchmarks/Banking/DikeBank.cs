@@ -1,36 +1,70 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using Dike.Benchmarks.Control;
 
 namespace Dike.Benchmarks.Banking;
 
 /// <summary>The bank on three node processes with default settings.</summary>
-internal sealed class DikeBank(ChildProcess client, MeasuredSystem system) : IBank
+internal sealed class DikeBank(ChildProcess client, ImmutableArray<ChildProcess> nodes) : IBank
 {
     public const string Title = "Dike";
 
+    private readonly MeasuredSystem _system = new(Title, client, nodes);
+    private bool _wasSuspended;
+
     public string Name => Title;
 
-    public static async Task<DikeBank> StartAsync(ProcessSet processes, string directory, int accounts, CancellationToken token)
+    public static async Task<DikeBank> StartAsync(ProcessSet processes, string directory, CancellationToken token)
     {
         string[] names = ["node0", "node1", "node2"];
         ImmutableArray<ChildProcess> nodes = [.. names.Select(name => processes.Start(name, ChildVerbs.Node, name, Path.Combine(directory, name)))];
-        ChildProcess client = processes.Start("client", ChildVerbs.BankClient, $"{accounts}");
+        ChildProcess client = processes.Start("client", ChildVerbs.BankClient);
         ImmutableArray<string> addresses = await SystemStarter.ListenAsync(nodes, token);
         await Task.WhenAll(nodes.Select(node => SystemStarter.JoinAsync(node, addresses, token)));
         await SystemStarter.JoinAsync(client, addresses, token);
         await Console.Error.WriteLineAsync($"Dike is ready: nodes {string.Join(", ", nodes.Select(node => node.Id))}, client {client.Id}.");
-        return new DikeBank(client, new MeasuredSystem(Title, client, nodes));
+        return new DikeBank(client, nodes);
     }
 
-    public Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token) =>
-        system.SettleAsync(LoadOf(workload, 1), TimeSpan.FromSeconds(maxSeconds), token);
+    public Task OpenAsync(int accounts, CancellationToken token) => client.AskAsync(new Order { Kind = OrderKind.Open, Accounts = accounts }, token);
 
-    public Task<OrderedDictionary<string, double>> RunAsync(Workload workload, int seconds, CancellationToken token) =>
-        system.RunAsync(LoadOf(workload, seconds), token);
+    public Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token) =>
+        _system.SettleAsync(LoadOf(workload, 1), TimeSpan.FromSeconds(maxSeconds), token);
+
+    public async Task<OrderedDictionary<string, double>> RunAsync(Workload workload, int seconds, CancellationToken token)
+    {
+        if (_wasSuspended)
+        {
+            // Overdue timers fire first, and leases are renewed.
+            await client.AskAsync(new Order { Kind = OrderKind.Run, Load = LoadOf(workload, 0.5) }, token);
+            _wasSuspended = false;
+        }
+
+        return await _system.RunAsync(LoadOf(workload, seconds), token);
+    }
 
     public async Task<long> TotalAsync(CancellationToken token) => (await client.AskAsync(new Order { Kind = OrderKind.Audit }, token)).Total;
 
-    public async Task<double> CpuSecondsAsync(CancellationToken token) => (await system.ReportAsync(token)).Sum(answer => answer.CpuSeconds);
+    /// <summary>Suspends all processes, because their background work continues for seconds after a load.</summary>
+    public async Task<double> IdleDuringAsync(Func<Task> turn, CancellationToken token)
+    {
+        // The shell resumes them when its input closes, so they still end if the benchmark is killed.
+        const string Script = """trap '' INT TERM HUP PIPE; kill -STOP "$@"; echo; read line; kill -CONT "$@";""";
+        string[] ids = [.. nodes.Prepend(client).Select(process => $"{process.Id}")];
+        var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "sh", .. ids]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        using Process shell = Process.Start(start)!;
+        _wasSuspended = true;
+        try
+        {
+            await shell.StandardOutput.ReadLineAsync(token);
+            return await CpuTime.DuringAsync(ids, turn);
+        }
+        finally
+        {
+            shell.StandardInput.Close();
+            await shell.WaitForExitAsync(CancellationToken.None);
+        }
+    }
 
-    private static Load LoadOf(Workload workload, int seconds) => new(workload.Callers, seconds, IsRead: false) { Workload = workload.Name };
+    private static Load LoadOf(Workload workload, double seconds) => new(workload.Callers, seconds, IsRead: false) { Workload = workload.Name };
 }

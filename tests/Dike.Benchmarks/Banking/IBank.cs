@@ -1,9 +1,12 @@
 namespace Dike.Benchmarks.Banking;
 
-/// <summary>A running system whose accounts are open.</summary>
+/// <summary>A running system that holds accounts.</summary>
 internal interface IBank
 {
     string Name { get; }
+
+    /// <summary>Opens the missing accounts up to this number.</summary>
+    Task OpenAsync(int accounts, CancellationToken token);
 
     Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token);
 
@@ -13,6 +16,7 @@ internal interface IBank
     /// <summary>The sum of all balances.</summary>
     Task<long> TotalAsync(CancellationToken token);
 
-    /// <summary>The CPU time that its running processes have used.</summary>
-    Task<double> CpuSecondsAsync(CancellationToken token);
+    /// <summary>Keeps out of the way while the other system takes its turn.</summary>
+    /// <returns>The CPU seconds that it used all the same.</returns>
+    Task<double> IdleDuringAsync(Func<Task> turn, CancellationToken token);
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -15,30 +16,40 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
         update account set balance = balance + case when a > b then 1 else -1 end where id = least(a, b);
         """;
 
+    private int _opened;
+
     public string Name => Title;
 
-    public static async Task<PostgresBank> StartAsync(PostgresCluster cluster, int accounts, CancellationToken token)
+    public static async Task<PostgresBank> StartAsync(PostgresCluster cluster, CancellationToken token)
     {
         string[] schema =
         [
             $"create table account(id int primary key, balance bigint check (balance >= -{Checking.Overdraft})) with (fillfactor = 80)",
-            $"insert into account select id, 1 from generate_series(0, {accounts}) id",
             "create table request(key uuid primary key, result bigint)",
             $"create procedure transfer(a int, b int) language plpgsql as $$ begin {Transfer} end $$",
             $"""
             create procedure transfer_once(k uuid, a int, b int) language plpgsql
             as $$ begin insert into request values (k); {Transfer} end $$
             """,
-            "vacuum analyze",
         ];
         await cluster.StartAsync(schema, token);
         await Console.Error.WriteLineAsync($"PostgreSQL {await cluster.QueryAsync(["show server_version"], token)} is ready.");
         return new PostgresBank(cluster);
     }
 
-    // The first change to a page logs the whole page, so a large table needs longer.
-    public Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token) =>
-        maxSeconds == 0 ? Task.CompletedTask : RunAsync(workload, Math.Min(maxSeconds, 1 + (workload.Accounts / 400_000)), token);
+    public async Task OpenAsync(int accounts, CancellationToken token)
+    {
+        if (_opened <= accounts)
+        {
+            string insert = $"insert into account select id, 1 from generate_series({_opened}, {accounts}) id";
+            await cluster.QueryAsync([insert, "vacuum analyze account"], token);
+            await cluster.CatchUpAsync(token);
+            _opened = accounts + 1;
+        }
+    }
+
+    /// <summary>The table is in the cache since it was written, and every run begins with its own warm-up.</summary>
+    public Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token) => Task.CompletedTask;
 
     public async Task<OrderedDictionary<string, double>> RunAsync(Workload workload, int seconds, CancellationToken token)
     {
@@ -62,7 +73,17 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
     public async Task<long> TotalAsync(CancellationToken token) =>
         long.Parse(await cluster.QueryAsync(["select sum(balance) from account"], token), CultureInfo.InvariantCulture);
 
-    public Task<double> CpuSecondsAsync(CancellationToken token) => Task.FromResult(cluster.CpuSeconds());
+    public async Task<double> IdleDuringAsync(Func<Task> turn, CancellationToken token)
+    {
+        // The standbys may still be replaying the log.
+        bool isQuiet = false;
+        for (int attempt = 0; attempt < 100 && !isQuiet; attempt++)
+        {
+            isQuiet = await CpuTime.DuringAsync(cluster.ProcessIds, () => KilledCluster.PassAsync(100, token)) < 0.015;
+        }
+
+        return await CpuTime.DuringAsync(cluster.ProcessIds, turn);
+    }
 
     private static string ScriptOf(Workload workload)
     {

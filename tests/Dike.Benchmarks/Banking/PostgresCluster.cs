@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
 using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
@@ -32,6 +31,8 @@ internal sealed class PostgresCluster : IAsyncDisposable
 
     /// <summary>Holds the data, and is the working directory of all programs.</summary>
     public string Root { get; } = Directory.CreateTempSubdirectory("dike-benchmark-").FullName;
+
+    public string[] ProcessIds => [.. _servers.Select(server => $"{server.Id}")];
 
     /// <summary>Starts the primary, runs the statements on it, and then copies it to the standbys.</summary>
     public async Task StartAsync(string[] statements, CancellationToken token)
@@ -91,8 +92,6 @@ internal sealed class PostgresCluster : IAsyncDisposable
         await PostgresPrograms.RunAsync(new ProcessStartInfo("sync", ["-f", Root]), token);
     }
 
-    public double CpuSeconds() => _servers.Sum(server => CpuSecondsOf($"{server.Id}"));
-
     public async ValueTask DisposeAsync()
     {
         _servers.ForEach(server => server.StandardInput.Close());
@@ -103,24 +102,6 @@ internal sealed class PostgresCluster : IAsyncDisposable
         }
 
         Directory.Delete(Root, recursive: true);
-    }
-
-    /// <summary>The CPU time of a process and its descendants, running or ended: utime to cstime in proc_pid_stat(5).</summary>
-    private static double CpuSecondsOf(string id)
-    {
-        const double TicksPerSecond = 100;
-        double seconds = 0;
-        try
-        {
-            string[] fields = File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ');
-            seconds = fields[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / TicksPerSecond;
-            return seconds + File.ReadAllText($"/proc/{id}/task/{id}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries).Sum(CpuSecondsOf);
-        }
-        catch (IOException)
-        {
-            // It has just ended.
-            return seconds;
-        }
     }
 
     private async Task<string> StartServerAsync(string name, CancellationToken token)

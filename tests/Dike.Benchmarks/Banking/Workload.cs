@@ -16,7 +16,7 @@ internal sealed record Workload(string Name, string Label, BankCall Call, int Ac
     public const int SmallBank = 100_000;
     public const int LargeBank = 3_000_000;
 
-    /// <summary>In running order. Idempotency keys stay in the state, so their workloads are the last in the small bank.</summary>
+    /// <summary>In running order. Idempotency keys and accounts stay in the state, so the workloads that add many come last.</summary>
     public static ImmutableArray<Workload> All { get; } =
     [
         new("deposits", "Deposits", BankCall.Deposit, 1000),

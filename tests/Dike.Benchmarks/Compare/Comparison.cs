@@ -68,8 +68,8 @@ internal sealed class Comparison(ImmutableArray<int> callers, double seconds, in
         {
             MeasuredSystem system = await deployments.GetAsync(row.Scenario, cancellationToken);
             await Console.Error.WriteLineAsync($"Warming up {row.Scenario.Name} with {row.Callers} callers.");
-            Load load = LoadOf(row);
-            await system.SettleAsync(load with { Seconds = Math.Min(1, load.Seconds) }, TimeSpan.FromSeconds(MaxWarmUpRuns * seconds), cancellationToken);
+            Load load = LoadOf(row) with { Seconds = Math.Min(1, LoadOf(row).Seconds) };
+            await system.SettleAsync(load, TimeSpan.FromSeconds(MaxWarmUpRuns * seconds), cancellationToken);
         }
 
         for (int run = 1; run <= runs; run++)

@@ -21,4 +21,7 @@ internal sealed record Order
 
     /// <summary>For <see cref="OrderKind.Run"/>: what to do.</summary>
     public Load? Load { get; init; }
+
+    /// <summary>For <see cref="OrderKind.Open"/>: the number of the last account.</summary>
+    public int Accounts { get; init; }
 }

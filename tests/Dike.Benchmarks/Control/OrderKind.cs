@@ -18,6 +18,9 @@ internal enum OrderKind
     /// <summary>Stop the node as planned; the process goes on.</summary>
     Stop,
 
+    /// <summary>Open the accounts that the bank still lacks.</summary>
+    Open,
+
     /// <summary>Sum the balances of the bank.</summary>
     Audit,
 }
