@@ -27,7 +27,7 @@ internal sealed class BankClientRole
     {
         { Kind: OrderKind.Join } => await JoinAsync(order.Addresses),
         { Kind: OrderKind.Open } => await OpenAsync(order.Accounts),
-        { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load) },
+        { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load), HasEvenLeaders = await HasEvenLeadersAsync() },
         { Kind: OrderKind.Audit } => await AuditAsync(),
         { Kind: OrderKind.Report } => new Answer(),
         _ => throw new InvalidOperationException($"A bank client does not know {order.Kind}."),
@@ -73,6 +73,12 @@ internal sealed class BankClientRole
         Workload workload = Workload.All.Single(one => one.Name == load.Workload).Within(_keys.Count - 1);
         LoadResult result = await _loop.RunAsync(load, _ => () => new ValueTask(CallAsync(workload)));
         return workload.Call == BankCall.Message ? result with { Seconds = result.Seconds + await AwaitDeliveryAsync() } : result;
+    }
+
+    private async Task<bool> HasEvenLeadersAsync()
+    {
+        RingRoute ring = (await Client.Admin.GetRoutingTableAsync()).Rings.Single(one => one.Name == nameof(Checking));
+        return ring.Partitions.GroupBy(partition => partition.Leader).All(led => led.Key is not null && led.Count() <= (Partitions / 3) + 1);
     }
 
     private Task CallAsync(Workload workload)

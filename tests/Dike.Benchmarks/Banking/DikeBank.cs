@@ -9,6 +9,8 @@ internal sealed class DikeBank(ChildProcess client, ImmutableArray<ChildProcess>
 {
     public const string Title = "Dike";
 
+    private const int MaxRamps = 15;
+
     private readonly MeasuredSystem _system = new(Title, client, nodes);
     private bool _wasSuspended;
 
@@ -35,8 +37,13 @@ internal sealed class DikeBank(ChildProcess client, ImmutableArray<ChildProcess>
     {
         if (_wasSuspended)
         {
-            // Overdue timers fire first, and leases are renewed.
-            await client.AskAsync(new Order { Kind = OrderKind.Run, Load = LoadOf(workload, 0.5) }, token);
+            // Overdue timers fire first, and an election may move leaders.
+            var ramp = new Order { Kind = OrderKind.Run, Load = LoadOf(workload, 1) };
+            for (int attempt = 0; attempt < MaxRamps && !(await client.AskAsync(ramp, token)).HasEvenLeaders; attempt++)
+            {
+                await Console.Error.WriteLineAsync("Dike's leaders are not yet evenly spread.");
+            }
+
             _wasSuspended = false;
         }
 
@@ -66,5 +73,5 @@ internal sealed class DikeBank(ChildProcess client, ImmutableArray<ChildProcess>
         }
     }
 
-    private static Load LoadOf(Workload workload, double seconds) => new(workload.Callers, seconds, IsRead: false) { Workload = workload.Name };
+    private static Load LoadOf(Workload workload, int seconds) => new(workload.Callers, seconds, IsRead: false) { Workload = workload.Name };
 }
