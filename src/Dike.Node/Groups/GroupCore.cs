@@ -78,10 +78,12 @@ internal sealed class GroupCore
         Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start);
         Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
         Members.Keeper.Refuse = Deploy.Refuse;
+        _transactions = new TransactionDriver(_replica, _applier, _proposer, _commands, options);
         _intake = new CommandIntake(_applier, _commands, _deliveries, _reader, _leadership, options)
         {
             Deploy = Deploy,
             Revisions = _proposer.Revisions,
+            Transactions = _transactions,
         };
         _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader)
         {
@@ -89,7 +91,6 @@ internal sealed class GroupCore
             Move = new StoreMove(_replica, _loop, _snapshots, _proposer),
         };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
-        _transactions = new TransactionDriver(_replica, _applier, _proposer);
         Outbox = new OutboxDriver(_replica, _applier, _proposer, options);
         _turn = new LeaderTurn(_proposer, _transactions, Outbox, _progress, _referrals, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
@@ -109,6 +110,8 @@ internal sealed class GroupCore
     public RestingSnapshot Resting { get; }
 
     public OutboxDriver Outbox { get; }
+
+    public TransactionDriver Transactions => _transactions;
 
     public Watches Watches => _reader.Watches;
 
@@ -257,7 +260,8 @@ internal sealed class GroupCore
     {
         Enter(now);
         _submitting = ticket;
-        if ((DeliveryIntake.Unwrap(ref call, _applier, _options) ?? CallCheck.Mismatch(call, _applier.Contract, _options)) is { } reason)
+        TransactionMessage? message = null;
+        if ((DeliveryIntake.Unwrap(ref call, _applier, _options) ?? CallCheck.Mismatch(call, _applier.Contract, _options, out message)) is { } reason)
         {
             outputs.Answers.Add((ticket, _intake.Refuse(ticket, reason)));
         }
@@ -268,7 +272,7 @@ internal sealed class GroupCore
         }
         else
         {
-            _intake.Submit(ticket, call, shortage, now, outputs);
+            _intake.Submit(ticket, call, message, shortage, now, outputs);
         }
 
         _submitting = null;

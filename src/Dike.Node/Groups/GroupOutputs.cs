@@ -81,6 +81,7 @@ internal sealed class GroupOutputs : ApplyOutputs
         FailedTimers.Clear();
         FailedHandlers.Clear();
         Calls.Clear();
+        UnusedVotes.Clear();
         FailedWork.Clear();
         Attempts.Clear();
         CancelledAttempts.Clear();

@@ -28,6 +28,7 @@ internal sealed class Shard
     private readonly Comparisons _comparisons;
     private readonly SlotOrders _orders;
     private readonly Regrowth _regrowth;
+    private readonly DirectCalls _direct;
     private readonly Errands _errands;
     private readonly Dispatch _dispatch;
     private readonly Checkpoints _checkpoints;
@@ -54,7 +55,8 @@ internal sealed class Shard
         _orders = new SlotOrders(setup.Identity.Name, _groups);
         _regrowth = new Regrowth(setup.Membership, _node);
         _opener = new GroupOpener(setup, control.Places, OnHalted);
-        _errands = new Errands(setup);
+        _direct = new DirectCalls(setup, control);
+        _errands = new Errands(setup, _direct);
         _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons, setup.MaxResultFrameBytes);
         _checkpoints = new Checkpoints(setup, _groups);
         _resting = new RestingSnapshots(setup, groups);
@@ -104,6 +106,7 @@ internal sealed class Shard
     {
         Invariant.Require(_groups.All.Count == 0);
         Moment shared = _node.Begin(now);
+        _direct.BeginTurn(now, isTick: false);
         if (_opener.OpenDirectory() is { } directory)
         {
             Open(directory, shared);
@@ -126,6 +129,7 @@ internal sealed class Shard
         }
 
         Moment shared = _node.Begin(now);
+        _direct.BeginTurn(now, isTick);
         if (_cluster?.Follow(shared) == true)
         {
             // Before the inputs: links and invitations among them may rest on the new map.
@@ -183,6 +187,9 @@ internal sealed class Shard
                 break;
             case PeerMessagesReceived messages when _node.Core.IsCurrent(messages.Member, messages.Link):
                 OnPeerMessages(messages, shared);
+                break;
+            case DirectFrameReceived direct when _node.Core.IsCurrent(direct.Member, direct.Link):
+                _direct.Receive(direct);
                 break;
             case RoundEnded round:
                 _scheduler.RoundEnded(round.Shard, shared);
@@ -321,7 +328,8 @@ internal sealed class Shard
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
         }
-        else if (host is not { Core.Members.Role: not ReplicaRole.Retired } || DeletedRings.Refuses(_control.Map, call) || IsGivenUp(host))
+        else if (host is not { Core.Members.Role: not ReplicaRole.Retired } || IsGivenUp(host)
+            || DeletedRings.Refuses(_control.Map, call, host.Core.Applier.Transactions))
         {
             Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
         }
@@ -452,6 +460,7 @@ internal sealed class Shard
 
     private void EndTurn(in Moment now, bool isTick)
     {
+        TakeDirect(now);
         long waiting = _groups.NoteBacklog();
         if (waiting > 0)
         {
@@ -461,7 +470,13 @@ internal sealed class Shard
         }
 
         _groups.AppliesLater = false;
-        Conclude(now);
+        do
+        {
+            TakeDirect(now);
+            Conclude(now);
+        }
+        while (_direct.Inputs.Count > 0);
+
         _groups.AppliesLater = true;
         if (isTick)
         {
@@ -479,6 +494,14 @@ internal sealed class Shard
         _scheduler.EndTurn(now);
         _groups.IsInTurn = false;
         _isWhole = true;
+    }
+
+    private void TakeDirect(in Moment now)
+    {
+        while (_direct.Inputs.TryDequeue(out ShardInput? input))
+        {
+            Handle(input, now, now);
+        }
     }
 
     /// <summary>Lets the groups do what they have to do, and brings what comes of it on its way.</summary>

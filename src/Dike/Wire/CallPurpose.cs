@@ -36,7 +36,7 @@ internal static class CallPurposes
         : (TransactionMessageKind)(arguments.IsEmpty ? 0 : arguments[0]) switch
         {
             TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues or TransactionMessageKind.Described => CallPurpose.Transaction,
-            TransactionMessageKind.Finish => CallPurpose.GroupDecision,
+            TransactionMessageKind.Finish or TransactionMessageKind.Abandon => CallPurpose.GroupDecision,
             TransactionMessageKind.Ask => CallPurpose.GroupQuestion,
             TransactionMessageKind.Messages => CallPurpose.Messages,
             TransactionMessageKind.Results => CallPurpose.Results,

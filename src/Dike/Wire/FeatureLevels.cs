@@ -32,5 +32,8 @@ internal static class FeatureLevels
     /// <summary>Logs, snapshots and backups may hold messages, effects and the cancellation of timers.</summary>
     public const int Outbox = 5;
 
+    /// <summary>Transactions may run as attempts or delegate their commit, and groups call each other over the links between nodes.</summary>
+    public const int FastTransactions = 5;
+
     public const int Newest = Revisions;
 }

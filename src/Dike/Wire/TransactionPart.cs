@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 
 namespace Dike.Wire;
 
@@ -27,6 +28,15 @@ internal enum TransactionMessageKind : byte
     ConfigureFeed = 16,
     Consumed = 17,
     ConsumerOrder = 18,
+
+    // These need FeatureLevels.FastTransactions. The first two are only in logs, before a Begin and its layout.
+    Voted = 19,
+    Delegated = 20,
+    Commit = 21,
+    CommitWithValues = 22,
+    Abandon = 23,
+    Restart = 24,
+    ForgetAll = 25,
 }
 
 /// <summary>One command of a transaction.</summary>
@@ -59,17 +69,20 @@ internal sealed record TransactionStep(uint Method, string Key, ReadOnlyMemory<b
             }
         }
 
-        return steps.Length > 0 ? [.. steps] : throw new InvalidFrameException("a part has no command");
+        return steps.Length > 0 ? ImmutableCollectionsMarshal.AsImmutableArray(steps) : throw new InvalidFrameException("a part has no command");
     }
 }
 
 /// <summary>How a client finds a group: by a key that it holds.</summary>
 internal sealed record GroupAddress(string Ring, string Machine, string Key)
 {
+    // Shared without a lock: whichever name a thread finds here is compared with its bytes.
+    private static string s_lastRing = "", s_lastMachine = "";
+
     /// <exception cref="InvalidFrameException">No call can go there.</exception>
     public static GroupAddress Read(ref WireReader reader)
     {
-        var address = new GroupAddress(reader.String(FrameLimits.MaxNameBytes), reader.String(FrameLimits.MaxNameBytes), reader.String(KeyRing.MaxKeyBytes));
+        var address = new GroupAddress(reader.Name(ref s_lastRing), reader.Name(ref s_lastMachine), reader.String(KeyRing.MaxKeyBytes));
         string? wrong = FrameLimits.InvalidName(address.Ring, "ring name") ?? FrameLimits.InvalidName(address.Machine, "machine name") ?? KeyRing.Invalid(address.Key);
         return wrong is null ? address : throw new InvalidFrameException(wrong);
     }
@@ -115,6 +128,6 @@ internal sealed record TransactionPart(GroupAddress Address, ImmutableArray<Tran
             parts[index] = new TransactionPart(GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader));
         }
 
-        return [.. parts];
+        return ImmutableCollectionsMarshal.AsImmutableArray(parts);
     }
 }

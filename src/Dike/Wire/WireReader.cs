@@ -51,6 +51,9 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
 
     public byte[] Bytes(int maxBytes) => Take(Length(maxBytes)).ToArray();
 
+    /// <summary>Bytes or a string, without a copy.</summary>
+    public ReadOnlySpan<byte> Span() => Take(Length(int.MaxValue));
+
     /// <summary>A count of items that take at least <paramref name="minItemBytes"/> each.</summary>
     public int Count(int minItemBytes)
     {

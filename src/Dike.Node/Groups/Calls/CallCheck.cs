@@ -7,8 +7,12 @@ namespace Dike.Node.Groups;
 internal static class CallCheck
 {
     /// <summary>Why the call does not fit, or null.</summary>
-    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, bool isDelivered = false)
+    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options) => Mismatch(call, contract, options, out _);
+
+    /// <summary>The same, with the message of a call that has one, so that it is decoded once.</summary>
+    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, out TransactionMessage? message)
     {
+        message = null;
         if (call.Machine != contract.Name)
         {
             return $"The call is for the machine '{call.Machine}', the group runs '{contract.Name}'.";
@@ -19,11 +23,15 @@ internal static class CallCheck
             return call.Scan.ReadsEvents && !EventRange.IsValid(call.Arguments.Span) ? "The call reads events, and names no range." : null;
         }
 
-        if (call.Purpose != CallPurpose.Application)
-        {
-            return MismatchOfTransaction(call, contract, options);
-        }
+        return call.Purpose != CallPurpose.Application
+            ? MismatchOfTransaction(call, contract, options, out message)
+            : MismatchOfMethod((call.Method, call.IsQuery, call.Arguments), contract, options, isDelivered: false)
+                ?? KeyRing.Invalid(call.Key) ?? (call.IsQuery ? null : InvalidId(call));
+    }
 
+    private static string? MismatchOfMethod(
+        (uint Method, bool IsQuery, ReadOnlyMemory<byte> Arguments) call, MachineContract contract, GroupOptions options, bool isDelivered)
+    {
         if (contract.Find(call.Method) is not { } method)
         {
             return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node. Build caller and node from the same contract.";
@@ -50,7 +58,7 @@ internal static class CallCheck
             return $"The arguments are not those of {contract.Name}.{method.Name}{method.Signature} on this node: one is null that may not be, or the caller has another contract.";
         }
 
-        return KeyRing.Invalid(call.Key) ?? (call.IsQuery ? null : InvalidId(call));
+        return null;
     }
 
     /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
@@ -59,8 +67,9 @@ internal static class CallCheck
         : call.Extras is { IsClaim: true } ? []
         : TransactionMessage.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
 
-    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options)
+    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options, out TransactionMessage? message)
     {
+        message = null;
         bool isDelivery = call.Purpose is CallPurpose.Messages or CallPurpose.Results;
         if (call.Arguments.Length > options.MaxCommandBytes)
         {
@@ -71,10 +80,11 @@ internal static class CallCheck
 
         try
         {
-            TransactionMessage message = TransactionMessage.Decode(call.Arguments.Span);
+            message = TransactionMessage.Decode(call.Arguments.Span);
             if (call.IsQuery
                 ? message is not AskCoordinator
-                : message is not (BeginTransaction or PreparePart or FinishPart or Delivery or OrderMessage or ConsumerOrderMessage))
+                : message is not (BeginTransaction { Plan: null } or PreparePart or FinishPart or AbandonTransaction
+                    or Delivery or OrderMessage or ConsumerOrderMessage))
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
             }
@@ -90,8 +100,15 @@ internal static class CallCheck
             return $"The call has the number of transactions and is none: {error.Message}.";
         }
 
-        return CommandsOf(call).Select(command => Mismatch(command, contract, options, isDelivery)).FirstOrDefault(reason => reason is not null)
-            ?? (call.IsQuery ? null : InvalidId(call));
+        foreach (TransactionStep step in call.Extras is { IsClaim: true } ? [] : message.OwnSteps)
+        {
+            if ((MismatchOfMethod((step.Method, false, step.Arguments), contract, options, isDelivery) ?? KeyRing.Invalid(step.Key)) is { } reason)
+            {
+                return reason;
+            }
+        }
+
+        return call.IsQuery || (call.CommandId.Sequence > 0 && call.CommandId == Sessionless.IdOf(message)) ? null : InvalidId(call);
     }
 
     private static string? InvalidId(Call call) => call.CommandId is { SessionStart: >= 1, Sequence: >= 1 }

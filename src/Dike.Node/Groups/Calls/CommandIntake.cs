@@ -1,4 +1,5 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Wire;
 
@@ -20,8 +21,10 @@ internal sealed class CommandIntake(
 
     public required RevisionPlan Revisions { get; init; }
 
+    public required TransactionDriver Transactions { get; init; }
+
     /// <summary>Takes a command in: answers it, lets it join what waits already, or gathers it for the end of the turn.</summary>
-    public void Submit(CallTicket ticket, Call call, Shortage? shortage, Moment now, GroupOutputs outputs)
+    public void Submit(CallTicket ticket, Call call, TransactionMessage? message, Shortage? shortage, Moment now, GroupOutputs outputs)
     {
         long deadlineMs = now.MonotonicMs + call.TimeoutMs;
         if (call.CommandId.Sequence <= call.AnsweredUpTo)
@@ -68,14 +71,13 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, refusal);
         }
-        else if ((ticket.Budget?.Limit(call.Arguments.Length) ?? Limit(call)) is { } limit && !FreesKeys(call))
+        else if ((ticket.Budget?.Limit(call.Arguments.Length) ?? Limit(call)) is { } limit && !FreesKeys(message))
         {
             Give(outputs, ticket, Answer.Overloaded(ticket, limit));
         }
         else
         {
-            commands.Gather(ticket, call, deadlineMs);
-            Observe(call);
+            Gather(ticket, call, message, now, outputs);
         }
     }
 
@@ -94,6 +96,22 @@ internal sealed class CommandIntake(
         }
 
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
+    }
+
+    private void Gather(CallTicket ticket, Call call, TransactionMessage? message, in Moment now, GroupOutputs outputs)
+    {
+        if (message is not null && Transactions.Refuse(call, message, now.MonotonicMs) is { } refusal)
+        {
+            Give(outputs, ticket, Answer.Of(ticket, refusal));
+            return;
+        }
+
+        PendingCommand pending = commands.Gather(ticket, call, now.MonotonicMs + call.TimeoutMs);
+        Observe(call);
+        if (message is BeginTransaction { Parts.Length: > 1 } begin && call.Extras is not { IsClaim: true } && !IsRepeat(call, now.UtcTicks))
+        {
+            Transactions.Begin(pending, begin, now, outputs);
+        }
     }
 
     private void Observe(Call call)
@@ -134,8 +152,8 @@ internal sealed class CommandIntake(
     }
 
     /// <summary>A repeat runs nothing, and must get its first result.</summary>
-    private bool IsRepeat(Call call, long time) =>
-        IdempotencyStamp.Of(call, options.IdempotencyRetention) is { } stamp && applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time;
+    private bool IsRepeat(Call call, long time) => applier.Transactions.HasVoted(call)
+        || (IdempotencyStamp.Of(call, options.IdempotencyRetention) is { } stamp && applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time);
 
     private CallResult? RefuseByOutbox(CallTicket ticket, Call call, in Moment now) => call.Purpose switch
     {
@@ -179,8 +197,8 @@ internal sealed class CommandIntake(
     }
 
     /// <summary>What fills the limits may be waiting for just this.</summary>
-    private bool FreesKeys(Call call) => call.Purpose == CallPurpose.GroupDecision
-        && TransactionMessage.Decode(call.Arguments.Span) is FinishPart finish && applier.Transactions.Find(finish.Id) is not null;
+    private bool FreesKeys(TransactionMessage? message) =>
+        message is FinishPart finish ? applier.Transactions.Find(finish.Id) is not null : message is AbandonTransaction && !applier.Transactions.IsIdle;
 
     private string? FindUnable(Call call) => CallCheck.CommandsOf(call)
         .SelectMany(command => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span)))

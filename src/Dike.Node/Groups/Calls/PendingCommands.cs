@@ -23,6 +23,9 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>Whether it was proposed here: from then on its end is not ours to say.</summary>
     public bool HasSlot { get; set; }
 
+    /// <summary>What is logged before the arguments of a transaction, or null.</summary>
+    public CommitPlan? Plan { get; set; }
+
     /// <summary>Whether it was applied or given up: it waits no more.</summary>
     public bool HasEnded { get; set; }
 
@@ -49,6 +52,8 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
 
     /// <summary>Who waits, in the order of arrival of the commands.</summary>
     public IEnumerable<CallTicket> Tickets => _byId.Values.OrderBy(pending => pending.Number).SelectMany(pending => pending.Tickets.All);
+
+    public bool Contains(CommandId commandId) => _byId.ContainsKey(commandId);
 
     /// <summary>Whether another command waits under the same id.</summary>
     public bool HasOther(Call call) => _byId.TryGetValue(call.CommandId, out PendingCommand? pending) && !CommandPrint.AreEqual(pending.Call, call);
@@ -84,7 +89,7 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
             : $"Commands of all groups that wait on this node would hold more than {node.MaxBytes} bytes of arguments, which is the limit Dike:Limits:MaxNodeInFlightBytes.";
     }
 
-    public void Gather(CallTicket ticket, Call call, long deadlineMs)
+    public PendingCommand Gather(CallTicket ticket, Call call, long deadlineMs)
     {
         var pending = new PendingCommand(call, ++_lastNumber, deadlineMs, ticket.Budget);
         pending.Tickets.Add(ticket);
@@ -94,6 +99,20 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
         ticket.Budget?.Commands.Take(call.Arguments.Length);
         node.Take(call.Arguments.Length);
         Bytes += call.Arguments.Length;
+        return pending;
+    }
+
+    /// <summary>Keeps the command that was gathered last from the log until <see cref="Release"/>.</summary>
+    public void Hold(PendingCommand pending)
+    {
+        Invariant.Require(_gathered[^1] == pending, $"command {pending.Call.CommandId} was not gathered last");
+        _gathered.RemoveAt(_gathered.Count - 1);
+    }
+
+    public void Release(PendingCommand pending, CommitPlan? plan)
+    {
+        pending.Plan = plan;
+        _gathered.Add(pending);
     }
 
     /// <summary>What was gathered since the last call and still waits, in the order of arrival.</summary>

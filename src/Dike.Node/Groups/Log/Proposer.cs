@@ -80,7 +80,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             else
             {
                 var stamp = IdempotencyStamp.Of(pending.Call, options.IdempotencyRetention);
-                Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp }, pending, now, outputs);
+                ReadOnlyMemory<byte> arguments = pending.Plan?.Before(pending.Call.Arguments.Span) ?? pending.Call.Arguments;
+                Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp, Arguments = arguments }, pending, now, outputs);
                 RunDelivered(pending.Call, now, outputs);
             }
         }

@@ -13,6 +13,11 @@ internal sealed record TransactionCall(TransactionId Id, int Part, GroupAddress 
     /// <summary>The text of <see cref="PreparedTransaction.Layout"/>, in which a Prepare has its commands and wants their values.</summary>
     public string Layout { get; init; } = "";
 
+    /// <summary>
+    /// If not 0, the call is direct: it goes once over the link to the other leader's node, without a session, and ends within this time.
+    /// </summary>
+    public int DirectTimeoutMs { get; init; }
+
     public override CommandId Origin => (Message as PreparePart)?.CommandId ?? CommandId.None;
 
     public override ReadOnlyMemory<byte> Encode() => Message.Encode();

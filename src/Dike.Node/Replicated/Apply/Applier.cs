@@ -341,6 +341,13 @@ internal sealed class Applier
 
     private void ApplyCommand(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
+        if (Sessionless.Is(entry.CommandId))
+        {
+            StoredResult answer = Execute(entry, held: null, at, applied, outputs);
+            Invariant.Require(!answer.IsDeferred, $"the command of slot {at.Slot} waits without a session");
+            return;
+        }
+
         Admission admission = Sessions.Admit(entry.CommandId, entry.AnsweredUpTo, LogTime, out StoredResult? result);
         if (admission != Admission.Execute)
         {

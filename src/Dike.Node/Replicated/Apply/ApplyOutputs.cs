@@ -16,4 +16,7 @@ internal class ApplyOutputs
     public List<FailedHandler> FailedHandlers { get; } = [];
 
     public List<FailedWork> FailedWork { get; } = [];
+
+    /// <summary>Transactions whose <see cref="GatheredVotes"/> were not used, so that the other groups can free their keys.</summary>
+    public List<BeginTransaction> UnusedVotes { get; } = [];
 }

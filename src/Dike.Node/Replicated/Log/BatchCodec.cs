@@ -307,13 +307,13 @@ internal static class BatchCodec
         int offset = payload.Length - reader.Remaining;
         var commandId = new CommandId(reader.Int64(), reader.UInt64(), reader.UInt64());
         ulong answeredUpTo = reader.UInt64();
-        if (commandId.SessionStart < 1 || commandId.Sequence <= answeredUpTo)
+        var holder = new Holder(reader.UInt64(), reader.UInt64());
+        uint method = reader.UInt32();
+        if ((commandId.SessionStart < 1 && !(Sessionless.Is(commandId) && method == TransactionPart.Tag)) || commandId.Sequence <= answeredUpTo)
         {
             throw new InvalidFrameException($"command {commandId} says that it was answered (up to {answeredUpTo}) or has no session");
         }
 
-        var holder = new Holder(reader.UInt64(), reader.UInt64());
-        uint method = reader.UInt32();
         string key = reader.String(KeyRing.MaxKeyBytes);
 
         // The arguments are not copied: they are a slice of the payload, and the reader starts anew behind them.

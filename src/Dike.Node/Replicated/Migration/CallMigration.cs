@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using Dike.Client;
 using Dike.Migration;
 using Dike.Paxos;
 using Dike.Wire;
@@ -19,6 +20,7 @@ internal sealed class CallMigration
     private readonly MachineCalls _stored;
     private readonly MachineContract _contract;
     private readonly Dictionary<string, ValueConverter?> _arguments;
+    private readonly Dictionary<string, ValueConverter?> _results;
     private readonly bool _changesResults;
 
     private CallMigration(MachineCalls stored, MachineType type)
@@ -27,7 +29,8 @@ internal sealed class CallMigration
         _arguments = stored.Schema.Sheet.Commands.IntersectBy(type.Schema.Sheet.Commands.Select(line => line.Name), line => line.Name)
             .ToDictionary(line => line.Name, line => ValueConverter.ForArguments(stored.Schema, type.Schema, line.Name));
         Events = new EventMigration(stored, type);
-        _changesResults = _arguments.Keys.Any(method => ValueConverter.ForResult(stored.Schema, type.Schema, method) is not null);
+        _results = _arguments.Keys.ToDictionary(method => method, method => ValueConverter.ForResult(stored.Schema, type.Schema, method));
+        _changesResults = _results.Values.Any(converter => converter is not null);
     }
 
     public EventMigration Events { get; }
@@ -199,8 +202,25 @@ internal sealed class CallMigration
         Arguments = Convert(new(item.Method, item.Key, item.Arguments), item.Failure is null ? Pending : Dead),
     };
 
-    private ReadOnlyMemory<byte> Convert(TransactionStep call, string kind) =>
-        MachineCalls.Rewrite(_contract.Name, call, (machine, step) => machine == _contract.Name ? ConvertStep(step, kind) : step.Arguments);
+    private ReadOnlyMemory<byte> Convert(TransactionStep call, string kind) => MachineCalls.Rewrite(
+        _contract.Name, ConvertVotes(call), (machine, step) => machine == _contract.Name ? ConvertStep(step, kind) : step.Arguments);
+
+    /// <summary>The values of the other parts will join those that this build returns.</summary>
+    private TransactionStep ConvertVotes(TransactionStep call)
+    {
+        if (call.Method != TransactionPart.Tag
+            || TransactionMessage.Decode(call.Arguments.Span) is not BeginTransaction { Plan: GatheredVotes { Result.Status: CallStatus.Done } votes } begin)
+        {
+            return call;
+        }
+
+        IEnumerable<ValueConverter?> converters =
+            from part in begin.Parts.Skip(1)
+            from step in part.Steps
+            select part.Address.Machine == _contract.Name ? _results.GetValueOrDefault(_stored.Find(step.Method)?.Name ?? "") : null;
+        StoredResult result = votes.Result with { Value = CallTranslation.ConvertValues(votes.Result.Value.Span, converters) };
+        return call with { Arguments = (begin with { Plan = votes with { Result = result } }).Encode() };
+    }
 
     private ReadOnlyMemory<byte> ConvertStep(TransactionStep step, string kind)
     {

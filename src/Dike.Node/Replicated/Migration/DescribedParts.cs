@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Dike.Compatibility;
 using Dike.Migration;
 using Dike.Wire;
@@ -17,6 +18,7 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
     public static ReadOnlySpan<byte> Strip(uint method, ReadOnlySpan<byte> arguments, out ReadOnlySpan<byte> layout)
     {
         const int Head = sizeof(byte) + sizeof(int);
+        arguments = method == TransactionPart.Tag ? CommitPlan.Strip(arguments) : arguments;
         bool isDescribed = method == TransactionPart.Tag && arguments is [(byte)TransactionMessageKind.Described, ..];
         layout = isDescribed ? arguments.Slice(Head, BinaryPrimitives.ReadInt32LittleEndian(arguments[1..])) : [];
         return isDescribed ? arguments[(Head + layout.Length)..] : arguments;
@@ -27,6 +29,11 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
     {
         try
         {
+            if (IsOfOneMachine(transaction))
+            {
+                return transaction;
+            }
+
             var begin = (BeginTransaction)TransactionMessage.Decode(transaction.Arguments.Span);
             string layout = string.Concat(begin.Parts.Where(part => part.Address.Machine != transaction.Machine)
                 .SelectMany(part => part.Steps, (part, step) => SignatureOf(part.Address.Machine, step.Method))
@@ -57,6 +64,30 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
         return text;
 
         string NotesOf(Func<SchemaNote, bool> isWanted) => string.Concat(notes.Where(isWanted).Select(note => note.ToLine(machine)));
+    }
+
+    /// <summary>Most are, and this decodes nothing.</summary>
+    private static bool IsOfOneMachine(Call transaction)
+    {
+        var reader = new WireReader(transaction.Arguments.Span[1..]);
+        for (int parts = reader.Int32(); parts > 0; parts--)
+        {
+            reader.Span();
+            if (!Ascii.Equals(reader.Span(), transaction.Machine))
+            {
+                return false;
+            }
+
+            reader.Span();
+            for (int steps = reader.Int32(); steps > 0; steps--)
+            {
+                reader.UInt32();
+                reader.Span();
+                reader.Span();
+            }
+        }
+
+        return true;
     }
 
     private string SignatureOf(string machine, uint tag) =>

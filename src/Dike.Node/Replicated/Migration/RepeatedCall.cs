@@ -56,7 +56,8 @@ internal sealed class RepeatedCall(Call call, RecordTable table)
     /// <summary>Null unless both the stored layout and this node describe the command.</summary>
     private (MachineSchema Was, MachineSchema Now, string Method)? Sides(ulong layout, string machine, TransactionStep step)
     {
-        string stored = table.Layouts.Find(layout) ?? throw new MigrationException("It was replayed by another build, so its layout is not known.");
+        string stored = table.Layouts.Find(layout)
+            ?? throw new MigrationException("It was replayed by another build, or a partition has lost its values, so its layout is not known.");
         DescribedParts.Strip(call.Method, call.Arguments.Span, out ReadOnlySpan<byte> current);
         return MachineCalls.Of(stored, machine, table.Type) is { } was && was.Find(step.Method) is { } method
             && MachineCalls.Of(Encoding.UTF8.GetString(current), machine, table.Type) is { } now

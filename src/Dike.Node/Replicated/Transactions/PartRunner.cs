@@ -8,36 +8,45 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// Runs the commands of one part of a transaction on copies of their keys, each on what the one before has left, and gathers all that they do. Nothing of the group changes. Made by the
-/// <see cref="TransactionRunner"/> for one part.
+/// Runs the commands of one part of a transaction on copies of their keys, each on what the one before has left, and gathers all that they do. Nothing of the group changes. Owned by the
+/// <see cref="TransactionRunner"/>; empty between parts.
 /// </summary>
 /// <param name="applier">The group's state.</param>
 /// <param name="runner">Runs handlers.</param>
-/// <param name="at">Where in the log.</param>
-/// <param name="commandId">The id under which the caller has sent the transaction.</param>
-/// <param name="isHolder">Whether this process runs the delegates of their replies.</param>
-internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion at, CommandId commandId, bool isHolder)
+internal sealed class PartRunner(Applier applier, CommandRunner runner)
 {
     // Odd, so that no two commands of one slot get the same random numbers.
     private const ulong SeedStep = 0x9E37_79B9_7F4A_7C15;
 
-    private readonly SortedDictionary<string, KeyChange> _changes = new(StringComparer.Ordinal);
+    private readonly SortedList<string, KeyChange> _changes = new(StringComparer.Ordinal);
     private readonly List<ReplyWork> _replies = [];
     private readonly List<PendingChanges> _pending = [];
     private ArrayBufferWriter<byte>? _values;
     private CommandOutput _output = CommandOutput.None;
     private int _timersSet;
+    private int _valueRoom;
+    private Occasion _at;
+    private CommandId _commandId;
+    private bool _isHolder;
+    private bool _isAttempt;
 
     /// <summary>Runs them, once.</summary>
     /// <param name="message">Has the commands.</param>
+    /// <param name="at">Where in the log.</param>
+    /// <param name="commandId">The id under which the caller has sent the transaction.</param>
+    /// <param name="isHolder">Whether this process runs the delegates of their replies.</param>
     /// <param name="effects">What they do if all succeed.</param>
     /// <param name="refusal">Otherwise what the first came to that did not, with its name as the value.</param>
     /// <param name="outputs">Takes the delegates of a rejection.</param>
     /// <exception cref="GroupHaltedException">As for any command.</exception>
-    public bool TryRun(TransactionMessage message, [NotNullWhen(true)] out TransactionEffects? effects,
-        [NotNullWhen(false)] out StoredResult? refusal, ApplyOutputs outputs)
+    public bool TryRun(TransactionMessage message, in Occasion at, CommandId commandId, bool isHolder,
+        [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, ApplyOutputs outputs)
     {
         ImmutableArray<TransactionStep> steps = message.OwnSteps;
+        (_at, _commandId, _isHolder, _isAttempt) = (at, commandId, isHolder, message is PreparePart { Id.IsAttempt: true });
+        _valueRoom = message is BeginTransaction { Plan: GatheredVotes { Result.Status: CallStatus.Done } votes }
+            ? TransactionValues.MostBytes - votes.Result.Value.Length
+            : (message as PreparePart)?.ValueRoom ?? TransactionValues.MostBytes;
         _values = message.WantsValues ? new() : null;
         Invariant.Require(_changes.Count == 0 && !steps.IsEmpty, $"{steps.Length} commands behind {_changes.Count} changes");
         (effects, refusal) = (null, null);
@@ -46,7 +55,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
             try
             {
                 refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) } : null;
-                if (refusal?.TakeError() is { } thrown && isHolder)
+                if (refusal?.TakeError() is { } thrown && isHolder && !_isAttempt)
                 {
                     outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, steps[index].Method, steps[index].Key, at.Slot, thrown));
                 }
@@ -68,6 +77,10 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
             };
         }
 
+        _changes.Clear();
+        _replies.Clear();
+        _pending.Clear();
+        (_values, _output, _timersSet) = (null, CommandOutput.None, 0);
         return refusal is null;
     }
 
@@ -79,15 +92,23 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
         object? machine = before?.Machine;
         if (machine is null && !runner.TryCopy(before is null ? applier.States.Find(place) : null, out machine, out Exception? failure))
         {
-            return StoredResult.Failed(at.Slot, failure);
+            return StoredResult.Failed(_at.Slot, failure);
         }
 
         PendingChanges? pending = before?.Pending ?? BeginChanges();
-        ulong seed = unchecked(at.Header.Seed + (SeedStep * (ulong)index));
-        BatchHeader header = at.Header with { Seed = seed, MaxTimers = at.Header.MaxTimers - _output.Timers.Length };
-        var entry = new LogEntry(LogEntryKind.Command, 0, commandId, 0, default, step.Method, step.Key, step.Arguments);
-        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, at with { Header = header }, pending?.Log, out CommandContext? context);
-        ReplyWork[] replies = isHolder && outcome.Tail is { Then.Length: > 0 } tail ? [new ReplyWork(commandId, step.Key, applier.Contract.Name, null, tail)] : [];
+        ulong seed = unchecked(_at.Header.Seed + (SeedStep * (ulong)index));
+        BatchHeader header = _at.Header with { Seed = seed, MaxTimers = _at.Header.MaxTimers - _output.Timers.Length };
+        var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, step.Method, step.Key, step.Arguments);
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, _at with { Header = header }, pending?.Log, out CommandContext? context);
+        ReplyWork[] replies = _isHolder && outcome.Tail is { Then.Length: > 0 } tail
+            ? [new ReplyWork(_commandId, step.Key, applier.Contract.Name, null, tail)]
+            : [];
+        if (!outcome.Result.KeepsChanges && _isAttempt && outcome.Tail is { Then.Length: > 0 })
+        {
+            // An attempt may be repeated, and the delegates of a rejection must run once.
+            return StoredResult.Aborted(_at.Slot, "its rejection has delegates");
+        }
+
         if (!outcome.Result.KeepsChanges)
         {
             outputs.Replies.AddRange(replies);
@@ -96,7 +117,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
 
         if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)
         {
-            return StoredResult.Failed(at.Slot, new NotSupportedException("Its reply is deferred or computed by a delegate, and in a transaction nobody waits for one. Send it by itself."));
+            return StoredResult.Failed(_at.Slot, new NotSupportedException("Its reply is deferred or computed by a delegate, and in a transaction nobody waits for one. Send it by itself."));
         }
 
         _replies.AddRange(replies);
@@ -105,8 +126,8 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
             new WireWriter(_values).Bytes(outcome.Result.Value.Span);
         }
 
-        return _values?.WrittenCount > TransactionValues.MostBytes
-            ? TransactionValues.TooLarge(at.Slot)
+        return _values?.WrittenCount > _valueRoom
+            ? TransactionValues.TooLarge(_at.Slot)
             : Keep(step.Key, machine, pending, context);
     }
 
@@ -127,12 +148,12 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner, Occasion
         ReadOnlySpan<byte> state = [];
         if (!isForgotten && pending is null && !applier.States.TryExport(machine, out state, out Exception? failure))
         {
-            return StoredResult.Failed(at.Slot, failure);
+            return StoredResult.Failed(_at.Slot, failure);
         }
 
         string place = applier.Transactions.PlaceOf(key);
         _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray()) { Pending = isForgotten ? null : pending };
-        var output = CommandOutput.Of(context, applier.Contract.Scope, at, _timersSet);
+        var output = CommandOutput.Of(context, applier.Contract.Scope, _at, _timersSet);
         _output = _output.Then(output);
         _timersSet += context?.Timers.Count ?? 0;
         foreach ((CommandId answered, _) in output.Answers)

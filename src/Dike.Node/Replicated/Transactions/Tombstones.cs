@@ -8,22 +8,22 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class Tombstones
 {
-    private readonly SortedDictionary<int, TransactionId> _decidedBelow = [];
-    private readonly SortedSet<TransactionId> _finished = [];
+    private readonly Dictionary<int, TransactionId> _decidedBelow = [];
+    private readonly List<TransactionId> _finished = [];
 
     /// <summary>One per coordinator, in the order of their groups.</summary>
-    public IReadOnlyCollection<TransactionId> DecidedBelow => _decidedBelow.Values;
+    public IReadOnlyCollection<TransactionId> DecidedBelow => [.. _decidedBelow.Values.Order()];
 
     /// <summary>Those that are not in front of their coordinator's, in order.</summary>
     public IReadOnlyCollection<TransactionId> Finished => _finished;
 
-    public bool Contains(TransactionId id) => IsBelow(id) || _finished.Contains(id);
+    public bool Contains(TransactionId id) => IsBelow(id) || _finished.BinarySearch(id) >= 0;
 
     public void Add(TransactionId id)
     {
-        if (!IsBelow(id))
+        if (!Contains(id))
         {
-            _finished.Add(id);
+            _finished.Insert(CountBelow(id), id);
         }
 
         Invariant.Require(Contains(id), $"transaction {id}");
@@ -38,9 +38,12 @@ internal sealed class Tombstones
         }
 
         _decidedBelow[decidedBelow.Group] = decidedBelow;
-        _finished.ExceptWith([.. _finished.GetViewBetween(new TransactionId(decidedBelow.Group, long.MinValue, long.MinValue), decidedBelow).Where(IsBelow)]);
+        int first = CountBelow(new TransactionId(decidedBelow.Group, long.MinValue, long.MinValue));
+        _finished.RemoveRange(first, CountBelow(decidedBelow) - first);
         Invariant.Require(!IsBelow(decidedBelow), $"transaction {decidedBelow}");
     }
+
+    private int CountBelow(TransactionId id) => _finished.BinarySearch(id) is var index && index < 0 ? ~index : index;
 
     private bool IsBelow(TransactionId id) => _decidedBelow.TryGetValue(id.Group, out TransactionId first) && id.CompareTo(first) < 0;
 }

@@ -21,9 +21,13 @@ internal static class TransactionCodec
 
         /// <summary>The id and the <see cref="CommandOutput.Drafts"/> of such a transaction. Needs <see cref="FeatureLevels.Outbox"/>.</summary>
         Drafts = 7,
+
+        /// <summary>The id and the last agent of such a transaction. Needs <see cref="FeatureLevels.FastTransactions"/>.</summary>
+        LastAgent = 8,
     }
 
     public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Prepared.Count(one => one.Layout != 0)
+        + table.Prepared.Count(IsDelegated)
         + table.Prepared.Count(HasDrafts) + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
@@ -32,6 +36,7 @@ internal static class TransactionCodec
         .Concat(Items(ItemKind.PreparedWithValues, table.Prepared.Where(HasValues), Write))
         .Concat(Items(ItemKind.Layout, table.Prepared.Where(one => one.Layout != 0), WriteLayout))
             .Concat(Items(ItemKind.Drafts, table.Prepared.Where(HasDrafts), WriteDrafts))
+            .Concat(Items(ItemKind.LastAgent, table.Prepared.Where(IsDelegated), WriteLastAgent))
             .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
@@ -63,6 +68,9 @@ internal static class TransactionCodec
                 break;
             case ItemKind.Drafts:
                 ReadDrafts(ref reader, table);
+                break;
+            case ItemKind.LastAgent:
+                ReadLastAgent(ref reader, table);
                 break;
             case ItemKind.Waiter:
                 var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
@@ -144,6 +152,26 @@ internal static class TransactionCodec
 
         table.Remove(transaction);
         table.Add(transaction with { Effects = effects with { Output = effects.Output with { Drafts = reader.List(OutboxDraft.Read) } } });
+    }
+
+    private static bool IsDelegated(PreparedTransaction transaction) => transaction.LastAgent is not null;
+
+    private static void WriteLastAgent(WireWriter writer, PreparedTransaction transaction)
+    {
+        transaction.Id.Write(writer);
+        writer.Int32(transaction.LastAgent!.Value);
+    }
+
+    private static void ReadLastAgent(ref WireReader reader, TransactionTable table)
+    {
+        (PreparedTransaction? transaction, int agent) = (table.Find(TransactionId.Read(ref reader)), reader.Int32());
+        if (transaction is null || agent < 0 || agent >= transaction.Others.Length)
+        {
+            throw new InvalidFrameException("a last agent is no part of a transaction");
+        }
+
+        table.Remove(transaction);
+        table.Add(transaction with { LastAgent = agent });
     }
 
     private static void WriteLayout(WireWriter writer, PreparedTransaction transaction)

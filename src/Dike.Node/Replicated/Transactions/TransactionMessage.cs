@@ -16,26 +16,31 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
     /// <summary>See <see cref="DescribedParts"/>. Empty unless it begins a transaction of several machines.</summary>
     public string Layout { get; init; } = "";
 
-    public bool WantsValues => Kind is TransactionMessageKind.BeginWithValues or TransactionMessageKind.PrepareWithValues;
+    public bool WantsValues =>
+        Kind is TransactionMessageKind.BeginWithValues or TransactionMessageKind.PrepareWithValues or TransactionMessageKind.CommitWithValues;
+
+    /// <summary>Whether its commands are the last of their transaction to run. They commit in their own entry, and lock nothing.</summary>
+    public bool RunsLast =>
+        Kind is TransactionMessageKind.Commit or TransactionMessageKind.CommitWithValues || this is BeginTransaction { Plan: GatheredVotes };
+
+    /// <summary>The buffer that <see cref="Encode"/> starts with.</summary>
+    protected virtual int UsualBytes => 256;
 
     /// <exception cref="InvalidFrameException">The bytes are no such message.</exception>
     public static TransactionMessage Decode(ReadOnlySpan<byte> bytes)
     {
         var reader = new WireReader(bytes);
+        CommitPlan? plan = !bytes.IsEmpty && CommitPlan.IsKind(bytes[0]) ? CommitPlan.Read(ref reader) : null;
         byte kind = reader.Byte();
         string layout = kind == (byte)TransactionMessageKind.Described ? reader.String(int.MaxValue) : "";
         kind = layout.Length > 0 ? reader.Byte() : kind;
         TransactionMessage message = (TransactionMessageKind)kind switch
         {
             TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues => TransactionPart.ReadAll(ref reader) is { Length: > 0 } parts
-                ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind, Layout = layout }
+                ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind, Layout = layout, Plan = plan }
                 : throw new InvalidFrameException("a transaction has no part"),
-            TransactionMessageKind.Prepare or TransactionMessageKind.PrepareWithValues => new PreparePart(
-                TransactionId.Read(ref reader), TransactionId.Read(ref reader), TransactionCodec.ReadCommandId(ref reader),
-                    GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader))
-            {
-                Kind = (TransactionMessageKind)kind,
-            },
+            TransactionMessageKind.Prepare or TransactionMessageKind.PrepareWithValues
+                or TransactionMessageKind.Commit or TransactionMessageKind.CommitWithValues => PreparePart.Read((TransactionMessageKind)kind, ref reader),
             TransactionMessageKind.Finish => new FinishPart(TransactionId.Read(ref reader), TransactionId.Read(ref reader), reader.Bool()),
             TransactionMessageKind.Ask => new AskCoordinator(TransactionId.Read(ref reader)),
             TransactionMessageKind.Decide => new DecideTransaction(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader)),
@@ -48,15 +53,20 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
             TransactionMessageKind.ConfigureFeed => new ConfigureFeed(Retention.Read(ref reader), reader.Strings()),
             TransactionMessageKind.Consumed => new Consumed(reader.String(ConsumerOrder.MaxNameLength), reader.Int64()),
             TransactionMessageKind.ConsumerOrder => new ConsumerOrderMessage(ConsumerOrder.Read(ref reader)),
+            TransactionMessageKind.Abandon => new AbandonTransaction(TransactionId.Read(ref reader)),
+            TransactionMessageKind.Restart => new RestartTransaction(TransactionId.Read(ref reader)),
+            TransactionMessageKind.ForgetAll => new ForgetAll(reader.List(TransactionId.Read)),
             _ => throw new InvalidFrameException($"the message about a transaction is of kind {kind}, which this build does not know"),
         };
         reader.End();
-        return message;
+        return plan is null || message is BeginTransaction { FitsPlan: true }
+            ? message
+            : throw new InvalidFrameException("a plan does not fit its transaction");
     }
 
     public ReadOnlyMemory<byte> Encode()
     {
-        var output = new ArrayBufferWriter<byte>();
+        var output = new ArrayBufferWriter<byte>(UsualBytes);
         var writer = new WireWriter(output);
         if (Layout.Length > 0)
         {
@@ -66,7 +76,7 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
 
         writer.Byte((byte)Kind);
         Write(writer);
-        return output.WrittenMemory;
+        return this is BeginTransaction { Plan: { } plan } ? plan.Before(output.WrittenSpan) : output.WrittenMemory;
     }
 
     protected abstract void Write(WireWriter writer);
@@ -76,6 +86,11 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
 internal sealed record BeginTransaction(ImmutableArray<TransactionPart> Parts) : TransactionMessage(TransactionMessageKind.Begin)
 {
     public override ImmutableArray<TransactionStep> OwnSteps => Parts[0].Steps;
+
+    public CommitPlan? Plan { get; init; }
+
+    public bool FitsPlan =>
+        Plan is Delegation { LastAgent: >= 0 and int agent } ? agent < Parts.Length - 1 : Plan is GatheredVotes { Attempt.IsAttempt: true } && Parts.Length > 1;
 
     protected override void Write(WireWriter writer) => TransactionPart.WriteAll(writer, Parts);
 }
@@ -91,6 +106,20 @@ internal sealed record PreparePart(TransactionId Id, TransactionId DecidedBelow,
 {
     public override ImmutableArray<TransactionStep> OwnSteps => Steps;
 
+    /// <summary>The bytes that its values may take. A last agent gets what the other parts have left, because its commit is final.</summary>
+    public int ValueRoom { get; init; } = TransactionValues.MostBytes;
+
+    public static PreparePart Read(TransactionMessageKind kind, ref WireReader reader) => new(
+        TransactionId.Read(ref reader),
+        TransactionId.Read(ref reader),
+        TransactionCodec.ReadCommandId(ref reader),
+        GroupAddress.Read(ref reader),
+        TransactionStep.ReadAll(ref reader))
+    {
+        Kind = kind,
+        ValueRoom = Math.Min(TransactionValues.MostBytes, kind == TransactionMessageKind.CommitWithValues ? reader.Int32() : int.MaxValue),
+    };
+
     protected override void Write(WireWriter writer)
     {
         Id.Write(writer);
@@ -98,12 +127,18 @@ internal sealed record PreparePart(TransactionId Id, TransactionId DecidedBelow,
         TransactionCodec.Write(writer, CommandId);
         Coordinator.Write(writer);
         TransactionStep.WriteAll(writer, Steps);
+        if (Kind == TransactionMessageKind.CommitWithValues)
+        {
+            writer.Int32(ValueRoom);
+        }
     }
 }
 
 /// <summary>The decision, from the coordinator; or from the participant's own leader, which was told that the coordinator does not know the transaction.</summary>
 internal sealed record FinishPart(TransactionId Id, TransactionId DecidedBelow, bool IsCommitted) : TransactionMessage(TransactionMessageKind.Finish)
 {
+    protected override int UsualBytes => 2 + (2 * TransactionId.Bytes);
+
     protected override void Write(WireWriter writer)
     {
         Id.Write(writer);
@@ -132,6 +167,28 @@ internal sealed record DecideTransaction(TransactionId Id, StoredResult Result) 
 
 /// <summary>All participants have committed.</summary>
 internal sealed record ForgetTransaction(TransactionId Id) : TransactionMessage(TransactionMessageKind.Forget)
+{
+    protected override void Write(WireWriter writer) => Id.Write(writer);
+}
+
+/// <summary>The same for many transactions.</summary>
+internal sealed record ForgetAll(ImmutableArray<TransactionId> Ids) : TransactionMessage(TransactionMessageKind.ForgetAll)
+{
+    protected override int UsualBytes => 1 + sizeof(int) + (Ids.Length * TransactionId.Bytes);
+
+    protected override void Write(WireWriter writer) => writer.List(Ids, id => id.Write(writer));
+}
+
+/// <summary>
+/// To the group that runs last: unless it has committed the transaction, it never will. The value is one byte, 1 if it has committed.
+/// </summary>
+internal sealed record AbandonTransaction(TransactionId Id) : TransactionMessage(TransactionMessageKind.Abandon)
+{
+    protected override void Write(WireWriter writer) => Id.Write(writer);
+}
+
+/// <summary>The last agent has abandoned the transaction. It keeps the coordinator's part, and asks the others in order under a new id.</summary>
+internal sealed record RestartTransaction(TransactionId Id) : TransactionMessage(TransactionMessageKind.Restart)
 {
     protected override void Write(WireWriter writer) => Id.Write(writer);
 }

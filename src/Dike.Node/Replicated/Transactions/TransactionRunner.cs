@@ -10,6 +10,8 @@ namespace Dike.Node.Replicated;
 /// <remarks>An abort leaves nothing at the coordinator: what it does not know counts as aborted (Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", 1986).</remarks>
 internal sealed class TransactionRunner(Applier applier, CommandRunner runner, Holder self)
 {
+    private readonly PartRunner _parts = new(applier, runner);
+
     private TransactionTable Table => applier.Transactions;
 
     /// <exception cref="GroupHaltedException">Another build has written it.</exception>
@@ -33,37 +35,61 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
     /// <param name="outputs">What is to be done.</param>
     public StoredResult Run(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        TransactionMessage? message = entry.Method == TransactionPart.Tag ? MessageOf(entry, at.Slot) : null;
+        TransactionMessage? message = entry.Method == TransactionPart.Tag ? waiter?.Message ?? MessageOf(entry, at.Slot) : null;
+        if (message is not BeginTransaction { Plan: GatheredVotes votes } begin)
+        {
+            return Run(message, entry, waiter, at, applied, outputs);
+        }
+
+        // A participant that was told "abandoned" has dropped its part, so the transaction starts over. In the queue, Abandon sees to that.
+        bool isAbandoned = waiter is null && Table.HasSeen(votes.Attempt);
+        StoredResult result = isAbandoned
+            ? Run(entry with { Arguments = CommitPlan.Strip(entry.Arguments.Span).ToArray() }, waiter, at, applied, outputs)
+            : Run(begin, entry, waiter, at, applied, outputs);
+        if (Table.Find(votes.Attempt) is null && (isAbandoned || result.Status != CallStatus.Waiting) && entry.Holder == self)
+        {
+            outputs.UnusedVotes.Add(begin);
+        }
+
+        return result;
+    }
+
+    private StoredResult Run(
+        TransactionMessage? message, in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
         switch (message)
         {
             case FeedMessage order:
-                int changes = applier.Events.Apply(order) ? 1 : 0;
-                return StoredResult.Done(at.Slot, Payloads.Encode(writer => writer.Int32(changes)));
+                return StoredResult.Done(at.Slot, Encode(applier.Events.Apply(order) ? 1 : 0));
             case OutboxMessage work:
                 int count = OutboxRules.Apply(work, applier.Outbox, at.Slot);
-                return StoredResult.Done(at.Slot, work is OrderMessage ? Payloads.Encode(writer => writer.Int32(count)) : default);
+                return StoredResult.Done(at.Slot, work is OrderMessage ? Encode(count) : default);
             case FinishPart finish:
                 Finish(finish, applied, outputs);
                 return StoredResult.Done(at.Slot, default);
-            case PreparePart part when part.Id.Group == applier.Description.Group.Value:
+            case AbandonTransaction abandon:
+                return StoredResult.Done(at.Slot, new[] { TryAbandon(abandon.Id, entry.Holder, outputs) ? (byte)0 : (byte)1 });
+            case PreparePart part when part.Id.Coordinator == applier.Description.Group.Value:
                 return StoredResult.Aborted(at.Slot, "two of its parts belong to one group");
             case PreparePart part when Table.HasSeen(part.Id):
-                return Table.Find(part.Id) is { } prepared
+                return Table.Find(part.Id) is { Id.IsAttempt: false } prepared
                     ? StoredResult.Done(at.Slot, prepared.Effects?.Values ?? default) with { ValueLayout = prepared.Layout }
                     : StoredResult.Aborted(at.Slot, "it is over");
             case BeginTransaction when waiter?.IsOverdue(at.LogTime) == true:
                 return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
+            case PreparePart { Id.IsAttempt: true } when Table.Blocks(message):
+                return StoredResult.Busy(at.Slot);
             case null:
-            case BeginTransaction or PreparePart when waiter is null && message.OwnSteps.Any(step => Table.IsContended(step.Key)):
+            case BeginTransaction or PreparePart when waiter is null && Table.Blocks(message):
                 return Table.TryAdd(new Waiter(at.Slot, at.LogTime, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
                     ? StoredResult.Waiting(at.Slot)
                     : StoredResult.Aborted(at.Slot, $"a transaction holds its key, and the queue of group {applier.Description.Group} is full");
-            case BeginTransaction { Parts.Length: > 1 } or PreparePart when Table.Prepared.Count >= TransactionTable.MostPrepared:
+            case BeginTransaction { Parts.Length: > 1 } or PreparePart when Table.IsFull:
                 return StoredResult.Aborted(at.Slot, $"group {applier.Description.Group} has as many prepared transactions as it may");
             case BeginTransaction begin:
                 return Begin(begin, entry, at, applied, outputs);
             case PreparePart part:
-                return Prepare(part, entry, at, outputs);
+                return Prepare(part, entry, at, applied, outputs);
             default:
                 throw new GroupHaltedException(at.Slot, $"a command holds a message of kind {message.Kind}. Start this node with the build that the other members run.");
         }
@@ -91,7 +117,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 if (decision.Result.Status == CallStatus.Done)
                 {
                     Commit(effects, applied, outputs);
-                    Table.Add(transaction with { Effects = null });
+                    Table.Add(transaction with { Effects = null, LastAgent = null });
                 }
 
                 // A failure keeps the slot at which its handler threw.
@@ -103,9 +129,14 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 }
 
                 return true;
-            case ForgetTransaction forget when Table.Find(forget.Id) is { Effects: null } committed:
-                Table.Remove(committed);
+            case RestartTransaction restart when Table.Find(restart.Id) is { LastAgent: not null } delegated:
+                Table.Remove(delegated);
+                Table.Add(delegated with { Id = restart.Id with { Time = applier.LogTime, Slot = slot.Value }, Slot = slot, LastAgent = null });
                 return true;
+            case ForgetTransaction forget:
+                return Forget(forget.Id);
+            case ForgetAll all:
+                return all.Ids.Sum(id => Forget(id) ? 1 : 0) > 0;
             case FinishPart finish:
                 return Finish(finish, applied, outputs);
             case FeedMessage feed:
@@ -117,10 +148,11 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         }
     }
 
+    private static ReadOnlyMemory<byte> Encode(int count) => Payloads.Encode(writer => writer.Int32(count));
+
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        if (!new PartRunner(applier, runner, at, entry.CommandId, entry.Holder == self).TryRun(begin, out TransactionEffects? effects,
-            out StoredResult? refusal, outputs))
+        if (!_parts.TryRun(begin, at, entry.CommandId, entry.Holder == self, out TransactionEffects? effects, out StoredResult? refusal, outputs))
         {
             return refusal;
         }
@@ -131,17 +163,31 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             return StoredResult.Done(at.Slot, effects.Values);
         }
 
+        if (begin.Plan is GatheredVotes { Result: var others } votes)
+        {
+            if (others.Status != CallStatus.Done)
+            {
+                return others with { Slot = at.Slot.Value };
+            }
+
+            Commit(effects, applied, outputs);
+            Table.Add(new PreparedTransaction(votes.Attempt, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], Effects: null));
+            return StoredResult.Done(at.Slot, begin.WantsValues ? (byte[])[.. effects.Values.Span, .. others.Value.Span] : []);
+        }
+
         var id = new TransactionId(applier.Description.Group.Value, at.LogTime, at.Slot.Value);
-        ulong layout = applier.Tables.Layouts.Add(entry);
-        Table.Add(new PreparedTransaction(id, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], effects) { Layout = layout });
+        Table.Add(new PreparedTransaction(id, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], effects)
+        {
+            Layout = applier.Tables.Layouts.Add(entry),
+            LastAgent = (begin.Plan as Delegation)?.LastAgent,
+        });
         return StoredResult.Waiting(at.Slot);
     }
 
-    private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, ApplyOutputs outputs)
+    private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Table.Tombstones.Learn(part.DecidedBelow);
-        if (!new PartRunner(applier, runner, at, part.CommandId, entry.Holder == self).TryRun(part, out TransactionEffects? effects,
-            out StoredResult? refusal, outputs))
+        if (!_parts.TryRun(part, at, part.CommandId, entry.Holder == self, out TransactionEffects? effects, out StoredResult? refusal, outputs))
         {
             // Asked again, it must not reject, and run the delegates of that, once more.
             if (!refusal.AwaitsLevel)
@@ -152,8 +198,54 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             return refusal;
         }
 
+        if (part.RunsLast)
+        {
+            // What stays until Finish holds no lock. It only tells a coordinator that asks again of the commit and its values.
+            Commit(effects, applied, outputs);
+            effects = new TransactionEffects([], CommandOutput.None) { Values = effects.Values };
+        }
+
         Table.Add(new PreparedTransaction(part.Id, at.Slot, part.CommandId, part.Coordinator, [], effects));
         return StoredResult.Done(at.Slot, effects.Values);
+    }
+
+    /// <summary>Makes sure that this group never commits a transaction. False if it has.</summary>
+    private bool TryAbandon(TransactionId id, Holder holder, ApplyOutputs outputs)
+    {
+        if (Table.Find(id) is not null)
+        {
+            return false;
+        }
+
+        if (!id.IsAttempt)
+        {
+            Table.Tombstones.Add(id);
+        }
+        else if (Table.Waiters.FirstOrDefault(waiter => waiter.Attempt == id) is { } was)
+        {
+            Table.Remove(was);
+            bool fits = Table.TryAdd(new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, CommitPlan.Strip(was.Arguments.Span).ToArray()));
+            Invariant.Require(fits, $"the waiter of slot {was.Slot} has lost its place with its votes");
+            outputs.UnusedVotes.AddRange(holder == self ? [(BeginTransaction)was.Message!] : []);
+        }
+        else
+        {
+            // Older attempts start over too, which is always safe, and leaves nothing to clean up.
+            Table.Tombstones.Learn(id with { Slot = id.Slot + 1 });
+        }
+
+        return true;
+    }
+
+    private bool Forget(TransactionId id)
+    {
+        if (Table.Find(id) is not { Effects: null } committed)
+        {
+            return false;
+        }
+
+        Table.Remove(committed);
+        return true;
     }
 
     private bool Finish(FinishPart finish, List<AppliedCommand> applied, ApplyOutputs outputs)
@@ -188,6 +280,6 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         }
 
         effects.Output.Commit(applier.Tables, applied);
-        outputs.Replies.AddRange(effects.Replies);
+        outputs.Replies.AddRange(effects.Replies.AsSpan());
     }
 }

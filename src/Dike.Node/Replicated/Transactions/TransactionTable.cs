@@ -18,7 +18,7 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>How long a transaction waits for the keys of its first group, in log time. With the wait for a vote it is less than a caller's default timeout.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(2);
 
-    private readonly SortedDictionary<TransactionId, PreparedTransaction> _prepared = [];
+    private readonly Dictionary<TransactionId, PreparedTransaction> _prepared = [];
     private readonly Dictionary<string, PreparedTransaction> _locks = new(StringComparer.Ordinal);
     private readonly SortedDictionary<Slot, Waiter> _waiters = [];
 
@@ -29,7 +29,12 @@ internal sealed class TransactionTable(StateScope scope)
     public Tombstones Tombstones { get; } = new();
 
     /// <summary>In the order of their ids.</summary>
-    public IReadOnlyCollection<PreparedTransaction> Prepared => _prepared.Values;
+    public IReadOnlyCollection<PreparedTransaction> Prepared => [.. _prepared.Values.OrderBy(transaction => transaction.Id)];
+
+    public bool IsFull => _prepared.Count >= MostPrepared;
+
+    /// <summary>Takes the transactions that come or go, while a leader follows them. Not replicated.</summary>
+    public List<TransactionId>? Changed { get; set; }
 
     /// <summary>In the order of their slots.</summary>
     public IReadOnlyCollection<Waiter> Waiters => _waiters.Values;
@@ -58,6 +63,34 @@ internal sealed class TransactionTable(StateScope scope)
     /// <summary>Whether a transaction that comes now has to wait for a key: one that took it ahead of who waits could keep those waiting for ever.</summary>
     public bool IsContended(string key) => IsLocked(key) || _wanted.ContainsKey(PlaceOf(key));
 
+    public PreparedTransaction? HolderOf(string key) => _locks.GetValueOrDefault(PlaceOf(key));
+
+    /// <summary>Whether a part that comes now cannot have its keys. One that locks nothing delays no waiter, so it passes the queue.</summary>
+    public bool Blocks(TransactionMessage part)
+    {
+        foreach (TransactionStep step in part.OwnSteps)
+        {
+            if (part.RunsLast ? IsLocked(step.Key) : IsContended(step.Key))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Whether a call asks again for a vote that was given. It runs nothing, and its coordinator may be unable to end without it.</summary>
+    public bool HasVoted(Call call)
+    {
+        if (call.Purpose != CallPurpose.GroupWork || call.Arguments.Length <= TransactionId.Bytes)
+        {
+            return false;
+        }
+
+        var reader = new WireReader(call.Arguments.Span[1..]);
+        return _prepared.ContainsKey(TransactionId.Read(ref reader));
+    }
+
     /// <summary>Whether it has been prepared or is over, so that a request to prepare it runs nothing and needs no key.</summary>
     public bool HasSeen(TransactionId id) => _prepared.ContainsKey(id) || Tombstones.Contains(id);
 
@@ -68,7 +101,7 @@ internal sealed class TransactionTable(StateScope scope)
 
     /// <summary>
     /// Whether a query must wait, because a transaction may be committed, and even answered, that has not changed its keys here yet. One that was prepared behind the query's read index got its vote after the
-    /// query came, so the query stands in front of it. The coordinator's own keys change with the decision.
+    /// query came, so the query stands in front of it. The coordinator's own keys change with the decision, unless it has delegated that.
     /// </summary>
     public bool HoldsBack(Call query, Slot readIndex)
     {
@@ -81,7 +114,7 @@ internal sealed class TransactionTable(StateScope scope)
             ? _prepared.Values.Any(IsInDoubt)
             : _locks.TryGetValue(PlaceOf(query.Key), out PreparedTransaction? holder) && IsInDoubt(holder);
 
-        bool IsInDoubt(PreparedTransaction transaction) => !transaction.IsCoordinatedHere && transaction.Slot <= readIndex;
+        bool IsInDoubt(PreparedTransaction transaction) => transaction.IsInDoubt && transaction.Slot <= readIndex;
     }
 
     /// <summary>Keeps a transaction and locks its keys, which must be free.</summary>
@@ -93,6 +126,11 @@ internal sealed class TransactionTable(StateScope scope)
         foreach (KeyChange change in transaction.Effects?.Changes ?? [])
         {
             isNew &= _locks.TryAdd(change.Key, transaction);
+        }
+
+        if (transaction.IsCoordinatedHere)
+        {
+            Changed?.Add(transaction.Id);
         }
 
         Timers += transaction.Effects?.Output.Timers.Length ?? 0;
@@ -108,6 +146,7 @@ internal sealed class TransactionTable(StateScope scope)
             wasThere &= _locks.Remove(change.Key);
         }
 
+        Changed?.Add(transaction.Id);
         Timers -= transaction.Effects?.Output.Timers.Length ?? 0;
         Invariant.Require(wasThere, $"transaction {transaction.Id} or one of its locks is missing");
     }

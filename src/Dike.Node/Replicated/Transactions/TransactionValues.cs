@@ -13,6 +13,8 @@ internal static class TransactionValues
     public static bool AreAskedBy(Call call) =>
         call is { Purpose: CallPurpose.Transaction, Arguments.Span: [(byte)TransactionMessageKind.BeginWithValues, ..] };
 
+    public static byte[] Join(IEnumerable<ReadOnlyMemory<byte>> parts) => [.. parts.SelectMany(values => values.ToArray())];
+
     public static StoredResult TooLarge(Slot slot) => StoredResult.Rejected(
         slot, "transaction-values-too-large", "The values of a transaction may take 256 KiB together. Return less, and read the rest with a query.");
 }

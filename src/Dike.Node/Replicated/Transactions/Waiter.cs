@@ -17,6 +17,9 @@ internal sealed record Waiter(Slot Slot, long Since, CommandId CommandId, string
     /// <summary>Null for a plain command.</summary>
     public TransactionMessage? Message { get; } = Method == TransactionPart.Tag ? TransactionMessage.Decode(Arguments.Span) : null;
 
+    /// <summary>The attempt that other groups hold their locks for while it waits, or null.</summary>
+    public TransactionId? Attempt => Message is BeginTransaction { Plan: GatheredVotes votes } ? votes.Attempt : null;
+
     /// <summary>The keys that it needs, some perhaps twice.</summary>
     public IEnumerable<string> Keys => Message?.OwnSteps.Select(step => step.Key) ?? [Key];
 

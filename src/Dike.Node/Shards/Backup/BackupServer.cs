@@ -94,6 +94,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         if (host is { Core.IsLeader: true } && call.Action == BackupAction.Fence && request.Scope is not { AsParticipant: true })
         {
             Fences.Raise(call, now.MonotonicMs);
+            host.Core.Transactions.Hurry(now.MonotonicMs);
         }
         else if (host is { Core.IsLeader: true } && request.Step is { } step)
         {
@@ -143,7 +144,9 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return Answer.NotLeader(request.Ticket, null);
         }
 
-        if (request.Barrier is null)
+        // An attempt has no slot yet, and would begin after the fence.
+        bool awaitsVotes = request.Call.Action == BackupAction.Fence && core.Transactions.Attempts.Count > 0 && Fences.Holds(request.Call.Group, nowMs);
+        if (request.Barrier is null || awaitsVotes)
         {
             return null;
         }

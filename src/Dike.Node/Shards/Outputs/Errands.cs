@@ -3,6 +3,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
@@ -14,7 +15,7 @@ namespace Dike.Node.Shards;
 /// What a group's turn wants done outside the shard and nobody on the shard waits for: reply delegates, calls to other groups, marks, snapshots, lines for whoever operates the node. What comes of
 /// it is an input of a later turn. Owned by the shard.
 /// </summary>
-internal sealed class Errands(ShardSetup setup)
+internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
 {
     private readonly MarkGate _marks = new(setup.Marks);
     private readonly HandlerFailureLog _failures = new(setup.Identity.Name, setup.Logger);
@@ -32,7 +33,14 @@ internal sealed class Errands(ShardSetup setup)
 
         foreach (GroupCall call in outputs.Calls)
         {
-            setup.CallGroup(host.Description.Group, call);
+            if (direct is not null && call is TransactionCall { DirectTimeoutMs: > 0 } said)
+            {
+                direct.Send(host.Description.Group, said);
+            }
+            else
+            {
+                setup.CallGroup(host.Description.Group, call);
+            }
         }
 
         foreach (ApplyMark mark in outputs.Marks)

@@ -103,6 +103,8 @@ internal sealed class NodeSide
         _mayBeSuperseded = true;
     }
 
+    public bool HasSameBuild(int member) => _briefing.HasSameBuild(member);
+
     public void Opened(LinkOpened input, in Moment now)
     {
         if (input.Direction == LinkDirection.Outgoing)

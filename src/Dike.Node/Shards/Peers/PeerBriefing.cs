@@ -29,6 +29,8 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
     /// <summary>A member has named its contracts; null if they are those of this node.</summary>
     public void HasContracts(int place, BuildContracts? contracts) => _contracts[place] = contracts;
 
+    public bool HasSameBuild(int place) => _contracts[place] is null;
+
     /// <summary>A link with this incarnation of a member has opened.</summary>
     /// <returns>Whether it is another one than before: the old one is gone for good.</returns>
     public bool Linked(int place, ulong incarnation)

@@ -21,8 +21,13 @@ internal static class PeerFrames
         FrameKind.StateCheck => new StateCheckAnswered(member, link, StateCheckAnswer.Read(body)),
         FrameKind.NodeNote => new NoteReceived(member, link, NodeNote.Read(body)),
         FrameKind.ClusterMap => new MapReceived(member, link, ReadMap(body)),
+        FrameKind.Call or FrameKind.CallResult when FrameCodec.Read(kind, body) is var frame && IsDirect(frame) =>
+            new DirectFrameReceived(member, link, frame),
         _ => throw new InvalidFrameException($"a {kind} frame does not belong on the link of a member"),
     };
+
+    private static bool IsDirect(Frame frame) =>
+        frame is CallResult or Call { IsQuery: false, Purpose: CallPurpose.GroupWork or CallPurpose.GroupDecision };
 
     private static ClusterMap? ReadMap(ReadOnlySpan<byte> body)
     {

@@ -63,6 +63,9 @@ internal sealed class PeerOutbox(int targetFrameBytes)
         }
     }
 
+    /// <summary>Sends a frame whose loss its sender notices, unless the link is behind.</summary>
+    public bool TrySend(Frame frame) => _link is { IsBehind: false } && _link.Send(frame.Kind, frame.Write);
+
     private void Send(GatheredEnvelopes gathered)
     {
         _isBehind = null;

@@ -11,7 +11,7 @@ namespace Dike.Node.Shards.Scaling;
 internal static class DeletedRings
 {
     /// <summary>A ring that is being deleted takes only the calls that end its open transactions and empty its outbox.</summary>
-    public static bool Refuses(ClusterMap? map, Call call) => map?.IsDeleting(call.Group) == true
+    public static bool Refuses(ClusterMap? map, Call call, TransactionTable open) => map?.IsDeleting(call.Group) == true && !open.HasVoted(call)
         && call.Purpose is not (CallPurpose.GroupDecision or CallPurpose.GroupQuestion or CallPurpose.Results or CallPurpose.OutboxOrder);
 
     /// <summary>Whether a group may have work for the world outside its ring. Messages within the ring and dead letters go with its data.</summary>
@@ -24,8 +24,8 @@ internal static class DeletedRings
     {
         bool isGone = map is not null && ended.Result.Status != CallStatus.Done && ended.Call is TransactionCall call && call.Message switch
         {
-            AskCoordinator => map.IsDeleted(call.Id.Group),
-            FinishPart => map.Layout.FindRing(call.To.Ring)?.Machine != call.To.Machine
+            AskCoordinator or AbandonTransaction { Id.IsAttempt: true } => map.IsDeleted(call.Id.Coordinator),
+            FinishPart or AbandonTransaction => map.Layout.FindRing(call.To.Ring)?.Machine != call.To.Machine
                 && map.Layout.Deleted.Any(ring => ring.Name == call.To.Ring && ring.UtcTicks >= call.Id.Time),
             _ => false,
         };

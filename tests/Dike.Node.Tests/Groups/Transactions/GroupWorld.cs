@@ -24,12 +24,14 @@ internal sealed class Letter(HarnessNode from, TransactionCall said, Call call)
         attempts.Where(attempt => attempt.IsAnswered).Select(attempt => attempt.Result).FirstOrDefault(result => result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status));
 
     /// <summary>Tells the sender, if that process still runs, the answer or that none has come.</summary>
-    public void End()
+    public void End(StoredResult? instead = null)
     {
         HasEnded = true;
         if (from.IsUp && from.Boot == _boot)
         {
-            from.CallEnded(Said, EndOf(Attempts) is { } result ? new StoredResult(result.Status, result.Slot, result.Code, result.Message, result.Value, false) : StoredResult.Aborted(Slot.None, "no answer"));
+            from.CallEnded(Said, instead ?? (EndOf(Attempts) is { } result
+                ? new StoredResult(result.Status, result.Slot, result.Code, result.Message, result.Value, false)
+                : StoredResult.Aborted(Slot.None, "no answer")));
         }
     }
 }
@@ -56,7 +58,7 @@ internal sealed class GroupWorld(int seed, GroupOptions options, params int[] si
     {
         foreach (GroupHarness group in Groups)
         {
-            Letters.AddRange(group.Calls.Select(one => new Letter(one.Node, one.Call, Of(one.Call.To.Key).NewCaller().Send(one.Call.Message, one.Call.To.Key))));
+            Letters.AddRange(group.Calls.Select(one => new Letter(one.Node, one.Call, CallOf(one.Call))));
             group.Calls.Clear();
         }
     }
@@ -112,5 +114,11 @@ internal sealed class GroupWorld(int seed, GroupOptions options, params int[] si
         }
 
         Array.ForEach(Groups, group => group.Settle());
+    }
+
+    private Call CallOf(TransactionCall said)
+    {
+        Call call = Of(said.To.Key).NewCaller().Send(said.Message, said.To.Key);
+        return said.DirectTimeoutMs > 0 ? call with { CommandId = Sessionless.IdOf(said.Message) } : call;
     }
 }

@@ -20,11 +20,12 @@ internal sealed class TransactionSchedule
     private readonly List<(Operation Operation, Call Call, List<Attempt> Attempts)> _open = [];
     private int _step;
 
-    public TransactionSchedule(int seed)
+    public TransactionSchedule(int seed, int level)
     {
         _seed = seed;
         _random = new Random(seed);
-        _world = new GroupWorld(seed, new GroupOptions { CheckpointEverySlots = 5, SnapshotEverySlots = 8, SnapshotBytesPerTurn = 64 }, [.. Enumerable.Range(0, 3).Select(_ => _random.Next(4) == 0 ? 1 : 3)]);
+        var options = new GroupOptions { CheckpointEverySlots = 5, SnapshotEverySlots = 8, SnapshotBytesPerTurn = 64, ClusterLevel = () => level };
+        _world = new GroupWorld(seed, options, [.. Enumerable.Range(0, 3).Select(_ => _random.Next(4) == 0 ? 1 : 3)]);
     }
 
     /// <summary>How often what happened.</summary>
@@ -45,6 +46,7 @@ internal sealed class TransactionSchedule
         _world.RunUntil(() => _world.IsQuiet);
         Array.ForEach(_world.Groups, group => group.HashOfAll());
         Assert.All(_world.Groups.SelectMany(group => group.Nodes), node => Assert.Empty(node.Differences));
+        _world.Letters.ForEach(letter => Count($"{letter.Said.Message.Kind}{(letter.Said.Id.IsAttempt ? " of attempts" : "")}", true));
         string? wrong = AppendHistory.Check(_history, Keys.ToDictionary(key => key, _world.Tokens));
         Assert.True(wrong is null, $"seed {_seed}: {wrong}");
     }

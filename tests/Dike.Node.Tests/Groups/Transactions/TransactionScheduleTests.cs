@@ -1,12 +1,15 @@
 using System.Globalization;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups.Transactions;
 
 public sealed class TransactionScheduleTests
 {
-    /// <summary>A failure names its seed; one schedule alone: <c>new TransactionSchedule(seed).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
-    [Fact]
-    public void Run_ManySeeds_EveryHistoryIsStrictlySerializableAndNoLockIsLeft()
+    /// <summary>A failure names its seed; one schedule alone: <c>new TransactionSchedule(seed, level).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
+    [Theory]
+    [InlineData(0, "Prepare", "Ask")]
+    [InlineData(FeatureLevels.FastTransactions, "Prepare of attempts", "Abandon of attempts", "Commit", "Abandon")]
+    public void Run_ManySeeds_EveryHistoryIsStrictlySerializableAndNoLockIsLeft(int level, params string[] letters)
     {
         int seeds = Environment.GetEnvironmentVariable("DIKE_TRANSACTION_SEEDS") is { } asked
             ? int.Parse(asked, CultureInfo.InvariantCulture)
@@ -14,7 +17,7 @@ public sealed class TransactionScheduleTests
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
         for (int seed = 1; seed <= seeds; seed++)
         {
-            var schedule = new TransactionSchedule(seed);
+            var schedule = new TransactionSchedule(seed, level);
             try
             {
                 schedule.Run();
@@ -33,6 +36,7 @@ public sealed class TransactionScheduleTests
         // Schedules in which nothing succeeds, or nothing goes wrong, would prove nothing.
         string all = string.Join(", ", counts.Select(pair => $"{pair.Value} {pair.Key}"));
         TestContext.Current.TestOutputHelper?.WriteLine(all);
+        Assert.All(letters, letter => Assert.True(counts.GetValueOrDefault(letter) > seeds / 4, all));
         Assert.True(counts["transactions Done"] > 5 * seeds && counts["reads Done"] > 5 * seeds, all);
         Assert.True(counts["transactions Aborted"] > seeds && counts["transactions Rejected"] > seeds, all);
         Assert.True(counts["starts with prepared transactions in the snapshot"] > seeds / 4 && counts["starts with waiters in the snapshot"] > seeds / 4, all);

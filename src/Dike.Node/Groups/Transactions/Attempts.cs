@@ -1,0 +1,118 @@
+using System.Collections.Immutable;
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Transactions;
+
+/// <summary>
+/// The fast path: a leader holds a transaction back, asks all other groups at once, and then logs it with their <see cref="GatheredVotes"/>. None of
+/// this is replicated, and it needs no term: the log alone decides between the votes and an <see cref="AbandonTransaction"/>.
+/// </summary>
+internal sealed class Attempts(Applier applier, PendingCommands commands)
+{
+    /// <summary>Larger transactions would delay consensus, whose links direct calls share.</summary>
+    public const int MaxBytes = 16 << 10;
+
+    /// <summary>The rest of the caller's time is left for plain two-phase commit.</summary>
+    private const int TimeoutDivisor = 12;
+
+    private readonly SortedList<TransactionId, Attempt> _open = [];
+    private long _nextTime;
+
+    /// <summary>How many wait for votes.</summary>
+    public int Count => _open.Count;
+
+    /// <summary>No attempt before this one waits for votes.</summary>
+    public TransactionId Oldest => _open.Count > 0 ? _open.GetKeyAtIndex(0) : new TransactionId(~applier.Description.Group.Value, _nextTime, 0);
+
+    /// <summary>The leader must have applied the first slot of its term, or two leaders could give out the same id.</summary>
+    public void Begin(PendingCommand command, BeginTransaction begin, in Moment now, GroupOutputs outputs)
+    {
+        long time = Math.Max(_nextTime, Math.Max(now.UtcTicks, applier.LogTime));
+        var id = new TransactionId(~applier.Description.Group.Value, time, applier.Applied.Value);
+        _nextTime = time + 1;
+        _open.Add(id, new Attempt(command, begin, new StoredResult?[begin.Parts.Length - 1]));
+        commands.Hold(command);
+        int timeoutMs = Math.Clamp(command.Call.TimeoutMs / TimeoutDivisor, 1, TransactionDriver.PatienceMs);
+        for (int part = 1; part < begin.Parts.Length; part++)
+        {
+            var prepare = new PreparePart(id, Oldest, command.Call.CommandId, begin.Parts[0].Address, begin.Parts[part].Steps)
+            {
+                Kind = begin.WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
+            };
+            outputs.Calls.Add(new TransactionCall(id, part - 1, begin.Parts[part].Address, prepare) { DirectTimeoutMs = timeoutMs });
+        }
+    }
+
+    /// <param name="call">A call of <see cref="Begin"/>. Each ends exactly once.</param>
+    /// <param name="vote">Its answer, or Aborted.</param>
+    /// <param name="canPropose">Whether the transaction is likely to get a slot here.</param>
+    /// <param name="outputs">Takes the calls that free the other groups' keys.</param>
+    public void Answered(TransactionCall call, StoredResult vote, bool canPropose, GroupOutputs outputs)
+    {
+        // The node may have replaced this replica since the call.
+        if (!_open.TryGetValue(call.Id, out Attempt attempt))
+        {
+            return;
+        }
+
+        (PendingCommand command, BeginTransaction begin, StoredResult?[] votes) = attempt;
+        Invariant.Require(votes[call.Part] is null && !command.HasSlot, $"part {call.Part} of attempt {call.Id} votes twice or too late");
+        votes[call.Part] = vote;
+        if (Array.Exists(votes, static one => one is null))
+        {
+            return;
+        }
+
+        _open.Remove(call.Id);
+        CommitPlan? plan = canPropose && !command.HasEnded ? PlanOf(call.Id, votes!) : null;
+        commands.Release(command, plan);
+        for (int part = 0; plan is not GatheredVotes { Result.Status: CallStatus.Done } && part < votes.Length; part++)
+        {
+            if (!votes[part]!.IsBusy && !IsRejection(votes[part]!))
+            {
+                Abort(call.Id, begin.Parts, part, outputs);
+            }
+        }
+    }
+
+    /// <summary>Tells the groups that have voted in vain. It is tried once, because they also ask by themselves.</summary>
+    public void AbortUnused(GroupOutputs outputs)
+    {
+        foreach (BeginTransaction begin in outputs.UnusedVotes)
+        {
+            for (int part = 0; begin.Plan is GatheredVotes { Result.Status: CallStatus.Done } votes && part < begin.Parts.Length - 1; part++)
+            {
+                Abort(votes.Attempt, begin.Parts, part, outputs);
+            }
+        }
+
+        outputs.UnusedVotes.Clear();
+    }
+
+    /// <summary>A rejection without a slot is not that of a handler.</summary>
+    private static bool IsRejection(StoredResult vote) => vote is { Status: CallStatus.Rejected, Slot: > 0 };
+
+    private static CommitPlan? PlanOf(TransactionId id, StoredResult[] votes)
+    {
+        if (Array.Find(votes, static vote => vote.Status != CallStatus.Done) is not { } refusal)
+        {
+            StoredResult all = votes is [var only] ? only : StoredResult.Done(Slot.None, TransactionValues.Join(votes.Select(vote => vote.Value)));
+            return all.Value.Length <= TransactionValues.MostBytes ? new GatheredVotes(id, all) : null;
+        }
+
+        // Of several busy groups, the highest keeps closest to the lock order.
+        return IsRejection(refusal) ? new GatheredVotes(id, refusal)
+            : Array.FindLastIndex(votes, static vote => vote.IsBusy) is >= 0 and int busy ? new Delegation(busy)
+            : null;
+    }
+
+    private void Abort(TransactionId id, ImmutableArray<TransactionPart> parts, int other, GroupOutputs outputs) => outputs.Calls.Add(
+        new TransactionCall(id, other, parts[other + 1].Address, new FinishPart(id, Oldest, IsCommitted: false))
+        {
+            DirectTimeoutMs = TransactionDriver.PatienceMs,
+        });
+
+    private readonly record struct Attempt(PendingCommand Command, BeginTransaction Begin, StoredResult?[] GatheredVotes);
+}

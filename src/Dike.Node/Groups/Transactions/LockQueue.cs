@@ -1,0 +1,42 @@
+using Dike.Node.Replicated;
+
+namespace Dike.Node.Groups.Transactions;
+
+/// <summary>What a leader reads from the queue behind the locks.</summary>
+internal static class LockQueue
+{
+    /// <summary>
+    /// The waiters that may run. Those that lock nothing go first. The others keep their order: none passes a waiter that wants one of its keys.
+    /// </summary>
+    public static List<Waiter> Next(TransactionTable table, long logTime)
+    {
+        List<Waiter> first = [], next = [];
+        var claimed = new HashSet<string>(StringComparer.Ordinal);
+        foreach (Waiter waiter in table.Waiters)
+        {
+            bool canRun = table.CanRun(waiter, logTime);
+            if (canRun && waiter.Message is null or { RunsLast: true })
+            {
+                first.Add(waiter);
+            }
+            else if (table.NeedsNoKey(waiter, logTime))
+            {
+                next.Add(waiter);
+            }
+            else if (waiter.Message is not null)
+            {
+                next.AddRange(canRun && !claimed.Overlaps(waiter.Keys.Select(table.PlaceOf)) ? [waiter] : []);
+                claimed.UnionWith(waiter.Keys.Select(table.PlaceOf));
+            }
+        }
+
+        return [.. first, .. next];
+    }
+
+    /// <summary>The attempts that transactions wait for. They took their locks out of order, so they may be part of a deadlock.</summary>
+    public static IEnumerable<PreparedTransaction> BlockingAttempts(TransactionTable table) => table.Waiters
+        .Where(waiter => waiter.Message is not null)
+        .SelectMany(waiter => waiter.Keys, (_, key) => table.HolderOf(key))
+        .OfType<PreparedTransaction>()
+        .Where(holder => holder.Id.IsAttempt);
+}

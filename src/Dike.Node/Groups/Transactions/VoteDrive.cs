@@ -1,0 +1,138 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Transactions;
+
+/// <summary>
+/// A coordinator asks one group after the other: if it asked all at once, two transactions could each get a key that the other needs.
+/// A last agent commits with its vote, and an earlier leader may have asked for that. So a delegated transaction aborts only once its last agent
+/// has abandoned it.
+/// </summary>
+/// <param name="transaction">The transaction.</param>
+/// <param name="layout">The text of its layout.</param>
+internal sealed class VoteDrive(PreparedTransaction transaction, string layout) : Drive(transaction)
+{
+    /// <summary>How long a last agent may wait for a lock out of order before that counts as a deadlock.</summary>
+    private const int DeadlockMs = 250;
+
+    private readonly ReadOnlyMemory<byte>[] _values = new ReadOnlyMemory<byte>[transaction.Others.Length];
+    private int _valueRoom = TransactionValues.MostBytes - transaction.Effects!.Values.Length;
+    private int _votes;
+    private long _dueMs;
+    private long _abandonAtMs = UnderWay;
+    private bool _hasYielded;
+    private bool? _hasAgentCommitted;
+    private StoredResult? _refusal;
+
+    /// <summary>Whether a group may yet have to prepare it. One that waits for a dead last agent must not hold the watermark back.</summary>
+    public bool NeedsVotes => _refusal is null && _hasAgentCommitted != true;
+
+    private bool WantsValues => !Transaction.Effects!.Values.IsEmpty;
+
+    public override TransactionMessage? Advance(TransactionId decidedBelow, long nowMs, GroupOutputs outputs)
+    {
+        if (Decide() is { } decision)
+        {
+            return decision;
+        }
+
+        if (_abandonAtMs <= nowMs && _hasAgentCommitted is null && Transaction.LastAgent is int agent)
+        {
+            (_abandonAtMs, _hasYielded) = (UnderWay, _hasYielded || _refusal is null);
+            outputs.Calls.Add(CallTo(agent, new AbandonTransaction(Transaction.Id)));
+        }
+
+        if (_refusal is null && _dueMs <= nowMs)
+        {
+            _dueMs = UnderWay;
+            AskNext(decidedBelow, nowMs, outputs);
+        }
+
+        return null;
+    }
+
+    public override void Answered(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    {
+        bool isDone = result.Status == CallStatus.Done;
+        if (call.Message is AbandonTransaction)
+        {
+            _hasAgentCommitted ??= isDone ? result.Value.Span is not [0] : null;
+            _abandonAtMs = nowMs + TransactionDriver.PatienceMs;
+            ReportStuck(call, result, outputs);
+        }
+        else if (call.Message is PreparePart && _votes < _values.Length && call.Part == PartAt(_votes) && _refusal is null)
+        {
+            if (isDone)
+            {
+                (_values[call.Part], _valueRoom, _votes, _dueMs) = (result.Value, _valueRoom - result.Value.Length, _votes + 1, 0);
+                _hasAgentCommitted = call.Part == Transaction.LastAgent ? true : _hasAgentCommitted;
+            }
+
+            _refusal = !isDone ? result : _valueRoom < 0 && _hasAgentCommitted != true ? TransactionValues.TooLarge(Slot.None) : null;
+            _abandonAtMs = _refusal is null ? _abandonAtMs : 0;
+        }
+
+        if (_hasAgentCommitted == true && _refusal is { Slot: 0, Status: not CallStatus.ContractMismatch })
+        {
+            // Every group has voted yes, and keeps its values until it is asked again.
+            (_refusal, _dueMs) = (null, call.Message is PreparePart ? nowMs + TransactionDriver.PatienceMs : 0);
+        }
+    }
+
+    /// <summary>
+    /// The transaction has left the table without a commit that this leader saw: it is aborted, or else forgotten, so that no group holds
+    /// anything of it. Those that were asked are told once, which only saves them asking.
+    /// </summary>
+    public void End(TransactionId decidedBelow, GroupOutputs outputs)
+    {
+        for (int turn = 0; turn <= _votes && turn < _values.Length; turn++)
+        {
+            outputs.Calls.Add(CallTo(PartAt(turn), new FinishPart(Transaction.Id, decidedBelow, IsCommitted: false)));
+        }
+    }
+
+    private TransactionMessage? Decide()
+    {
+        TransactionId id = Transaction.Id;
+        if (_refusal is null && _votes == _values.Length)
+        {
+            byte[] values = WantsValues ? TransactionValues.Join([Transaction.Effects!.Values, .. _values]) : [];
+            return new DecideTransaction(id, StoredResult.Done(Slot.None, values));
+        }
+
+        if (_hasAgentCommitted == true && (!WantsValues || _refusal is not null))
+        {
+            return new DecideTransaction(id, StoredResult.Done(Slot.None, default) with { ValueLayout = WantsValues ? LayoutTable.Lost : 0 });
+        }
+
+        if (_refusal is null || (Transaction.LastAgent is not null && _hasAgentCommitted is null))
+        {
+            return null;
+        }
+
+        Invariant.Require(_hasAgentCommitted != true, $"the transaction {id} aborts, and its last agent has committed");
+        return _hasYielded && _refusal is { Status: CallStatus.Aborted, Slot: > 0 } ? new RestartTransaction(id) : new DecideTransaction(id, _refusal);
+    }
+
+    private void AskNext(TransactionId decidedBelow, long nowMs, GroupOutputs outputs)
+    {
+        int part = PartAt(_votes);
+        var prepare = new PreparePart(Transaction.Id, decidedBelow, Transaction.CommandId, Transaction.Address, Transaction.Others[part].Steps)
+        {
+            Kind = part == Transaction.LastAgent
+                ? WantsValues ? TransactionMessageKind.CommitWithValues : TransactionMessageKind.Commit
+                : WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
+            ValueRoom = _valueRoom,
+        };
+        Invariant.Require(!prepare.RunsLast || _votes == _values.Length - 1, $"the last agent of {Transaction.Id} is asked after {_votes} votes");
+        _abandonAtMs = part < _votes ? nowMs + DeadlockMs : UnderWay;
+        outputs.Calls.Add(CallTo(part, prepare));
+    }
+
+    /// <summary>The groups vote in their order, except for the last agent.</summary>
+    private int PartAt(int turn) => Transaction.LastAgent is not int agent || turn < agent ? turn : turn < _values.Length - 1 ? turn + 1 : agent;
+
+    private TransactionCall CallTo(int part, TransactionMessage message) =>
+        new(Transaction.Id, part, Transaction.Others[part].Address, message) { Layout = layout };
+}

@@ -1,0 +1,23 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// The command ids of messages that skip the session table, because they are idempotent and never wait for a lock. Such an id only finds the
+/// waiting call, and a collision is refused like any reused id.
+/// </summary>
+internal static class Sessionless
+{
+    public static bool Is(in CommandId id) => id.SessionStart == 0;
+
+    /// <summary>None if the message needs a session.</summary>
+    public static CommandId IdOf(TransactionMessage message) => message switch
+    {
+        PreparePart { Id.IsAttempt: true } part => IdOf(part.Id, 1),
+        FinishPart finish => IdOfFinish(finish.Id),
+        _ => CommandId.None,
+    };
+
+    public static CommandId IdOfFinish(TransactionId id) => IdOf(id, 2);
+
+    private static CommandId IdOf(TransactionId id, long kind) =>
+        unchecked(new CommandId(0, (ulong)id.Time, (ulong)(((long)id.Group << 44) ^ (id.Slot << 2) ^ kind)));
+}
