@@ -19,6 +19,7 @@ internal sealed class LeaderTurn(
     public void End(Moment now, GroupOutputs outputs, bool runsTimers)
     {
         outbox.Follow(outputs);
+        transactions.Follow(now, outputs);
         if (IsHeld())
         {
             // What is decided already may end the hold.

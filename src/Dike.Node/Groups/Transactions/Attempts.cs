@@ -9,47 +9,54 @@ namespace Dike.Node.Groups.Transactions;
 /// The fast path: a leader holds a transaction back, asks all other groups at once, and then logs it with their <see cref="GatheredVotes"/>. None of
 /// this is replicated, and it needs no term: the log alone decides between the votes and an <see cref="AbandonTransaction"/>.
 /// </summary>
-internal sealed class Attempts(Applier applier, PendingCommands commands)
+internal sealed class Attempts(Applier applier, PendingCommands commands, BusyKeys busy)
 {
     /// <summary>Larger transactions would delay consensus, whose links direct calls share.</summary>
     public const int MaxBytes = 16 << 10;
 
     /// <summary>The rest of the caller's time is left for plain two-phase commit.</summary>
-    private const int TimeoutDivisor = 12;
+    private const int TimeoutDivisor = 4;
+    private const int FirstPauseMs = 5;
 
     private readonly SortedList<TransactionId, Attempt> _open = [];
+    private readonly PriorityQueue<Attempt, long> _paused = new();
     private long _nextTime;
 
-    /// <summary>How many wait for votes.</summary>
-    public int Count => _open.Count;
+    /// <summary>How many transactions it holds back.</summary>
+    public int Count => _open.Count + _paused.Count;
 
     /// <summary>No attempt before this one waits for votes.</summary>
     public TransactionId Oldest => _open.Count > 0 ? _open.GetKeyAtIndex(0) : new TransactionId(~applier.Description.Group.Value, _nextTime, 0);
 
-    /// <summary>The leader must have applied the first slot of its term, or two leaders could give out the same id.</summary>
     public void Begin(PendingCommand command, BeginTransaction begin, in Moment now, GroupOutputs outputs)
     {
-        long time = Math.Max(_nextTime, Math.Max(now.UtcTicks, applier.LogTime));
-        var id = new TransactionId(~applier.Description.Group.Value, time, applier.Applied.Value);
-        _nextTime = time + 1;
-        _open.Add(id, new Attempt(command, begin, new StoredResult?[begin.Parts.Length - 1]));
         commands.Hold(command);
-        int timeoutMs = Math.Clamp(command.Call.TimeoutMs / TimeoutDivisor, 1, TransactionDriver.PatienceMs);
-        for (int part = 1; part < begin.Parts.Length; part++)
+        Ask(new Attempt(command, begin, new StoredResult?[begin.Parts.Length - 1], now.MonotonicMs), now, outputs);
+    }
+
+    /// <summary>Continues the transactions whose pause is over.</summary>
+    public void Retry(bool canAttempt, in Moment now, GroupOutputs outputs)
+    {
+        while (_paused.TryPeek(out Attempt attempt, out long dueMs) && dueMs <= now.MonotonicMs)
         {
-            var prepare = new PreparePart(id, Oldest, command.Call.CommandId, begin.Parts[0].Address, begin.Parts[part].Steps)
+            _paused.Dequeue();
+            if (canAttempt && !attempt.Command.HasEnded)
             {
-                Kind = begin.WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
-            };
-            outputs.Calls.Add(new TransactionCall(id, part - 1, begin.Parts[part].Address, prepare) { DirectTimeoutMs = timeoutMs });
+                Ask(attempt, now, outputs);
+            }
+            else
+            {
+                commands.Release(attempt.Command, plan: null);
+            }
         }
     }
 
-    /// <param name="call">A call of <see cref="Begin"/>. Each ends exactly once.</param>
+    /// <param name="call">A request for a vote. Each ends exactly once.</param>
     /// <param name="vote">Its answer, or Aborted.</param>
     /// <param name="canPropose">Whether the transaction is likely to get a slot here.</param>
+    /// <param name="nowMs">The time.</param>
     /// <param name="outputs">Takes the calls that free the other groups' keys.</param>
-    public void Answered(TransactionCall call, StoredResult vote, bool canPropose, GroupOutputs outputs)
+    public void Answered(TransactionCall call, StoredResult vote, bool canPropose, long nowMs, GroupOutputs outputs)
     {
         // The node may have replaced this replica since the call.
         if (!_open.TryGetValue(call.Id, out Attempt attempt))
@@ -57,7 +64,7 @@ internal sealed class Attempts(Applier applier, PendingCommands commands)
             return;
         }
 
-        (PendingCommand command, BeginTransaction begin, StoredResult?[] votes) = attempt;
+        (PendingCommand command, BeginTransaction begin, StoredResult?[] votes, long sinceMs) = attempt;
         Invariant.Require(votes[call.Part] is null && !command.HasSlot, $"part {call.Part} of attempt {call.Id} votes twice or too late");
         votes[call.Part] = vote;
         if (Array.Exists(votes, static one => one is null))
@@ -67,13 +74,22 @@ internal sealed class Attempts(Applier applier, PendingCommands commands)
 
         _open.Remove(call.Id);
         CommitPlan? plan = canPropose && !command.HasEnded ? PlanOf(call.Id, votes!) : null;
-        commands.Release(command, plan);
         for (int part = 0; plan is not GatheredVotes { Result.Status: CallStatus.Done } && part < votes.Length; part++)
         {
-            if (!votes[part]!.IsBusy && !IsRejection(votes[part]!))
+            if (BusyVote.In(votes[part]!) is null && !IsRejection(votes[part]!))
             {
                 Abort(call.Id, begin.Parts, part, outputs);
             }
+        }
+
+        // Delegating would lock a hot key here for the sake of one that is soon free.
+        if (plan is Delegation agent && !IsHot(votes[agent.Part]!) && nowMs - sinceMs < attempt.TimeoutMs / 2 && busy.IsHot(begin))
+        {
+            _paused.Enqueue(attempt, nowMs + FirstPauseMs + (nowMs - sinceMs));
+        }
+        else
+        {
+            commands.Release(command, plan);
         }
     }
 
@@ -102,10 +118,29 @@ internal sealed class Attempts(Applier applier, PendingCommands commands)
             return all.Value.Length <= TransactionValues.MostBytes ? new GatheredVotes(id, all) : null;
         }
 
-        // Of several busy groups, the highest keeps closest to the lock order.
-        return IsRejection(refusal) ? new GatheredVotes(id, refusal)
-            : Array.FindLastIndex(votes, static vote => vote.IsBusy) is >= 0 and int busy ? new Delegation(busy)
-            : null;
+        // Of equally busy groups, the highest keeps closest to the lock order.
+        int agent = Array.FindLastIndex(votes, Array.Exists(votes, IsHot) ? IsHot : static vote => BusyVote.In(vote) is not null);
+        return IsRejection(refusal) ? new GatheredVotes(id, refusal) : agent >= 0 ? new Delegation(agent, BusyVote.In(votes[agent])!.Group) : null;
+    }
+
+    private static bool IsHot(StoredResult vote) => BusyVote.In(vote) is { IsHot: true };
+
+    private void Ask(Attempt attempt, in Moment now, GroupOutputs outputs)
+    {
+        long time = Math.Max(_nextTime, Math.Max(now.UtcTicks, applier.LogTime));
+        var id = new TransactionId(~applier.Description.Group.Value, time, applier.Applied.Value);
+        _nextTime = time + 1;
+        _open.Add(id, attempt);
+        Array.Clear(attempt.Votes);
+        ImmutableArray<TransactionPart> parts = attempt.Begin.Parts;
+        for (int part = 1; part < parts.Length; part++)
+        {
+            var prepare = new PreparePart(id, Oldest, attempt.Command.Call.CommandId, parts[0].Address, parts[part].Steps)
+            {
+                Kind = attempt.Begin.WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
+            };
+            outputs.Calls.Add(new TransactionCall(id, part - 1, parts[part].Address, prepare) { DirectTimeoutMs = attempt.TimeoutMs });
+        }
     }
 
     private void Abort(TransactionId id, ImmutableArray<TransactionPart> parts, int other, GroupOutputs outputs) => outputs.Calls.Add(
@@ -114,5 +149,8 @@ internal sealed class Attempts(Applier applier, PendingCommands commands)
             DirectTimeoutMs = TransactionDriver.PatienceMs,
         });
 
-    private readonly record struct Attempt(PendingCommand Command, BeginTransaction Begin, StoredResult?[] GatheredVotes);
+    private readonly record struct Attempt(PendingCommand Command, BeginTransaction Begin, StoredResult?[] Votes, long SinceMs)
+    {
+        public int TimeoutMs => Math.Clamp(Command.Call.TimeoutMs / TimeoutDivisor, 1, TransactionDriver.PatienceMs);
+    }
 }

@@ -25,8 +25,11 @@ internal static class LockQueue
             }
             else if (waiter.Message is not null)
             {
-                next.AddRange(canRun && !claimed.Overlaps(waiter.Keys.Select(table.PlaceOf)) ? [waiter] : []);
-                claimed.UnionWith(waiter.Keys.Select(table.PlaceOf));
+                bool runs = canRun && !claimed.Overlaps(waiter.Keys.Select(table.PlaceOf));
+                next.AddRange(runs ? [waiter] : []);
+
+                // One within this group frees its keys in its own slot.
+                claimed.UnionWith(runs && waiter.Message is BeginTransaction { Parts.Length: 1 } ? [] : waiter.Keys.Select(table.PlaceOf));
             }
         }
 

@@ -10,6 +10,12 @@ namespace Dike.Node.Groups.Transactions;
 /// <param name="Message">What is said.</param>
 internal sealed record TransactionCall(TransactionId Id, int Part, GroupAddress To, TransactionMessage Message) : GroupCall(To)
 {
+    /// <summary>The code of a failed call whose ring has been deleted.</summary>
+    public const string GoneCode = "gone";
+
+    /// <inheritdoc cref="PreparedTransaction.LastAgent"/>
+    public Delegation? LastAgent { get; init; }
+
     /// <summary>The text of <see cref="PreparedTransaction.Layout"/>, in which a Prepare has its commands and wants their values.</summary>
     public string Layout { get; init; } = "";
 

@@ -32,12 +32,15 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     private Slot _resumedThrough;
     private long _nextLookMs;
 
-    public Attempts Attempts { get; } = new(applier, commands);
+    public Attempts Attempts => field ??= new(applier, commands, _busy);
 
     /// <summary>Whether it needs ticks.</summary>
     public bool IsBusy => _drives.Count > 0 || (!applier.Transactions.IsIdle && replica.IsLeader);
 
     private bool IsFast => options.ClusterLevel() >= FeatureLevels.FastTransactions;
+
+    /// <summary>Before a leader has applied the first slot of its term, it could give out an id of an earlier leader.</summary>
+    private bool CanAttempt => IsFast && replica.IsLeader && applier.Applied >= _inherited;
 
     /// <summary>Takes note of a message that is about to be gathered.</summary>
     /// <returns>The answer that keeps it out of the log, or null.</returns>
@@ -46,11 +49,12 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         bool isAttempt = message is PreparePart { Id.IsAttempt: true };
         if (!IsFast)
         {
-            return isAttempt || Sessionless.Is(call.CommandId) || message.Kind >= TransactionMessageKind.Voted ? StoredResult.TooEarly(default) : null;
+            bool needsLevel = isAttempt || Sessionless.Is(call.CommandId) || message.Kind >= TransactionMessageKind.Voted;
+            return needsLevel ? StoredResult.TooEarly(default) : null;
         }
 
-        bool isBusy = message is BeginTransaction or PreparePart && call.Extras is not { IsClaim: true } && _busy.Note(message, call.CommandId, nowMs);
-        return isBusy && isAttempt ? StoredResult.Busy(Slot.None) : null;
+        bool runsPart = message is BeginTransaction or PreparePart && call.Extras is not { IsClaim: true };
+        return runsPart && _busy.Note(message, call.CommandId, nowMs) is { } vote && isAttempt ? vote.ToResult(Slot.None) : null;
     }
 
     /// <summary>Starts a transaction that was just gathered on the fast path, if it can take that.</summary>
@@ -58,9 +62,19 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     {
         FollowTerm();
         bool fits = command.Call.Arguments.Length <= Attempts.MaxBytes && Attempts.Count < TransactionTable.MostPrepared;
-        if (IsFast && fits && replica.IsLeader && applier.Applied >= _inherited)
+        if (fits && CanAttempt)
         {
             Attempts.Begin(command, begin, now, outputs);
+        }
+    }
+
+    /// <summary>Call it in every turn, before commands are proposed.</summary>
+    public void Follow(in Moment now, GroupOutputs outputs)
+    {
+        FollowTerm();
+        if (Attempts.Count > 0)
+        {
+            Attempts.Retry(CanAttempt, now, outputs);
         }
     }
 
@@ -108,7 +122,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         Invariant.Require(result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status), $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
         if (call is { Id.IsAttempt: true, Message: PreparePart })
         {
-            Attempts.Answered(call, result, replica.IsLeader && !replica.IsTransferring, outputs);
+            Attempts.Answered(call, result, replica.IsLeader && !replica.IsTransferring, nowMs, outputs);
         }
         else if (_drives.TryGetValue(call.Id, out Drive? drive))
         {

@@ -21,12 +21,13 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
     private int _votes;
     private long _dueMs;
     private long _abandonAtMs = UnderWay;
-    private bool _hasYielded;
     private bool? _hasAgentCommitted;
     private StoredResult? _refusal;
 
     /// <summary>Whether a group may yet have to prepare it. One that waits for a dead last agent must not hold the watermark back.</summary>
     public bool NeedsVotes => _refusal is null && _hasAgentCommitted != true;
+
+    private int? Agent => Transaction.LastAgent?.Part;
 
     private bool WantsValues => !Transaction.Effects!.Values.IsEmpty;
 
@@ -37,9 +38,9 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             return decision;
         }
 
-        if (_abandonAtMs <= nowMs && _hasAgentCommitted is null && Transaction.LastAgent is int agent)
+        if (_abandonAtMs <= nowMs && _hasAgentCommitted is null && Agent is int agent)
         {
-            (_abandonAtMs, _hasYielded) = (UnderWay, _hasYielded || _refusal is null);
+            _abandonAtMs = UnderWay;
             outputs.Calls.Add(CallTo(agent, new AbandonTransaction(Transaction.Id)));
         }
 
@@ -66,17 +67,18 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             if (isDone)
             {
                 (_values[call.Part], _valueRoom, _votes, _dueMs) = (result.Value, _valueRoom - result.Value.Length, _votes + 1, 0);
-                _hasAgentCommitted = call.Part == Transaction.LastAgent ? true : _hasAgentCommitted;
+                _hasAgentCommitted = call.Part == Agent ? true : _hasAgentCommitted;
             }
 
             _refusal = !isDone ? result : _valueRoom < 0 && _hasAgentCommitted != true ? TransactionValues.TooLarge(Slot.None) : null;
             _abandonAtMs = _refusal is null ? _abandonAtMs : 0;
         }
 
-        if (_hasAgentCommitted == true && _refusal is { Slot: 0, Status: not CallStatus.ContractMismatch })
+        if (_hasAgentCommitted == true && _refusal is { Slot: 0, Status: not CallStatus.ContractMismatch, Code: not TransactionCall.GoneCode })
         {
             // Every group has voted yes, and keeps its values until it is asked again.
             (_refusal, _dueMs) = (null, call.Message is PreparePart ? nowMs + TransactionDriver.PatienceMs : 0);
+            ReportStuck(call, result, outputs);
         }
     }
 
@@ -106,13 +108,16 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             return new DecideTransaction(id, StoredResult.Done(Slot.None, default) with { ValueLayout = WantsValues ? LayoutTable.Lost : 0 });
         }
 
-        if (_refusal is null || (Transaction.LastAgent is not null && _hasAgentCommitted is null))
+        if (_refusal is null || (Agent is not null && _hasAgentCommitted is null))
         {
             return null;
         }
 
         Invariant.Require(_hasAgentCommitted != true, $"the transaction {id} aborts, and its last agent has committed");
-        return _hasYielded && _refusal is { Status: CallStatus.Aborted, Slot: > 0 } ? new RestartTransaction(id) : new DecideTransaction(id, _refusal);
+
+        // A logged abort most likely comes from the Abandon that has ended a deadlock.
+        bool restarts = Agent is not null && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
+        return restarts ? new RestartTransaction(id) : new DecideTransaction(id, _refusal);
     }
 
     private void AskNext(TransactionId decidedBelow, long nowMs, GroupOutputs outputs)
@@ -120,7 +125,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         int part = PartAt(_votes);
         var prepare = new PreparePart(Transaction.Id, decidedBelow, Transaction.CommandId, Transaction.Address, Transaction.Others[part].Steps)
         {
-            Kind = part == Transaction.LastAgent
+            Kind = part == Agent
                 ? WantsValues ? TransactionMessageKind.CommitWithValues : TransactionMessageKind.Commit
                 : WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
             ValueRoom = _valueRoom,
@@ -131,8 +136,8 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
     }
 
     /// <summary>The groups vote in their order, except for the last agent.</summary>
-    private int PartAt(int turn) => Transaction.LastAgent is not int agent || turn < agent ? turn : turn < _values.Length - 1 ? turn + 1 : agent;
+    private int PartAt(int turn) => Agent is not int agent || turn < agent ? turn : turn < _values.Length - 1 ? turn + 1 : agent;
 
     private TransactionCall CallTo(int part, TransactionMessage message) =>
-        new(Transaction.Id, part, Transaction.Others[part].Address, message) { Layout = layout };
+        new(Transaction.Id, part, Transaction.Others[part].Address, message) { Layout = layout, LastAgent = Transaction.LastAgent };
 }

@@ -15,7 +15,6 @@ namespace Dike.Node.Replicated;
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
     private const string LevelCode = "feature-level";
-    private const string BusyCode = "busy";
 
     // Every replica allocates a result for every command, and nearly all have none of these.
     private Details _details = Code.Length + Message.Length == 0 ? Details.None : new Details(Code, Message);
@@ -32,9 +31,6 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>Whether it is <see cref="TooEarly"/>.</summary>
     public bool AwaitsLevel => Status == CallStatus.Aborted && Code == LevelCode;
-
-    /// <summary>Whether it is <see cref="Busy"/>.</summary>
-    public bool IsBusy => Status == CallStatus.Aborted && Code == BusyCode;
 
     /// <summary>Which process computes the value, if it is <see cref="IsComputedElsewhere"/>.</summary>
     public Holder Holder { get => _details.Holder; init => _details = value == Holder ? _details : _details with { Holder = value }; }
@@ -87,9 +83,6 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     public static StoredResult Waiting(Dike.Paxos.Slot slot) => new(CallStatus.Waiting, slot.Value, "", "", default, false);
 
     public static StoredResult Aborted(Dike.Paxos.Slot slot, string reason) => new(CallStatus.Aborted, slot.Value, "", reason, default, false);
-
-    /// <summary>The vote against an attempt whose key other transactions want.</summary>
-    public static StoredResult Busy(Dike.Paxos.Slot slot) => new(CallStatus.Aborted, slot.Value, BusyCode, "", default, false);
 
     /// <summary>The command used the outbox before its group could. No session keeps this result, so that a retry runs.</summary>
     public static StoredResult TooEarly(Dike.Paxos.Slot slot) => Aborted(

@@ -28,7 +28,7 @@ internal abstract record CommitPlan(TransactionMessageKind Kind)
         int end = reader.Remaining - length;
         CommitPlan plan = isVoted
             ? new GatheredVotes(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader))
-            : new Delegation(reader.Int32());
+            : new Delegation(reader.Int32(), reader.Int32());
         return reader.Remaining == end ? plan : throw new InvalidFrameException($"the plan of a transaction does not take {length} bytes");
     }
 
@@ -45,7 +45,7 @@ internal abstract record CommitPlan(TransactionMessageKind Kind)
         return output.WrittenMemory;
     }
 
-    protected abstract void Write(WireWriter writer);
+    public abstract void Write(WireWriter writer);
 }
 
 /// <summary>All other groups have voted, so the entry that runs the coordinator's part also decides.</summary>
@@ -53,7 +53,7 @@ internal abstract record CommitPlan(TransactionMessageKind Kind)
 /// <param name="Result">Done with their values in order, or the first rejection.</param>
 internal sealed record GatheredVotes(TransactionId Attempt, StoredResult Result) : CommitPlan(TransactionMessageKind.Voted)
 {
-    protected override void Write(WireWriter writer)
+    public override void Write(WireWriter writer)
     {
         Attempt.Write(writer);
         TransactionCodec.Write(writer, Result);
@@ -61,8 +61,13 @@ internal sealed record GatheredVotes(TransactionId Attempt, StoredResult Result)
 }
 
 /// <summary>One of the other groups runs last and commits at once, so its keys are never locked: the last agent optimization.</summary>
-/// <param name="LastAgent">Its place among the <see cref="PreparedTransaction.Others"/>.</param>
-internal sealed record Delegation(int LastAgent) : CommitPlan(TransactionMessageKind.Delegated)
+/// <param name="Part">Its place among the <see cref="PreparedTransaction.Others"/>.</param>
+/// <param name="Group">Its number, which tells if its ring has been deleted.</param>
+internal sealed record Delegation(int Part, int Group) : CommitPlan(TransactionMessageKind.Delegated)
 {
-    protected override void Write(WireWriter writer) => writer.Int32(LastAgent);
+    public override void Write(WireWriter writer)
+    {
+        writer.Int32(Part);
+        writer.Int32(Group);
+    }
 }

@@ -18,8 +18,8 @@ internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandI
     /// <summary>The layout of <see cref="Others"/> and of all its values, which a switch leaves as they are; see <see cref="LayoutTable"/>.</summary>
     public ulong Layout { get; init; }
 
-    /// <summary>See <see cref="Delegation"/>; null if this group decides.</summary>
-    public int? LastAgent { get; init; }
+    /// <summary>Null if this group decides.</summary>
+    public Delegation? LastAgent { get; init; }
 
     /// <summary>Whether it holds locks although another group may have committed it.</summary>
     public bool IsInDoubt => Effects is { Changes.IsEmpty: false } && (!IsCoordinatedHere || LastAgent is not null);

@@ -159,13 +159,14 @@ internal static class TransactionCodec
     private static void WriteLastAgent(WireWriter writer, PreparedTransaction transaction)
     {
         transaction.Id.Write(writer);
-        writer.Int32(transaction.LastAgent!.Value);
+        transaction.LastAgent!.Write(writer);
     }
 
     private static void ReadLastAgent(ref WireReader reader, TransactionTable table)
     {
-        (PreparedTransaction? transaction, int agent) = (table.Find(TransactionId.Read(ref reader)), reader.Int32());
-        if (transaction is null || agent < 0 || agent >= transaction.Others.Length)
+        PreparedTransaction? transaction = table.Find(TransactionId.Read(ref reader));
+        var agent = new Delegation(reader.Int32(), reader.Int32());
+        if (transaction is null || agent.Part < 0 || agent.Part >= transaction.Others.Length)
         {
             throw new InvalidFrameException("a last agent is no part of a transaction");
         }

@@ -89,8 +89,9 @@ internal sealed record BeginTransaction(ImmutableArray<TransactionPart> Parts) :
 
     public CommitPlan? Plan { get; init; }
 
-    public bool FitsPlan =>
-        Plan is Delegation { LastAgent: >= 0 and int agent } ? agent < Parts.Length - 1 : Plan is GatheredVotes { Attempt.IsAttempt: true } && Parts.Length > 1;
+    public bool FitsPlan => Plan is Delegation { Part: >= 0 } agent
+        ? agent.Part < Parts.Length - 1
+        : Plan is GatheredVotes { Attempt.IsAttempt: true } && Parts.Length > 1;
 
     protected override void Write(WireWriter writer) => TransactionPart.WriteAll(writer, Parts);
 }

@@ -78,7 +78,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             case BeginTransaction when waiter?.IsOverdue(at.LogTime) == true:
                 return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
             case PreparePart { Id.IsAttempt: true } when Table.Blocks(message):
-                return StoredResult.Busy(at.Slot);
+                return new BusyVote(applier.Description.Group.Value, IsHot: false).ToResult(at.Slot);
             case null:
             case BeginTransaction or PreparePart when waiter is null && Table.Blocks(message):
                 return Table.TryAdd(new Waiter(at.Slot, at.LogTime, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
@@ -179,7 +179,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         Table.Add(new PreparedTransaction(id, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], effects)
         {
             Layout = applier.Tables.Layouts.Add(entry),
-            LastAgent = (begin.Plan as Delegation)?.LastAgent,
+            LastAgent = begin.Plan as Delegation,
         });
         return StoredResult.Waiting(at.Slot);
     }
@@ -212,7 +212,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
     /// <summary>Makes sure that this group never commits a transaction. False if it has.</summary>
     private bool TryAbandon(TransactionId id, Holder holder, ApplyOutputs outputs)
     {
-        if (Table.Find(id) is not null)
+        // A caller may have named one group twice, and the coordinator's undecided record is no commit.
+        if (Table.Find(id) is { Effects: null or { Changes.IsEmpty: true } })
         {
             return false;
         }

@@ -25,10 +25,16 @@ internal static class DeletedRings
         bool isGone = map is not null && ended.Result.Status != CallStatus.Done && ended.Call is TransactionCall call && call.Message switch
         {
             AskCoordinator or AbandonTransaction { Id.IsAttempt: true } => map.IsDeleted(call.Id.Coordinator),
-            FinishPart or AbandonTransaction => map.Layout.FindRing(call.To.Ring)?.Machine != call.To.Machine
+            AbandonTransaction => map.IsDeleted(call.LastAgent!.Group) && map.Layout.FindRing(call.To.Ring)?.Machine != call.To.Machine,
+            FinishPart or PreparePart => map.Layout.FindRing(call.To.Ring)?.Machine != call.To.Machine
                 && map.Layout.Deleted.Any(ring => ring.Name == call.To.Ring && ring.UtcTicks >= call.Id.Time),
             _ => false,
         };
+        if (isGone && ended.Call is TransactionCall { Message: PreparePart })
+        {
+            return ended.Result.Slot == 0 ? ended with { Result = ended.Result with { Code = TransactionCall.GoneCode } } : ended;
+        }
+
         return isGone ? ended with { Result = StoredResult.Done(Slot.None, new byte[1]) } : ended;
     }
 

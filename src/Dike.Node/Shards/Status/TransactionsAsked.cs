@@ -22,7 +22,7 @@ internal sealed record TransactionsAsked(IAnswerSink Sink, ListTransactions Ques
         var waiters = table.Waiters.SelectMany(waiter => waiter.Keys.Select(table.PlaceOf).Distinct()).CountBy(key => key).ToDictionary();
         IEnumerable<OpenPart> prepared = table.Prepared.Select(transaction => Part(
             transaction.Id,
-            transaction.Effects is null or { Changes.IsEmpty: true } ? PartState.Committed : PartState.Prepared,
+            transaction.Effects is null ? PartState.Committed : PartState.Prepared,
             transaction.Effects?.Changes.Select(change => change.Key) ?? [],
             transaction.Others));
         IEnumerable<OpenPart> queued = table.Waiters.Select(waiter => waiter.Message).OfType<PreparePart>().Where(part => !table.HasSeen(part.Id))

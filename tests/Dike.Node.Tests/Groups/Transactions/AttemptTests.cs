@@ -37,6 +37,29 @@ public sealed class AttemptTests : FastWorld
         Assert.Equal(before + 11, World.Of("1").Leader!.Core.Last);
     }
 
+    [Fact]
+    public void Transact_ItsOwnKeyIsHotAndAnotherIsTakenOnce_TriesAgainInsteadOfLocking()
+    {
+        Attempt[] all = [.. Enumerable.Range(1, 12).Select(token => World.Send(Append(token, "1a", $"2{token % 11}")))];
+
+        World.RunUntil(() => all.All(sent => sent.IsAnswered));
+
+        Assert.Equal([1, 12], World.Tokens("21"));
+        Assert.All(World.Letters, letter => Assert.True(letter.Said.Id.IsAttempt));
+    }
+
+    [Fact]
+    public void Transact_ManyWithinOneGroupWaitForALock_RunInOneRound()
+    {
+        World.Holds = letter => letter.Said.Message is not PreparePart;
+        World.Call(Append(1, "1a", "2a"));
+        Attempt[] all = [.. Enumerable.Range(2, 5).Select(token => World.Send(Append(token, "2a", "2b")))];
+        World.Step();
+
+        AssertEndsWith([1, 2, 3, 4, 5, 6], "2a");
+        Assert.Equal(5, World.Of("2").Leader!.Core.BatchAt(new Paxos.Slot(all[0].Result.Slot))?.Count);
+    }
+
     [Theory]
     [InlineData(Ledger.AddThenReject, "1b", true, 0)]
     [InlineData(Ledger.AddThenReject, "3a", true, 0)]
@@ -127,7 +150,7 @@ public sealed class AttemptTests : FastWorld
     [Fact]
     public void Submit_ACallerBringsAPlanOrHasNoSession_IsRefused()
     {
-        Call planned = Client.Send(Begin(Step(Ledger.Add, "1a", 1), Step(Ledger.Add, "2a", 1)) with { Plan = new Delegation(0) });
+        Call planned = Client.Send(Begin(Step(Ledger.Add, "1a", 1), Step(Ledger.Add, "2a", 1)) with { Plan = new Delegation(0, 2) });
 
         Assert.Equal(CallStatus.ContractMismatch, World.Call(planned).Status);
         Assert.Equal(CallStatus.ContractMismatch, World.Call(Append(7, "1a", "2a") with { CommandId = new CommandId(0, 1, 99) }).Status);

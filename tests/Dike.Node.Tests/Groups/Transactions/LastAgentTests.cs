@@ -1,3 +1,4 @@
+using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Wire;
 using static Dike.Node.Tests.Groups.Transactions.Transact;
@@ -101,6 +102,27 @@ public sealed class LastAgentTests : FastWorld
         Assert.Equal(0, Calls.Value(World.Call(Calls.Query(Ledger.Read, "2a"))));
     }
 
+    [Fact]
+    public void Transact_ACallerNamesOneGroupTwice_NothingIsApplied()
+    {
+        var part = new TransactionPart(AddressOf("1a"), [Step(Ledger.Append, "1a", 7)]);
+
+        Assert.Equal(CallStatus.Aborted, World.Call(Client.Send(new BeginTransaction([part, part]))).Status);
+        AssertEndsWith([], "1a");
+    }
+
+    [Fact]
+    public void Transact_ARingIsGoneWithItsValuesAfterTheCommit_EndsAsApplied()
+    {
+        Call call = AddWithValues("1a", "2a");
+        Delegate(call, delivers: true).End(StoredResult.Aborted(default, "no answer") with { Code = TransactionCall.GoneCode });
+
+        CallResult result = World.Call(call);
+
+        Assert.Equal((CallStatus.ContractMismatch, Outcome.Applied), (result.Status, result.Outcome));
+        Assert.Equal(1, Calls.Value(World.Call(Calls.Query(Ledger.Read, "1a"))));
+    }
+
     private static bool IsCommit(Letter letter) => letter.Said.Message.RunsLast;
 
     /// <summary>Has key 2a called busy, and holds the letter that commits, or only its answer.</summary>
@@ -108,7 +130,7 @@ public sealed class LastAgentTests : FastWorld
     {
         World.Holds = _ => true;
         World.Send(call);
-        AwaitLetter(letter => letter.Call.Key == "2a").End(StoredResult.Busy(default));
+        AwaitLetter(letter => letter.Call.Key == "2a").End(new BusyVote(2, IsHot: true).ToResult(default));
         World.Holds = letter => IsCommit(letter) && (!delivers || letter.Attempts.Count > 0);
         return AwaitLetter(IsCommit);
     }

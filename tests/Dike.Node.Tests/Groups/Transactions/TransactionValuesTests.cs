@@ -27,8 +27,8 @@ public sealed class TransactionValuesTests
 
     [Theory]
     [InlineData("13" + "29000000" + Attempt + "01" + "0900000000000000" + "00000000" + "00000000" + "00000000" + TwoParts)]
-    [InlineData("14" + "04000000" + "00000000" + TwoParts)]
-    [InlineData("14" + "04000000" + "00000000" + "0A" + "010000004C" + TwoParts)]
+    [InlineData("14" + "08000000" + "0000000002000000" + TwoParts)]
+    [InlineData("14" + "08000000" + "0000000002000000" + "0A" + "010000004C" + TwoParts)]
     [InlineData("02" + Attempt + Attempt + CommandId + Address + Steps)]
     [InlineData("15" + Id + Id + CommandId + Address + Steps)]
     [InlineData("16" + Id + Id + CommandId + Address + Steps + "0B000000")]
@@ -39,9 +39,9 @@ public sealed class TransactionValuesTests
         Assert.Equal(hex, Convert.ToHexString(TransactionMessage.Decode(Convert.FromHexString(hex)).Encode().Span));
 
     [Theory]
-    [InlineData("14" + "04000000" + "01000000" + TwoParts)]
+    [InlineData("14" + "08000000" + "0100000002000000" + TwoParts)]
     [InlineData("14" + "05000000" + "00000000" + TwoParts)]
-    [InlineData("14" + "04000000" + "00000000" + "18" + Id)]
+    [InlineData("14" + "08000000" + "0000000002000000" + "18" + Id)]
     public void Plan_ThatDoesNotFit_IsRefused(string hex) =>
         Assert.Throws<InvalidFrameException>(() => TransactionMessage.Decode(Convert.FromHexString(hex)));
 
@@ -51,13 +51,13 @@ public sealed class TransactionValuesTests
         string[] items =
         [
             "01" + Id + "0300000000000000" + CommandId + Address + "01000000" + Address + Steps + "01" + "00000000" + "00000000" + "00000000",
-            "08" + Id + "00000000",
+            "08" + Id + "0000000002000000",
         ];
         var table = new TransactionTable(StateScope.Key);
 
         Array.ForEach(items, item => TransactionCodec.Read(Convert.FromHexString(item), table, new MachineType<DirectoryMachine>()));
 
-        Assert.Equal(0, Assert.Single(table.Prepared).LastAgent);
+        Assert.Equal(new Delegation(0, 2), Assert.Single(table.Prepared).LastAgent);
         Assert.Equal(items, TransactionCodec.ItemsOf(table).Select(item => Convert.ToHexString(item.Span)));
     }
 
