@@ -20,12 +20,13 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
     private int _valueRoom = TransactionValues.MostBytes - transaction.Effects!.Values.Length;
     private int _votes;
     private long _dueMs;
-    private long _abandonAtMs = UnderWay;
-    private bool? _hasAgentCommitted;
+    private long _abandonAtMs = long.MaxValue;
+    private bool _isAbandoning;
+    private Fate? _fate;
     private StoredResult? _refusal;
 
     /// <summary>Whether a group may yet have to prepare it. One that waits for a dead last agent must not hold the watermark back.</summary>
-    public bool NeedsVotes => _refusal is null && _hasAgentCommitted != true;
+    public bool NeedsVotes => _refusal is null && _fate != Fate.Committed;
 
     private int? Agent => Transaction.LastAgent?.Part;
 
@@ -38,9 +39,9 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             return decision;
         }
 
-        if (_abandonAtMs <= nowMs && _hasAgentCommitted is null && Agent is int agent)
+        if (_abandonAtMs <= nowMs && !_isAbandoning && _fate is null && Agent is int agent)
         {
-            _abandonAtMs = UnderWay;
+            _isAbandoning = true;
             outputs.Calls.Add(CallTo(agent, new AbandonTransaction(Transaction.Id)));
         }
 
@@ -58,8 +59,8 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         bool isDone = result.Status == CallStatus.Done;
         if (call.Message is AbandonTransaction)
         {
-            _hasAgentCommitted ??= isDone ? result.Value.Span is not [0] : null;
-            _abandonAtMs = nowMs + TransactionDriver.PatienceMs;
+            _fate ??= isDone ? (Fate)result.Value.Span[0] : null;
+            (_abandonAtMs, _isAbandoning) = (nowMs + TransactionDriver.PatienceMs, false);
             ReportStuck(call, result, outputs);
         }
         else if (call.Message is PreparePart && _votes < _values.Length && call.Part == PartAt(_votes) && _refusal is null)
@@ -67,14 +68,14 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             if (isDone)
             {
                 (_values[call.Part], _valueRoom, _votes, _dueMs) = (result.Value, _valueRoom - result.Value.Length, _votes + 1, 0);
-                _hasAgentCommitted = call.Part == Agent ? true : _hasAgentCommitted;
+                _fate = call.Part == Agent ? Fate.Committed : _fate;
             }
 
-            _refusal = !isDone ? result : _valueRoom < 0 && _hasAgentCommitted != true ? TransactionValues.TooLarge(Slot.None) : null;
+            _refusal = !isDone ? result : _valueRoom < 0 && _fate != Fate.Committed ? TransactionValues.TooLarge(Slot.None) : null;
             _abandonAtMs = _refusal is null ? _abandonAtMs : 0;
         }
 
-        if (_hasAgentCommitted == true && _refusal is { Slot: 0, Status: not CallStatus.ContractMismatch, Code: not TransactionCall.GoneCode })
+        if (_fate == Fate.Committed && _refusal is { Slot: 0, Status: not CallStatus.ContractMismatch, Code: not TransactionCall.GoneCode })
         {
             // Every group has voted yes, and keeps its values until it is asked again.
             (_refusal, _dueMs) = (null, call.Message is PreparePart ? nowMs + TransactionDriver.PatienceMs : 0);
@@ -103,20 +104,20 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             return new DecideTransaction(id, StoredResult.Done(Slot.None, values));
         }
 
-        if (_hasAgentCommitted == true && (!WantsValues || _refusal is not null))
+        if (_fate == Fate.Committed && (!WantsValues || _refusal is not null))
         {
             return new DecideTransaction(id, StoredResult.Done(Slot.None, default) with { ValueLayout = WantsValues ? LayoutTable.Lost : 0 });
         }
 
-        if (_refusal is null || (Agent is not null && _hasAgentCommitted is null))
+        if (_refusal is null || (Agent is not null && _fate is null))
         {
             return null;
         }
 
-        Invariant.Require(_hasAgentCommitted != true, $"the transaction {id} aborts, and its last agent has committed");
+        Invariant.Require(_fate != Fate.Committed, $"the transaction {id} aborts, and its last agent has committed");
 
         // A logged abort most likely comes from the Abandon that has ended a deadlock.
-        bool restarts = Agent is not null && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
+        bool restarts = _fate == Fate.NeverRan && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
         return restarts ? new RestartTransaction(id) : new DecideTransaction(id, _refusal);
     }
 
@@ -131,7 +132,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             ValueRoom = _valueRoom,
         };
         Invariant.Require(!prepare.RunsLast || _votes == _values.Length - 1, $"the last agent of {Transaction.Id} is asked after {_votes} votes");
-        _abandonAtMs = part < _votes ? nowMs + DeadlockMs : UnderWay;
+        _abandonAtMs = part < _votes ? nowMs + DeadlockMs : long.MaxValue;
         outputs.Calls.Add(CallTo(part, prepare));
     }
 

@@ -180,9 +180,17 @@ internal sealed record ForgetAll(ImmutableArray<TransactionId> Ids) : Transactio
     protected override void Write(WireWriter writer) => writer.List(Ids, id => id.Write(writer));
 }
 
-/// <summary>
-/// To the group that runs last: unless it has committed the transaction, it never will. The value is one byte, 1 if it has committed.
-/// </summary>
+/// <summary>The value of an <see cref="AbandonTransaction"/>.</summary>
+internal enum Fate : byte
+{
+    Aborted = 0,
+    Committed = 1,
+
+    /// <summary>Aborted before a last agent ran its part, so it may restart: no rejection has run its delegates.</summary>
+    NeverRan = 2,
+}
+
+/// <summary>To the group that runs last: unless it has committed the transaction, it never will.</summary>
 internal sealed record AbandonTransaction(TransactionId Id) : TransactionMessage(TransactionMessageKind.Abandon)
 {
     protected override void Write(WireWriter writer) => Id.Write(writer);

@@ -68,7 +68,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
                 Finish(finish, applied, outputs);
                 return StoredResult.Done(at.Slot, default);
             case AbandonTransaction abandon:
-                return StoredResult.Done(at.Slot, new[] { TryAbandon(abandon.Id, entry.Holder, outputs) ? (byte)0 : (byte)1 });
+                return StoredResult.Done(at.Slot, new[] { (byte)Abandon(abandon.Id, entry.Holder, outputs) });
             case PreparePart part when part.Id.Coordinator == applier.Description.Group.Value:
                 return StoredResult.Aborted(at.Slot, "two of its parts belong to one group");
             case PreparePart part when Table.HasSeen(part.Id):
@@ -209,20 +209,23 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         return StoredResult.Done(at.Slot, effects.Values);
     }
 
-    /// <summary>Makes sure that this group never commits a transaction. False if it has.</summary>
-    private bool TryAbandon(TransactionId id, Holder holder, ApplyOutputs outputs)
+    /// <summary>Makes sure that this group never commits a transaction, unless it has.</summary>
+    private Fate Abandon(TransactionId id, Holder holder, ApplyOutputs outputs)
     {
         // A caller may have named one group twice, and the coordinator's undecided record is no commit.
         if (Table.Find(id) is { Effects: null or { Changes.IsEmpty: true } })
         {
-            return false;
+            return Fate.Committed;
         }
 
         if (!id.IsAttempt)
         {
+            bool wasOver = Table.Tombstones.Contains(id);
             Table.Tombstones.Add(id);
+            return wasOver ? Fate.Aborted : Fate.NeverRan;
         }
-        else if (Table.Waiters.FirstOrDefault(waiter => waiter.Attempt == id) is { } was)
+
+        if (Table.Waiters.FirstOrDefault(waiter => waiter.Attempt == id) is { } was)
         {
             Table.Remove(was);
             bool fits = Table.TryAdd(new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, CommitPlan.Strip(was.Arguments.Span).ToArray()));
@@ -235,7 +238,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             Table.Tombstones.Learn(id with { Slot = id.Slot + 1 });
         }
 
-        return true;
+        return Fate.Aborted;
     }
 
     private bool Forget(TransactionId id)

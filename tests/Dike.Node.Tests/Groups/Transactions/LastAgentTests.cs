@@ -79,6 +79,18 @@ public sealed class LastAgentTests : FastWorld
     }
 
     [Fact]
+    public void Transact_TheRejectionOfTheLastAgentIsLostWithTheLeader_AbortsInsteadOfRunningItsDelegatesAgain()
+    {
+        Call call = Client.Send(Step(Ledger.Append, "1a", 7), Step(Ledger.RejectThen, "2a", 7));
+        Delegate(call, delivers: true);
+
+        RestartFromSnapshots("1");
+
+        AssertEndsWith([], "1a");
+        Assert.Equal((CallStatus.Aborted, 1), (World.Call(call).Status, World.Of("2").Delegates.Count));
+    }
+
+    [Fact]
     public void Transact_TheLastAgentWaitsInADeadlock_RestartsInOrder()
     {
         Call first = Append(1, "1a", "2a", "3a");
