@@ -9,9 +9,11 @@ namespace Dike.Client;
 /// </summary>
 internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? options) : IDikeTransaction
 {
+    private const int UsualCommandBytes = 80;
+
     private readonly List<KeyedRequest> _commands = [];
     private readonly List<RingRoute> _layout = [];
-    private readonly Dictionary<KeyedRequest, Action<byte[]>> _results = new(ReferenceEqualityComparer.Instance);
+    private Dictionary<KeyedRequest, Action<byte[]>>? _results;
     private bool _isClosed;
 
     /// <summary>Whether a command was begun after the delegate had returned.</summary>
@@ -26,7 +28,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 
         // Its arguments may throw before the command is added.
         HasLateCommand |= _isClosed;
-        var own = new DikeCallOptions
+        DikeCallOptions? own = options is null && ring is null ? null : new DikeCallOptions
         {
             Timeout = options?.Timeout,
             MaxWait = options?.MaxWait,
@@ -53,6 +55,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     {
         KeyedRequest command = _commands[^1];
         var result = new TransactionResult<T>();
+        _results ??= new(ReferenceEqualityComparer.Instance);
         _results.Add(command, value => result.Set(KeyChannel.DecodeValue(command.Method, value, decode)));
         return result;
     }
@@ -69,16 +72,14 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
 
         // All transactions take the groups in the order of their numbers, so none can wait for one that waits for it.
-        var byGroup = new SortedDictionary<int, List<KeyedRequest>>();
+        List<Part> byGroup = new(2);
         foreach (KeyedRequest command in _commands)
         {
             RingRoute ring = shell.Ring(command.Ring) is { } known && known.Machine == command.Machine
                 ? known
                 : await RingChannel.RingAsync(shell, command, cancellationToken).ConfigureAwait(false);
             _layout.Add(ring);
-            int group = ring.Partitions[ring.PartitionOf(command.Key)].Group;
-            byGroup.TryAdd(group, []);
-            byGroup[group].Add(command);
+            AddInOrder(byGroup, ring.Partitions[ring.PartitionOf(command.Key)].Group, command);
         }
 
         if (byGroup.Count == 0)
@@ -89,7 +90,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         (Frame answer, Part[] sent) = _commands[0].Extras is { } extras
             ? await SendOnceAsync([.. byGroup], extras, cancellationToken).ConfigureAwait(false)
             : (await shell.CallAsync(RequestOf([.. byGroup]), cancellationToken).ConfigureAwait(false), [.. byGroup]);
-        if (_results.Count > 0)
+        if (_results is not null)
         {
             SetResults(sent.SelectMany(part => part.Value), ((CallResult)answer).Value.Span);
         }
@@ -172,19 +173,42 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         foreach (KeyedRequest command in sent)
         {
             byte[] value = reader.Bytes(int.MaxValue);
-            _results.GetValueOrDefault(command)?.Invoke(value);
+            _results!.GetValueOrDefault(command)?.Invoke(value);
         }
     }
 
-    private static TransactionPart PartOf(List<KeyedRequest> commands, Func<KeyedRequest, TransactionStep> stepOf) =>
-        new(new GroupAddress(commands[0].Ring, commands[0].Machine, commands[0].Key), [.. commands.Select(stepOf)]);
+    private static void AddInOrder(List<Part> parts, int group, KeyedRequest command)
+    {
+        int index = 0;
+        while (index < parts.Count && parts[index].Key < group)
+        {
+            index++;
+        }
+
+        if (index == parts.Count || parts[index].Key > group)
+        {
+            parts.Insert(index, new Part(group, new(1)));
+        }
+
+        parts[index].Value.Add(command);
+    }
 
     private ReadOnlyMemory<byte> Encode(Part[] parts, Func<KeyedRequest, TransactionStep> stepOf)
     {
-        var output = new ArrayBufferWriter<byte>();
+        var output = new ArrayBufferWriter<byte>(UsualCommandBytes * _commands.Count);
         var writer = new WireWriter(output);
-        writer.Byte((byte)(_results.Count > 0 ? TransactionMessageKind.BeginWithValues : TransactionMessageKind.Begin));
-        TransactionPart.WriteAll(writer, [.. parts.Select(part => PartOf(part.Value, stepOf))]);
+        writer.Byte((byte)(_results is not null ? TransactionMessageKind.BeginWithValues : TransactionMessageKind.Begin));
+        writer.Int32(parts.Length);
+        foreach ((_, List<KeyedRequest> commands) in parts)
+        {
+            new GroupAddress(commands[0].Ring, commands[0].Machine, commands[0].Key).Write(writer);
+            writer.Int32(commands.Count);
+            foreach (KeyedRequest command in commands)
+            {
+                stepOf(command).Write(writer);
+            }
+        }
+
         return output.WrittenMemory;
     }
 

@@ -50,19 +50,24 @@ internal sealed record TransactionStep(uint Method, string Key, ReadOnlyMemory<b
         writer.Int32(steps.Length);
         foreach (TransactionStep step in steps)
         {
-            writer.UInt32(step.Method);
-            writer.String(step.Key);
-            writer.Bytes(step.Arguments.Span);
+            step.Write(writer);
         }
     }
 
+    public void Write(WireWriter writer)
+    {
+        writer.UInt32(Method);
+        writer.String(Key);
+        writer.Bytes(Arguments.Span);
+    }
+
     /// <exception cref="InvalidFrameException">There is none, or one is no command for a key.</exception>
-    public static ImmutableArray<TransactionStep> ReadAll(ref WireReader reader)
+    public static ImmutableArray<TransactionStep> ReadAll(ref WireReader reader, string likelyKey = "")
     {
         var steps = new TransactionStep[reader.Count(3 * sizeof(uint), MaxCount)];
         for (int index = 0; index < steps.Length; index++)
         {
-            steps[index] = new TransactionStep(reader.UInt32(), reader.String(KeyRing.MaxKeyBytes), reader.Bytes(int.MaxValue));
+            steps[index] = new TransactionStep(reader.UInt32(), reader.String(KeyRing.MaxKeyBytes, likelyKey), reader.Bytes(int.MaxValue));
             if ((steps[index].Method == TransactionPart.Tag ? "it is a transaction itself" : KeyRing.Invalid(steps[index].Key)) is { } wrong)
             {
                 throw new InvalidFrameException($"command {index} of a part: {wrong}");
@@ -125,7 +130,8 @@ internal sealed record TransactionPart(GroupAddress Address, ImmutableArray<Tran
         var parts = new TransactionPart[reader.Count(4 * sizeof(uint), TransactionStep.MaxCount)];
         for (int index = 0; index < parts.Length; index++)
         {
-            parts[index] = new TransactionPart(GroupAddress.Read(ref reader), TransactionStep.ReadAll(ref reader));
+            var address = GroupAddress.Read(ref reader);
+            parts[index] = new TransactionPart(address, TransactionStep.ReadAll(ref reader, address.Key));
         }
 
         return ImmutableCollectionsMarshal.AsImmutableArray(parts);

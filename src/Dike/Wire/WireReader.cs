@@ -41,6 +41,9 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
 
     public string String(int maxBytes) => Take(Length(maxBytes)) is { IsEmpty: false } bytes ? TextOf(bytes) : "";
 
+    /// <summary>A string that is likely to equal another, which saves making it.</summary>
+    public string String(int maxBytes, string likely) => Take(Length(maxBytes)) is var bytes && Ascii.Equals(bytes, likely) ? likely : TextOf(bytes);
+
     /// <summary>A name that is likely to be the last one again, which saves making it.</summary>
     public string Name(ref string last)
     {

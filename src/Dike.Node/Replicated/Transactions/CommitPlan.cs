@@ -12,7 +12,7 @@ namespace Dike.Node.Replicated;
 internal abstract record CommitPlan(TransactionMessageKind Kind)
 {
     private const int Head = sizeof(byte) + sizeof(int);
-    private const int UsualBytes = 64;
+    private const int UsualBytes = 48;
 
     public static bool IsKind(byte kind) => (TransactionMessageKind)kind is TransactionMessageKind.Voted or TransactionMessageKind.Delegated;
 

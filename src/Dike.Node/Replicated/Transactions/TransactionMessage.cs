@@ -24,7 +24,7 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
         Kind is TransactionMessageKind.Commit or TransactionMessageKind.CommitWithValues || this is BeginTransaction { Plan: GatheredVotes };
 
     /// <summary>The buffer that <see cref="Encode"/> starts with.</summary>
-    protected virtual int UsualBytes => 256;
+    protected virtual int UsualBytes => 160;
 
     /// <exception cref="InvalidFrameException">The bytes are no such message.</exception>
     public static TransactionMessage Decode(ReadOnlySpan<byte> bytes)

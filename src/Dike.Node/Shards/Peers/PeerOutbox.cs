@@ -12,6 +12,8 @@ internal sealed class PeerOutbox(int targetFrameBytes)
     private readonly GatheredEnvelopes _ordinary = new(FrameKind.PeerMessages);
     private readonly GatheredEnvelopes _bulk = new(FrameKind.BulkMessages);
     private IPeerLink? _link;
+    private Frame? _frame;
+    private Action<WireWriter>? _writeFrame;
 
     // As of the first entries since the last frame left; null if there were none.
     private bool? _isBehind;
@@ -64,7 +66,11 @@ internal sealed class PeerOutbox(int targetFrameBytes)
     }
 
     /// <summary>Sends a frame whose loss its sender notices, unless the link is behind.</summary>
-    public bool TrySend(Frame frame) => _link is { IsBehind: false } && _link.Send(frame.Kind, frame.Write);
+    public bool TrySend(Frame frame)
+    {
+        _frame = frame;
+        return _link is { IsBehind: false } && _link.Send(frame.Kind, _writeFrame ??= writer => _frame.Write(writer));
+    }
 
     private void Send(GatheredEnvelopes gathered)
     {
