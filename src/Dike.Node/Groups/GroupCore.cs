@@ -427,6 +427,7 @@ internal sealed class GroupCore
     public void Tick(Moment now, GroupOutputs outputs)
     {
         Enter(now);
+        _commands.EndLinger();
         _replica.Tick(outputs.Paxos);
         Members.Tick(outputs);
         _snapshots.Tick(outputs);
@@ -455,6 +456,11 @@ internal sealed class GroupCore
     public void EndTurn(Moment now, GroupOutputs outputs, bool runsTimers)
     {
         Enter(now);
+        if (_reader.Waiting + _applier.Transactions.Waiters.Count > 0 || !Watches.IsEmpty)
+        {
+            _commands.EndLinger();
+        }
+
         _turn.End(now, outputs, runsTimers);
         _progress.EndTurn(outputs);
         _reader.ServeWatches(now, outputs);

@@ -112,6 +112,10 @@ internal sealed class CommandIntake(
         {
             Transactions.Begin(pending, begin, now, outputs);
         }
+        else if (message is FinishPart finish && Transactions.CanLinger(finish, now.MonotonicMs))
+        {
+            commands.Linger();
+        }
     }
 
     private void Observe(Call call)

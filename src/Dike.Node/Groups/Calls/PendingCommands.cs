@@ -42,6 +42,7 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
     private readonly Dictionary<CommandId, PendingCommand> _byId = [];
     private readonly List<PendingCommand> _gathered = [];
     private long _lastNumber;
+    private int _lingering;
 
     public int Count => _byId.Count;
 
@@ -109,6 +110,11 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
         _gathered.RemoveAt(_gathered.Count - 1);
     }
 
+    /// <summary>The command that was gathered last is worth no round of its own. It waits for another, or for <see cref="EndLinger"/>.</summary>
+    public void Linger() => _lingering++;
+
+    public void EndLinger() => _lingering = 0;
+
     public void Release(PendingCommand pending, CommitPlan? plan)
     {
         pending.Plan = plan;
@@ -118,11 +124,12 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
     /// <summary>What was gathered since the last call and still waits, in the order of arrival.</summary>
     public IReadOnlyList<PendingCommand> TakeGathered()
     {
-        if (_gathered.Count == 0)
+        if (_gathered.Count <= _lingering)
         {
             return [];
         }
 
+        _lingering = 0;
         _gathered.RemoveAll(static pending => pending.HasEnded);
         PendingCommand[] gathered = [.. _gathered];
         _gathered.Clear();

@@ -31,6 +31,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     private Slot _last;
     private Slot _resumedThrough;
     private long _nextLookMs;
+    private (long Previous, long Last) _partsAtMs = (-LookMs, -LookMs);
 
     public Attempts Attempts => field ??= new(applier, commands, _busy);
 
@@ -54,6 +55,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         }
 
         bool runsPart = message is BeginTransaction or PreparePart && call.Extras is not { IsClaim: true };
+        _partsAtMs = runsPart ? (_partsAtMs.Last, nowMs) : _partsAtMs;
         return runsPart && _busy.Note(message, call.CommandId, nowMs) is { } vote && isAttempt ? vote.ToResult(Slot.None) : null;
     }
 
@@ -67,6 +69,12 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
             Attempts.Begin(command, begin, now, outputs);
         }
     }
+
+    /// <summary>
+    /// Whether a commit may wait to share the next round: parts arrive often, and it changes only states, whose readers would end the wait.
+    /// </summary>
+    public bool CanLinger(FinishPart finish, long nowMs) => IsFast && nowMs >= _forgets.UrgentUntilMs && nowMs - _partsAtMs.Previous < LookMs
+        && applier.Transactions.Find(finish.Id)?.Effects is { Replies.IsEmpty: true } effects && ReferenceEquals(effects.Output, CommandOutput.None);
 
     /// <summary>Call it in every turn, before commands are proposed.</summary>
     public void Follow(in Moment now, GroupOutputs outputs)

@@ -136,6 +136,37 @@ public sealed class AttemptTests : FastWorld
         Assert.Equal(isDropped, World.Letters.Any(letter => letter.Said.Message is AbandonTransaction));
     }
 
+    [Theory]
+    [InlineData("query")]
+    [InlineData("command")]
+    [InlineData("tick")]
+    public void Finish_InABusyGroup_WaitsForWhatComesNext(string next)
+    {
+        GroupHarness group = World.Of("2");
+        TransactionId[] ids = [new(~1, 1, 1), new(~1, 2, 1)];
+        foreach (TransactionId id in ids)
+        {
+            World.Send(Client.Send(new PreparePart(id, ids[0], default, AddressOf("1a"), [Step(Ledger.Append, $"2{id.Time}", 7)]), "2"));
+        }
+
+        group.Settle();
+        Attempt finish = World.Send(Client.Send(new FinishPart(ids[0], ids[0], IsCommitted: true), "2"));
+        group.Settle();
+        Assert.False(finish.IsAnswered);
+
+        if (next == "tick")
+        {
+            group.TickAll();
+        }
+        else
+        {
+            World.Send(next == "query" ? Calls.Query(Ledger.ReadTokens, "21") : Client.Command(Ledger.Add, 1, "2z"));
+        }
+
+        group.Settle();
+        Assert.Equal(CallStatus.Done, finish.Result.Status);
+    }
+
     [Fact]
     public void Transact_BelowTheLevel_NeitherSendsNorTakesAnythingNew()
     {
