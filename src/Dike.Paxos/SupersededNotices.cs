@@ -41,10 +41,13 @@ internal sealed class SupersededNotices(Links links, Acceptor acceptor, Outbox o
     /// <summary>A message in a later configuration, or an acknowledgement of the decided stop-sign, shows that the sender knows.</summary>
     public void OnReceived(ReplicaId from, PeerMessage message)
     {
-        if (_untold.Count > 0)
+        for (int index = _untold.Count - 1; index >= 0; index--)
         {
-            _untold.RemoveAll(untold =>
-                untold.Peer == from && (message.Configuration.CompareTo(untold.Left) > 0 || (message is Accepted accepted && accepted.Decided >= _end)));
+            if (_untold[index].Peer == from
+                && (message.Configuration.CompareTo(_untold[index].Left) > 0 || (message is Accepted accepted && accepted.Decided >= _end)))
+            {
+                _untold.RemoveAt(index);
+            }
         }
     }
 

@@ -7,7 +7,7 @@ namespace Dike.Node;
 /// Who waits for one command: its first sender and the retries that joined it. All of them get the answer. Bounded, because each retry of a caller that lost
 /// patience adds one: beyond <see cref="Capacity"/> the oldest is forgotten, whose caller has asked again that many times since.
 /// </summary>
-internal sealed class TicketList
+internal class TicketList
 {
     public const int Capacity = 64;
 

@@ -30,6 +30,11 @@ internal abstract record CallRequest
 internal sealed record KeyedRequest(
     string Ring, string Machine, MethodContract Method, Consistency Consistency, string Key, ReadOnlyMemory<byte> Arguments, CommandId? UserId) : CallRequest
 {
+    // Every call allocates a request, and nearly all have none of these.
+    private Details _details = UserId is null ? Details.None : new Details(UserId);
+
+    public CommandId? UserId { get => _details.UserId; init => _details = _details with { UserId = value }; }
+
     public override FrameKind AnswerKind => FrameKind.CallResult;
 
     public override CommandId SuppliedId => UserId ?? CommandId.None;
@@ -38,10 +43,14 @@ internal sealed record KeyedRequest(
 
     public CallExtras? Extras { get; init; }
 
-    public TransactionPlan? Plan { get; init; }
+    public TransactionPlan? Plan { get => _details.Plan; init => _details = _details with { Plan = value }; }
 
     /// <summary>For a stale query, how old its answer may be; zero if there is no bound.</summary>
-    public TimeSpan MaxStaleness { get; init; }
+    public TimeSpan MaxStaleness
+    {
+        get => _details.MaxStaleness;
+        init => _details = value == MaxStaleness ? _details : _details with { MaxStaleness = value };
+    }
 
     /// <summary>What the caller was built with, to be held against what the node was; null if that is left to the node.</summary>
     public MachineSchema? Schema { get; init; }
@@ -50,7 +59,7 @@ internal sealed record KeyedRequest(
     public bool WantsLayout { get; init; }
 
     /// <summary>Null unless it is one of the queries to all partitions or replicas.</summary>
-    public Aim? Aim { get; init; }
+    public Aim? Aim { get => _details.Aim; init => _details = _details with { Aim = value }; }
 
     /// <summary>The commands that a transaction is made of; null for other calls.</summary>
     public IReadOnlyList<KeyedRequest>? Commands => Plan?.Commands;
@@ -65,6 +74,11 @@ internal sealed record KeyedRequest(
     public bool IsDelivery => CallPurposes.Of(Method.Tag, Arguments.Span) is CallPurpose.Messages or CallPurpose.Results;
 
     public TransactionStep ToStep() => new(Method.Tag, Key, Arguments);
+
+    private sealed record Details(CommandId? UserId, TransactionPlan? Plan = null, Aim? Aim = null, TimeSpan MaxStaleness = default)
+    {
+        public static Details None { get; } = new(UserId: null);
+    }
 }
 
 /// <param name="Commands">In the order in which the message has them.</param>

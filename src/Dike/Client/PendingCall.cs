@@ -41,12 +41,12 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public bool MayBeApplied { get; private set; }
 
     /// <summary>Attempts whose connection ended over a frame that this client does not accept.</summary>
-    public int UnreadableAnswers { get; set; }
+    public int UnreadableAnswers { get => _retries?.UnreadableAnswers ?? 0; set => Retry.UnreadableAnswers = value; }
 
     /// <summary>The nodes whose replica serves no call until an operator acts; null while there is none.</summary>
     public HashSet<string>? Halted { get => _retries?.Halted; set => Retry.Halted = value; }
 
-    public int SessionRestarts { get; private set; }
+    public int SessionRestarts { get => _retries?.SessionRestarts ?? 0; private set => Retry.SessionRestarts = value; }
 
     /// <summary>Where it is in flight; null while it waits.</summary>
     public NodeLink? Link { get; private set; }
@@ -59,7 +59,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public int Group { get; private set; } = -1;
 
     /// <summary>Not placed before this time.</summary>
-    public TimeSpan NotBefore { get; set; }
+    public TimeSpan NotBefore { get => _retries?.NotBefore ?? TimeSpan.Zero; set => Retry.NotBefore = value; }
 
     /// <summary>Whether a routing table ends its pause.</summary>
     public bool WaitsForRoutes { get; set; }
@@ -68,13 +68,13 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public (LinkRoutes Routes, long Tables)? Confirming { get => _retries?.Confirming; set => Retry.Confirming = value; }
 
     /// <summary>The node named as leader by the last answer, not asked since.</summary>
-    public string? Hint { get; set; }
+    public string? Hint { get => _retries?.Hint; set => Retry.Hint = value; }
 
     /// <summary>Hints followed in this round. Bounded, because two nodes may each believe that the other leads.</summary>
-    public int HopsInRound { get; set; }
+    public int HopsInRound { get => _retries?.HopsInRound ?? 0; set => Retry.HopsInRound = value; }
 
     /// <summary>Rounds through all candidates that ended without an answer.</summary>
-    public int Rounds { get; private set; }
+    public int Rounds { get => _retries?.Rounds ?? 0; private set => Retry.Rounds = value; }
 
     /// <summary>How many complete routing tables had been received when the ring was last found missing, and in how many of them it was.</summary>
     public (long Tables, int Times) Missing { get => _retries?.Missing ?? (-1, 0); set => Retry.Missing = value; }
@@ -180,5 +180,17 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         public (LinkRoutes Routes, long Tables)? Confirming { get; set; }
 
         public (long Tables, int Times)? Missing { get; set; }
+
+        public int UnreadableAnswers { get; set; }
+
+        public int SessionRestarts { get; set; }
+
+        public TimeSpan NotBefore { get; set; }
+
+        public string? Hint { get; set; }
+
+        public int HopsInRound { get; set; }
+
+        public int Rounds { get; set; }
     }
 }

@@ -7,7 +7,7 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>A command that waits on this node for a slot, or for its slot to be decided.</summary>
-internal sealed class PendingCommand(Call call, long number, long deadlineMs, ConnectionBudget? budget)
+internal sealed class PendingCommand(Call call, long number, long deadlineMs, ConnectionBudget? budget) : TicketList
 {
     public Call Call { get; } = call;
 
@@ -29,8 +29,8 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>Whether it was applied or given up: it waits no more.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>Who wants the answer: the first sender and its retries.</summary>
-    public TicketList Tickets { get; } = new();
+    /// <summary>Who wants the answer: the first sender and its retries. Inherited, to save an object per command.</summary>
+    public TicketList Tickets => this;
 }
 
 /// <summary>

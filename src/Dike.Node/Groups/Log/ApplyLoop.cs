@@ -146,7 +146,11 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             guard.Rest(outputs);
         }
 
-        CompareCheckpoints(outputs);
+        if (applier.Passed.Count > 0)
+        {
+            CompareCheckpoints(outputs);
+        }
+
         return wasRebuilt;
     }
 
@@ -332,11 +336,6 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
     private void CompareCheckpoints(GroupOutputs outputs)
     {
-        if (applier.Passed.Count == 0)
-        {
-            return;
-        }
-
         // A replica that reads a long log again passes many; the others keep no more than so many either, but those with a state hash longer.
         int old = applier.Passed.Count - DivergenceWatch.Capacity;
         foreach (Checkpoint checkpoint in applier.Passed.Where((passed, index) => index >= old || passed.StateHash is not null))

@@ -19,7 +19,7 @@ internal sealed class Laggards(int patience)
     /// <summary>A replica's message was taken in: if it asks for a part of the log, the answer is among what is to be sent, and says whether that replica lacks more.</summary>
     public void Answered(ReplicaId replica, PeerMessage message, IEnumerable<Send> sends)
     {
-        if (message is Promise or PullLog or Learn or AskRepair && sends.Any(send => send.To == replica && LacksMore(send.Message)))
+        if (message is Promise or PullLog or Learn or AskRepair && LacksMore(replica, sends))
         {
             Asked(replica);
         }
@@ -52,4 +52,7 @@ internal sealed class Laggards(int patience)
         LearnChunk chunk => !chunk.Batches.IsEmpty && chunk.Batches[^1].Last < chunk.Decided,
         _ => false,
     };
+
+    // A separate method, or every message would allocate the closure.
+    private static bool LacksMore(ReplicaId replica, IEnumerable<Send> sends) => sends.Any(send => send.To == replica && LacksMore(send.Message));
 }

@@ -24,19 +24,24 @@ internal sealed class RecentEntries(ShardSetup setup, GroupTable groups, TurnJou
     {
         foreach (GroupHost host in groups.Touched)
         {
-            if (IsLong(host))
+            if (!host.HasLongLog && IsLong(host))
             {
-                _long.TryAdd(host.Description.Group.Value, host);
+                host.HasLongLog = true;
+                _long[host.Description.Group.Value] = host;
             }
         }
 
-        if (!isTick || _isReleasing || _long.Count == 0)
+        if (isTick && !_isReleasing && _long.Count > 0)
         {
-            return;
+            PlanRelease();
         }
+    }
 
+    private void PlanRelease()
+    {
         foreach (GroupHost host in _long.Values.Where(static host => !host.IsBusy && !IsLong(host)).ToArray())
         {
+            host.HasLongLog = false;
             _long.Remove(host.Description.Group.Value);
         }
 

@@ -80,6 +80,9 @@ internal sealed class GroupHost
     /// <summary>Whether the group got an input in this turn.</summary>
     public bool IsTouched { get; set; }
 
+    /// <summary>Whether <see cref="RecentEntries"/> lists it, which saves a search in each turn.</summary>
+    public bool HasLongLog { get; set; }
+
     /// <summary>The group belongs to a table now, and tells it when it gets an input.</summary>
     public void Join(GroupTable table) => _table = table;
 

@@ -97,13 +97,11 @@ internal sealed class GroupOpener
     }
 
     /// <summary>The groups of this node in rings that the directory has learned of since the last call.</summary>
-    public IReadOnlyList<GroupHost> OpenNew(DirectoryMachine? machine, GroupTable open)
-    {
-        if (machine is null || _agent.TakeNewRings(machine) is not { Count: > 0 } rings)
-        {
-            return [];
-        }
+    public IReadOnlyList<GroupHost> OpenNew(DirectoryMachine? machine, GroupTable open) =>
+        machine is not null && _agent.TakeNewRings(machine) is { Count: > 0 } rings ? OpenRings(rings, open) : Array.Empty<GroupHost>();
 
+    private List<GroupHost> OpenRings(IEnumerable<DirectoryRing> rings, GroupTable open)
+    {
         var opened = new List<GroupHost>();
         foreach (DirectoryRing ring in rings)
         {
