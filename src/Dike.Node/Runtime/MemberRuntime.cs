@@ -96,7 +96,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             var checks = new BuildAdmission(parts);
             checks.Admit(recovered, snapshots, cancellationToken);
             disk.Start(recovered, onFailed);
-            store.Start(records, position => parts.Queue.Post(new PositionSynced(position)), error => onFailed(error, true));
+            store.Start(records, OnSynced(parts, store), error => onFailed(error, true));
             (MemberRuntime member, disk) = (Make(parts, membership, store, snapshots, disk, checks, recovered, onFailed), null);
             return member;
         }
@@ -227,6 +227,12 @@ internal sealed class MemberRuntime : IAsyncDisposable
         await _dialers.DisposeAsync().ConfigureAwait(false);
         _replies.Dispose();
     }
+
+    /// <summary>The journal's thread sends the votes itself, which saves a thread switch. It must not run handlers, or writes would wait.</summary>
+    private static Action<LogPosition> OnSynced(NodeParts parts, NodeStore store) =>
+        store is { Log: WriteAheadLog, Witness: null } && parts.Options is { ShardCount: > 0, Platform.HasThreads: true }
+            ? position => parts.Queue.PostAndWork(new PositionSynced(position))
+            : position => parts.Queue.Post(new PositionSynced(position));
 
     private static MemberRuntime Make(
         NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, NodeRecords disk, BuildAdmission checks,

@@ -16,6 +16,9 @@ internal sealed class ShardLoop
     /// <summary>From so many slots on it takes longer to apply them than to wake up the journal and to write to the sockets once more.</summary>
     private const int ManySlots = 16;
 
+    /// <summary>Turns without handlers are short, so another thread runs this many in a row before it wakes the loop's own.</summary>
+    private const int MaxBorrowedTurns = 4;
+
     private readonly Shard _shard;
     private readonly ShardQueue _queue;
     private readonly long _intervalMs;
@@ -116,16 +119,16 @@ internal sealed class ShardLoop
     /// <summary>Something was posted: works on it here, unless somebody has the shard. Who has it looks for more before the loop's thread sleeps.</summary>
     private void Work()
     {
-        if (!Monitor.TryEnter(_turn))
+        for (int left = Platform.HasThreads && _shard.ApplyShards.Count > 0 ? MaxBorrowedTurns : 1; left > 0; left--)
         {
-            return;
+            if (!Monitor.TryEnter(_turn) || !HaveShard(isStart: false, isOwn: false) || !_queue.HasInputs)
+            {
+                return;
+            }
         }
 
-        if (HaveShard(isStart: false, isOwn: false) && _queue.HasInputs)
-        {
-            // This thread has a connection to read. What came meanwhile is for the loop's own.
-            _queue.Wake();
-        }
+        // This thread has work of its own. What came meanwhile is for the loop's thread.
+        _queue.Wake();
     }
 
     /// <summary>

@@ -70,6 +70,16 @@ internal sealed class ShardQueue(int maxCalls, long maxCallBytes = ShardQueue.De
         }
     }
 
+    /// <summary>Posts an input, and runs its turn on the calling thread if the loop is free.</summary>
+    public void PostAndWork(ShardInput input)
+    {
+        PostQuietly(input);
+        if (s_watched != this)
+        {
+            Work();
+        }
+    }
+
     /// <summary>Posts an input and wakes nobody: for a thread that calls <see cref="Work"/> when it has nothing more to post.</summary>
     public void PostQuietly(ShardInput input)
     {

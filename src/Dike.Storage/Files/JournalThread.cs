@@ -23,6 +23,7 @@ internal sealed class JournalThread
 
     // Held by whoever writes, and with it all that follows.
     private readonly object _writing = new();
+    private readonly WritePace _pace;
     private long _synced;
     private long _writtenAt;
     private long _lookedForSpaceAt;
@@ -37,6 +38,7 @@ internal sealed class JournalThread
         _options = options;
         _report = report;
         _fail = fail;
+        _pace = new WritePace(options.Clock, static () => Thread.Yield());
         _synced = queue.Start;
         (_writeAll, _mark) = (WriteAll, Mark);
 
@@ -58,11 +60,12 @@ internal sealed class JournalThread
         return _ended.Task;
     }
 
-    /// <summary>Writes what is queued on the calling thread, unless somebody writes already or the disk is slow.</summary>
+    /// <summary>Writes what is queued on the calling thread, unless somebody writes already, the disk is slow or the journal is busy.</summary>
     /// <returns>Whether it did; otherwise the journal's own thread has to be woken.</returns>
     public bool TryWriteHere()
     {
-        if (!Monitor.TryEnter(_writing))
+        // The lock is reentrant, and a report may lead here while its writer still has records to write.
+        if (Monitor.IsEntered(_writing) || !Monitor.TryEnter(_writing))
         {
             return false;
         }
@@ -70,7 +73,7 @@ internal sealed class JournalThread
         bool isWritten = false;
         try
         {
-            if (!_isOver && _lastWrite <= FastWrite)
+            if (!_isOver && _lastWrite <= FastWrite && !_pace.IsBusy)
             {
                 // The journal's thread sleeps without end once everything is marked as synced and the next segment is there.
                 bool sleeps = _isMarked;
@@ -98,6 +101,7 @@ internal sealed class JournalThread
         {
             lock (_writing)
             {
+                _pace.AwaitMore();
                 Guard(_writeAll);
                 Guard(_mark);
                 patience = NextLook();
@@ -203,6 +207,7 @@ internal sealed class JournalThread
             queued = queued[count..];
             _writtenAt = _options.Clock.GetTimestamp();
             _lastWrite = _options.Clock.GetElapsedTime(begun, _writtenAt);
+            _pace.OnWrite(count);
             _synced = position;
             _isMarked = false;
             if (!_queue.IsDropping)
