@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -43,6 +44,16 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
 
     /// <summary>A string that is likely to equal another, which saves making it.</summary>
     public string String(int maxBytes, string likely) => Take(Length(maxBytes)) is var bytes && Ascii.Equals(bytes, likely) ? likely : TextOf(bytes);
+
+    /// <summary>A string. A short ASCII one is taken from <paramref name="known"/> if it is there.</summary>
+    public string String(int maxBytes, IKnownStrings? known)
+    {
+        ReadOnlySpan<byte> bytes = Take(Length(maxBytes));
+        Span<char> text = stackalloc char[64];
+        return known is not null && Ascii.ToUtf16(bytes, text, out int length) == OperationStatus.Done
+            ? known.Find(text[..length]) ?? new string(text[..length])
+            : TextOf(bytes);
+    }
 
     /// <summary>A name that is likely to be the last one again, which saves making it.</summary>
     public string Name(ref string last)

@@ -122,7 +122,7 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
     }
 
     /// <summary>What was gathered since the last call and still waits, in the order of arrival.</summary>
-    public IReadOnlyList<PendingCommand> TakeGathered()
+    public PendingCommand[] TakeGathered()
     {
         if (_gathered.Count <= _lingering)
         {

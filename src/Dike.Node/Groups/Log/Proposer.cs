@@ -57,12 +57,12 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     public IReadOnlyList<Unproposed> Propose(Moment now, GroupOutputs outputs, bool runsTimers)
     {
         _unproposed.Clear();
-        IReadOnlyList<PendingCommand> gathered = commands.TakeGathered();
+        PendingCommand[] gathered = commands.TakeGathered();
         if (replica.IsLeader)
         {
             Extend(gathered, isRestore: false, now, outputs);
-            RaiseVersion(gathered.Count > 0, now, outputs);
-            RaiseLevel(gathered.Count > 0 || (runsTimers && HasDueTimer(now)), now, outputs);
+            RaiseVersion(gathered.Length > 0, now, outputs);
+            RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueTimer(now)), now, outputs);
             ProposeSkips(now, outputs);
             if (runsTimers)
             {
@@ -163,9 +163,9 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         }
     }
 
-    private void Extend(IReadOnlyList<PendingCommand> gathered, bool isRestore, Moment now, GroupOutputs outputs)
+    private void Extend(PendingCommand[] gathered, bool isRestore, Moment now, GroupOutputs outputs)
     {
-        int version = versions.Next(applier.Version.Number, applier.Applied, gathered.Count > 0) ?? applier.Version.Number;
+        int version = versions.Next(applier.Version.Number, applier.Applied, gathered.Length > 0) ?? applier.Version.Number;
         if (Revisions.Next(gathered, version, isRestore) is { } change)
         {
             Revisions.YieldToMajority(outputs.Paxos);

@@ -207,7 +207,7 @@ internal sealed class Applier
     {
         // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
-        LogBatch decoded = BatchCodec.DecodeDecided(batch, entries);
+        LogBatch decoded = BatchCodec.DecodeDecided(batch, entries, States.Live);
         ApplyEntries(batch, decoded, through, applied, outputs);
         _runner.Leave();
         Array.Clear(entries, 0, batch.Count);

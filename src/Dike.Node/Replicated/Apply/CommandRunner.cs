@@ -35,6 +35,7 @@ internal sealed class CommandRunner
     private readonly TimerTable _timers;
     private readonly IHandlerNotes? _notes;
     private readonly MachineCallScratch _scratch;
+    private readonly ResultValues _values = new();
     private readonly UndoPoints _undo;
     private readonly TrackedState? _tracked;
 
@@ -557,7 +558,7 @@ internal sealed class CommandRunner
 
         StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot)
             : _scratch.Computation is not null ? StoredResult.Computed(slot, holder)
-            : StoredResult.Done(slot, _scratch.Result.ToArray());
+            : StoredResult.Done(slot, _values.Copy(_scratch.Result));
         return new CommandOutcome(result, tail, _scratch.Computation);
     }
 }

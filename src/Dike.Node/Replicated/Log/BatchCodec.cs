@@ -120,8 +120,9 @@ internal static class BatchCodec
 
     /// <param name="payload">The bytes.</param>
     /// <param name="room">Takes the entries, if it is long enough.</param>
+    /// <param name="keys">Keys that need not be allocated again.</param>
     /// <exception cref="InvalidFrameException">The payload is not one that this build can read; the message says what is strange.</exception>
-    public static LogBatch Decode(ReadOnlyMemory<byte> payload, LogEntry[]? room = null)
+    public static LogBatch Decode(ReadOnlyMemory<byte> payload, LogEntry[]? room = null, IKnownStrings? keys = null)
     {
         var reader = new WireReader(payload.Span);
         ushort format = reader.UInt16();
@@ -143,7 +144,7 @@ internal static class BatchCodec
             byte kind = reader.Byte();
             entries[i] = (LogEntryKind)kind switch
             {
-                LogEntryKind.Command => ReadCommand(ref reader, payload),
+                LogEntryKind.Command => ReadCommand(ref reader, payload, keys),
                 LogEntryKind.StateCheck => LogEntry.StateCheck(reader.UInt64()),
                 LogEntryKind.RaiseVersion => ReadRaiseVersion(ref reader),
                 LogEntryKind.SkipSlot => ReadSkipSlot(ref reader),
@@ -154,7 +155,7 @@ internal static class BatchCodec
                 LogEntryKind.Restore => ReadRestore(ref reader),
                 LogEntryKind.Revision when count == 1 => LogEntry.Revision(reader.Bytes(int.MaxValue)),
                 LogEntryKind.RaiseLevel => LogEntry.RaiseLevel(RecordTable.RequireKnown(reader.Int64())),
-                (LogEntryKind)IdempotencyStamp.EntryKind => ReadStamped(ref reader, payload),
+                (LogEntryKind)IdempotencyStamp.EntryKind => ReadStamped(ref reader, payload, keys),
                 _ => throw new InvalidFrameException($"entry {i} of the batch is of kind {kind}, which this build does not know"),
             };
         }
@@ -165,12 +166,12 @@ internal static class BatchCodec
 
     /// <summary>Reads a batch that is to be applied.</summary>
     /// <exception cref="GroupHaltedException">This build cannot.</exception>
-    public static LogBatch DecodeDecided(EntryBatch batch, LogEntry[] room)
+    public static LogBatch DecodeDecided(EntryBatch batch, LogEntry[] room, IKnownStrings? keys = null)
     {
         LogBatch decoded;
         try
         {
-            decoded = Decode(batch.Payload, room);
+            decoded = Decode(batch.Payload, room, keys);
         }
         catch (InvalidFrameException exception)
         {
@@ -296,13 +297,13 @@ internal static class BatchCodec
         return entry.BytesSinceDue >= 0 ? entry : throw new InvalidFrameException($"a snapshot is asked for {entry.BytesSinceDue} bytes behind the last one");
     }
 
-    private static LogEntry ReadStamped(ref WireReader reader, ReadOnlyMemory<byte> payload)
+    private static LogEntry ReadStamped(ref WireReader reader, ReadOnlyMemory<byte> payload, IKnownStrings? keys)
     {
         var stamp = IdempotencyStamp.Read(ref reader);
-        return ReadCommand(ref reader, payload) with { Stamp = stamp };
+        return ReadCommand(ref reader, payload, keys) with { Stamp = stamp };
     }
 
-    private static LogEntry ReadCommand(ref WireReader reader, ReadOnlyMemory<byte> payload)
+    private static LogEntry ReadCommand(ref WireReader reader, ReadOnlyMemory<byte> payload, IKnownStrings? keys = null)
     {
         int offset = payload.Length - reader.Remaining;
         var commandId = new CommandId(reader.Int64(), reader.UInt64(), reader.UInt64());
@@ -314,7 +315,7 @@ internal static class BatchCodec
             throw new InvalidFrameException($"command {commandId} says that it was answered (up to {answeredUpTo}) or has no session");
         }
 
-        string key = reader.String(KeyRing.MaxKeyBytes);
+        string key = reader.String(KeyRing.MaxKeyBytes, keys);
 
         // The arguments are not copied: they are a slice of the payload, and the reader starts anew behind them.
         int length = reader.Count(1);

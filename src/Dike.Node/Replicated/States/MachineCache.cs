@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>The live machines of a group, and which of them to evict next, by the clock algorithm. Owned by the <see cref="StateTable"/>.</summary>
-internal sealed class MachineCache(CacheLimits limits)
+internal sealed class MachineCache(CacheLimits limits) : IKnownStrings
 {
     /// <summary>About what a small machine, its key and its entry take.</summary>
     private const int BytesPerMachine = 160;
@@ -38,6 +39,9 @@ internal sealed class MachineCache(CacheLimits limits)
 
     /// <summary>A null reference if the key is not live. Valid until a machine is added.</summary>
     public ref KeptMachine At(string key) => ref CollectionsMarshal.GetValueRefOrNullRef(_machines, key);
+
+    string? IKnownStrings.Find(ReadOnlySpan<char> text) =>
+        _machines.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(text, out string? key, out _) ? key : null;
 
     /// <summary>In ordinal order. A key is dirty if it has had a command since its last export.</summary>
     public string[] Keys(bool onlyDirty) =>
