@@ -7,8 +7,8 @@ public sealed class AllocationTests
 {
     private const int Commands = 4_000;
 
-    // The best round takes 2,700 to 2,830 bytes, depending on the process and the machine's load.
-    private const int MaxBytes = 3_100;
+    // The best round takes about 2,550 bytes, depending on the process and the machine's load.
+    private const int MaxBytes = 2_900;
 
     [Fact]
     public async Task Command_ClientAndThreeReplicas_StaysWithinItsBytes()

@@ -97,6 +97,21 @@ public sealed class ShardQueueTests
     }
 
     [Fact]
+    public void PostAndWork_RunsATurnUnlessThisThreadIsInOne()
+    {
+        var queue = new ShardQueue(maxCalls: 1);
+        List<int> turns = [];
+        queue.Worker = () => turns.Add(queue.Take()!.Count);
+
+        queue.Watch();
+        queue.PostAndWork(new PositionSynced(new LogPosition(1)));
+        queue.Unwatch();
+        queue.PostAndWork(new PositionSynced(new LogPosition(2)));
+
+        Assert.Equal([2], turns);
+    }
+
+    [Fact]
     public void Take_Ended_NullAndNothingEnters()
     {
         var queue = new ShardQueue(maxCalls: 1);

@@ -31,6 +31,9 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
     /// <summary>The thread on which the last sync was reported.</summary>
     public Thread? Reporter { get; private set; }
 
+    /// <summary>Runs within each report of a sync.</summary>
+    public Action? OnReport { get; set; }
+
     public static WriteAheadLogOptions Options { get; } = new() { SegmentBytes = SegmentBytes, IdleMarkDelay = Timeout.InfiniteTimeSpan };
 
     public static JournalOnFaultyDisk Start(FaultyFileSystem disk, WriteAheadLogOptions? options = null)
@@ -86,6 +89,7 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
     private void OnSynced(LogPosition position)
     {
         Reporter = Thread.CurrentThread;
+        OnReport?.Invoke();
         Watcher.OnSynced(position);
     }
 }

@@ -69,6 +69,27 @@ public sealed class WriteHereTests
     }
 
     [Fact]
+    public async Task Write_WithinAReport_WaitsUntilThatHasEnded()
+    {
+        await using JournalOnFaultyDisk journal = await AtRestAsync(new FaultyFileSystem(), TimeSpan.Zero);
+        (LogPosition second, LogPosition syncedWithin) = (default, default);
+        journal.OnReport = () =>
+        {
+            journal.OnReport = null;
+            second = journal.Log.Append([Records[2]]);
+            journal.Log.Write(isHere: true);
+            syncedWithin = journal.Log.SyncedUpTo;
+        };
+
+        LogPosition first = journal.Log.Append([Records[1]]);
+        journal.Log.Write(isHere: false);
+
+        await journal.Watcher.SyncedAsync(first);
+        Assert.Equal(first, syncedWithin);
+        await journal.Watcher.SyncedAsync(second);
+    }
+
+    [Fact]
     public async Task Write_Fails_ReportsOnceAndTheJournalEnds()
     {
         FaultyFileSystem disk = new();
