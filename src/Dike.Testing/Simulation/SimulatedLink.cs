@@ -39,7 +39,13 @@ internal sealed class SimulatedLink(SimulatedNetwork network, int from, int to, 
 
         _body.ResetWrittenCount();
         writeBody(new WireWriter(_body));
-        bool isTaken = network.Send(this, kind, PeerFrames.Read(from, number, kind, _body.WrittenSpan), _body.WrittenCount);
+        ShardInput input = PeerFrames.Read(from, number, kind, _body.WrittenSpan);
+        if (input is DirectFrameReceived { Frame: Call call } direct)
+        {
+            input = direct with { Frame = call with { Arguments = network.SpoilGroupCall(call.Arguments) } };
+        }
+
+        bool isTaken = network.Send(this, kind, input, _body.WrittenCount);
         if (kind is FrameKind.PeerMessages or FrameKind.BulkMessages)
         {
             network.NodeAt(from).Reach(CrashPoint.AfterSend);

@@ -94,6 +94,9 @@ internal sealed class SimulatedNetwork
     /// <summary>Whether a slow line has half as much to carry as it takes.</summary>
     public bool IsBehind(SimulatedLink link) => _conditions[link.From, link.To].BusyUntil - _time.Now > MaxBacklogUs / 2;
 
+    /// <summary>Lets a test falsify what one group tells another, to show that the checkers notice.</summary>
+    public Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> SpoilGroupCall { get; set; } = static message => message;
+
     /// <summary>Takes a frame.</summary>
     /// <returns>False if the line is too far behind.</returns>
     public bool Send(SimulatedLink link, FrameKind kind, ShardInput input, int bytes)

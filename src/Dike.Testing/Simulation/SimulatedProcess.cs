@@ -107,7 +107,7 @@ internal sealed class SimulatedProcess : IServiceProvider
     private void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end)
     {
         Client ??= new SimulatedClient(_world, -1, new DeterministicRandom((ulong)_world.Random.NextInt64(), 0), _node);
-        Client.Begin(_world.SpoilGroupCall(request), end);
+        Client.Begin(request with { Arguments = _world.Network.SpoilGroupCall(request.Arguments) }, end);
     }
 
     private void EndRound(ApplyShard shard)

@@ -86,9 +86,6 @@ internal sealed class SimulatedWorld
 
     public TransactionWorkload Transactions { get; }
 
-    /// <summary>Lets a test falsify what one group tells another, to show that the checkers notice.</summary>
-    public Func<KeyedRequest, KeyedRequest> SpoilGroupCall { get; set; } = static request => request;
-
     public SimulatedNetwork Network { get; }
 
     public ClusterMembership Membership { get; }

@@ -70,6 +70,20 @@ public sealed class CallMigrationTests
     }
 
     [Fact]
+    public void Votes_ThatWaitForALock_GiveTheirValuesInTheNewLayout()
+    {
+        var votes = new GatheredVotes(new TransactionId(~1, 1, 1), StoredResult.Done(Slot.None, Values().AsMemory(Values().Length / 2)));
+        Apply(Command(2, new PreparePart(Foreign, Foreign, default, Address, [Step("Put", Goods)])));
+        Apply(Begin() with { Arguments = votes.Before(Begin().Arguments.Span) });
+        SwitchTo(New);
+
+        Apply(Command(3, new FinishPart(Foreign, Foreign, IsCommitted: false)));
+        Apply(LogEntry.Transaction(new ResumeWaiter(2), default));
+
+        Assert.Equal(Values(), Retry(Begin()));
+    }
+
+    [Fact]
     public void Replay_ConvertsCommands_AndNeverMisreadsTheValuesOfADecision()
     {
         (Call begin, Call dropped, byte[] gathered) = (Begin(), Command(2, Step("Expire", [])), Values());

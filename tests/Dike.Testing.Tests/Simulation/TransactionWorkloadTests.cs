@@ -34,10 +34,8 @@ public sealed class TransactionWorkloadTests
     [InlineData(false)]
     public void Run_ParticipantsAreAlwaysToldTheSameDecision_Fails(bool isCommitted)
     {
-        RunResult result = Simulator.RunSpoiled(Plan with { Faults = [] }, world => world.SpoilGroupCall = request =>
-            TransactionMessage.Decode(request.Arguments.Span) is FinishPart finish
-                ? request with { Arguments = (finish with { IsCommitted = isCommitted }).Encode() }
-                : request);
+        RunResult result = Simulator.RunSpoiled(Plan with { Faults = [] }, world => world.Network.SpoilGroupCall = message =>
+            TransactionMessage.Decode(message.Span) is FinishPart finish ? (finish with { IsCommitted = isCommitted }).Encode() : message);
 
         Assert.Contains("is not atomic", result.Failure, StringComparison.Ordinal);
     }
