@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Client;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Paxos;
