@@ -31,7 +31,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
 
     public string Name => description.Members[Index].Node;
 
-    public ulong Boot { get; private set; }
+    public ulong Boot { get; set; }
 
     public bool IsUp => _core is not null;
 

@@ -8,6 +8,23 @@ public sealed class ReplyDelegateTests
 {
     private readonly GroupHarness _harness = new(3);
 
+    /// <summary>As when a replica moves away from a node and back.</summary>
+    [Fact]
+    public void Then_ANewReplicaInTheSameProcessReplaysTheLog_RunsOnlyForNewCommands()
+    {
+        var alone = new GroupHarness(1);
+        HarnessNode node = alone.ElectLeader();
+        alone.CallAt(node, alone.NewCaller().Command(Ledger.AddThen, 1));
+        alone.RunDelegates();
+        alone.Crash(node);
+        node.Boot--;
+        alone.Start(node);
+
+        alone.CallAt(alone.ElectLeader(), alone.NewCaller().Command(Ledger.AddThen, 1));
+
+        Assert.Single(alone.Delegates);
+    }
+
     [Fact]
     public void Apply_From_StartsOnTheHolderOnlyAndAnswersAfterTheDelegate()
     {

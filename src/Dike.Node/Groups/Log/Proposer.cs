@@ -291,6 +291,11 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             }
         }
 
+        if (first != Slot.None)
+        {
+            applier.InheritedThrough = Math.Min(applier.InheritedThrough, first.Value - 1);
+        }
+
         if (_hasTimers && first != Slot.None)
         {
             _timers.Proposed(first + (_entries.Count - 1));

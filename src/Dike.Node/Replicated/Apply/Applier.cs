@@ -114,6 +114,14 @@ internal sealed class Applier
     /// <summary>The checkpoints that were passed and not taken yet.</summary>
     public List<Checkpoint> Passed { get; } = [];
 
+    /// <summary>
+    /// This replica has proposed no entry up to this slot. An earlier replica of this process may have, before the group moved away and back.
+    /// </summary>
+    public long InheritedThrough { get; set; }
+
+    /// <summary>Whether this replica runs the delegates of the entry that is being applied.</summary>
+    public bool Holds(Holder holder) => holder == _self && Applied.Value >= InheritedThrough;
+
     /// <summary>Applies one decided batch. What commands came to is added to <paramref name="applied"/>, in slot order.</summary>
     /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
     public void Apply(EntryBatch batch, List<AppliedCommand> applied, ApplyOutputs outputs) => Apply(batch, batch.Last, applied, outputs);
@@ -199,7 +207,7 @@ internal sealed class Applier
     private void MakeRunners()
     {
         _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes) { Level = () => _tables.Level };
-        _transactions = new TransactionRunner(this, _runner, _self);
+        _transactions = new TransactionRunner(this, _runner);
         _evictor = new Evictor(_type, States, Transactions);
     }
 
@@ -422,7 +430,7 @@ internal sealed class Applier
         {
             Timers.Add(timer with { Id = new TimerId(LogTime + TimeSpan.TicksPerSecond, slot, 0) });
         }
-        else if (!result.KeepsChanges && entry.Holder == _self)
+        else if (!result.KeepsChanges && Holds(entry.Holder))
         {
             string command = _type.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
             outputs.FailedTimers.Add(new FailedTimer(command, timer.Key, slot, $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}"));
@@ -440,7 +448,7 @@ internal sealed class Applier
         {
             string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
             Outbox.AddDeadLetter(item, reason);
-            outputs.FailedWork.AddRange(entry.Holder == _self ? [new($"{Contract.Name}.{Contract.Find(item.Method)?.Name}", item.Key, reason)] : []);
+            outputs.FailedWork.AddRange(Holds(entry.Holder) ? [new($"{Contract.Name}.{Contract.Find(item.Method)?.Name}", item.Key, reason)] : []);
         }
     }
 
@@ -466,7 +474,7 @@ internal sealed class Applier
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
-        bool isHolder = entry.Holder == _self;
+        bool isHolder = Holds(entry.Holder);
 
         // A waiter's session keeps its result, so a retry under its id could never succeed.
         StoredResult result = outcome.Result.AwaitsLevel && held is Waiter ? outcome.Result with { Code = "" } : outcome.Result;

@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// gone; one that finds nothing to do does nothing. Called by the <see cref="Applier"/>.
 /// </summary>
 /// <remarks>An abort leaves nothing at the coordinator: what it does not know counts as aborted (Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", 1986).</remarks>
-internal sealed class TransactionRunner(Applier applier, CommandRunner runner, Holder self)
+internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
 {
     private readonly PartRunner _parts = new(applier, runner);
 
@@ -46,7 +46,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
         StoredResult result = isAbandoned
             ? Run(entry with { Arguments = CommitPlan.Strip(entry.Arguments.Span).ToArray() }, waiter, at, applied, outputs)
             : Run(begin, entry, waiter, at, applied, outputs);
-        if (Table.Find(votes.Attempt) is null && (isAbandoned || result.Status != CallStatus.Waiting) && entry.Holder == self)
+        if (Table.Find(votes.Attempt) is null && (isAbandoned || result.Status != CallStatus.Waiting) && applier.Holds(entry.Holder))
         {
             outputs.UnusedVotes.Add(begin);
         }
@@ -152,7 +152,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
 
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        if (!_parts.TryRun(begin, at, entry.CommandId, entry.Holder == self, out TransactionEffects? effects, out StoredResult? refusal, outputs))
+        if (!_parts.TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects,
+            out StoredResult? refusal, outputs))
         {
             return refusal;
         }
@@ -187,7 +188,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
     private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Table.Tombstones.Learn(part.DecidedBelow);
-        if (!_parts.TryRun(part, at, part.CommandId, entry.Holder == self, out TransactionEffects? effects, out StoredResult? refusal, outputs))
+        if (!_parts.TryRun(part, at, part.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects,
+            out StoredResult? refusal, outputs))
         {
             // Asked again, it must not reject, and run the delegates of that, once more.
             if (!refusal.AwaitsLevel)
@@ -230,7 +232,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner, H
             Table.Remove(was);
             bool fits = Table.TryAdd(new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, CommitPlan.Strip(was.Arguments.Span).ToArray()));
             Invariant.Require(fits, $"the waiter of slot {was.Slot} has lost its place with its votes");
-            outputs.UnusedVotes.AddRange(holder == self ? [(BeginTransaction)was.Message!] : []);
+            outputs.UnusedVotes.AddRange(applier.Holds(holder) ? [(BeginTransaction)was.Message!] : []);
         }
         else
         {
