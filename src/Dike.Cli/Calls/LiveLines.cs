@@ -42,7 +42,7 @@ internal sealed class LiveLines(PublishedMachine machine)
         KeyChannel channel = machine.HasEvents
             ? machine.Open(key ?? "*")
             : throw new UsageException($"{machine.Sheet.Machine} has no events in this node's build. A machine declares them with [Publishes<T>].");
-        var feed = new FeedReader(channel.Shell, channel.RequestOf(FeedReader.Method, []), isForKey: key is not null);
+        var feed = new FeedReader(channel.Shell, channel.RequestOf(FeedReader.Method, default), isForKey: key is not null);
         await foreach (FeedPage page in feed.ReadAsync(startsNow ? await feed.GetCursorAsync(cancellationToken) : cursor, follows, cancellationToken))
         {
             var types = page.Page.Layouts.ToDictionary(type => type.Tag, type => (type.Method, Layout: LayoutOf(type.Schema, type.Method)));

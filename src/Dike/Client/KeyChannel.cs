@@ -71,11 +71,12 @@ internal sealed class KeyChannel : ICallChannel
     public bool SkipsRejectedKeys => _options?.SkipRejectedKeys == true;
 
     /// <exception cref="ArgumentException">A codec refuses a value.</exception>
-    public static byte[] EncodeArguments<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
+    public static ReadOnlyMemory<byte> EncodeArguments<TArguments>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
     {
         try
         {
-            return EncodedArguments.Of(arguments, encode, hasPackables);
+            return EncodedArguments.OfCall(arguments, encode, hasPackables);
         }
         catch (MemoryPackSerializationException e)
         {
@@ -103,7 +104,7 @@ internal sealed class KeyChannel : ICallChannel
     }
 
     /// <summary>A call with the channel's key and options. A command takes the id that the caller chose, if that is still there.</summary>
-    public KeyedRequest RequestOf(MethodContract method, byte[] arguments)
+    public KeyedRequest RequestOf(MethodContract method, ReadOnlyMemory<byte> arguments)
     {
         CommandId? userId = method.IsQuery || _nextCommandId is null ? null : (CommandId?)Interlocked.Exchange(ref _nextCommandId, null);
         return new KeyedRequest(_ring, _machine.Name, method, _options?.Consistency ?? method.Consistency, _key, arguments, userId)
@@ -144,7 +145,7 @@ internal sealed class KeyChannel : ICallChannel
     {
         ArgumentNullException.ThrowIfNull(method);
         ArgumentNullException.ThrowIfNull(encode);
-        byte[] encoded;
+        ReadOnlyMemory<byte> encoded;
         try
         {
             encoded = EncodeArguments(method, arguments, encode, _machine.HasPackables);

@@ -114,7 +114,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
 
     private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) => channel.RequestOf(method, KeyChannel.EncodeArguments(method, arguments, encode));
 
-    private KeyedRequest ListingRequest() => channel.RequestOf(Listing, []) with { Schema = null };
+    private KeyedRequest ListingRequest() => channel.RequestOf(Listing, default) with { Schema = null };
 
     private async Task CountLossAsync(Task call)
     {

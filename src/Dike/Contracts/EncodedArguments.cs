@@ -13,7 +13,17 @@ internal static class EncodedArguments
     private static ArrayBufferWriter<byte>? s_buffer;
 
     /// <summary>Writes the arguments. What a codec throws (a value it refuses, a collection beyond its limits) goes to whoever wants them written.</summary>
-    public static byte[] Of<TArguments>(TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
+    public static byte[] Of<TArguments>(TArguments arguments, Encode<TArguments> encode, bool hasPackables = true) =>
+        Write(arguments, encode, hasPackables).WrittenSpan.ToArray();
+
+    /// <summary>The same for bytes that live only as long as a call. A buffer that is too large to keep is handed over instead of copied.</summary>
+    public static ReadOnlyMemory<byte> OfCall<TArguments>(TArguments arguments, Encode<TArguments> encode, bool hasPackables)
+    {
+        ArrayBufferWriter<byte> buffer = Write(arguments, encode, hasPackables);
+        return buffer == s_buffer ? buffer.WrittenSpan.ToArray() : buffer.WrittenMemory;
+    }
+
+    private static ArrayBufferWriter<byte> Write<TArguments>(TArguments arguments, Encode<TArguments> encode, bool hasPackables)
     {
         ArrayBufferWriter<byte> buffer = s_buffer ?? new ArrayBufferWriter<byte>(256);
 
@@ -27,8 +37,7 @@ internal static class EncodedArguments
             writer.Flush();
         }
 
-        byte[] encoded = buffer.WrittenSpan.ToArray();
         s_buffer = buffer.Capacity <= MaxKeptBytes ? buffer : null;
-        return encoded;
+        return buffer;
     }
 }

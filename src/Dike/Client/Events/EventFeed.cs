@@ -7,7 +7,7 @@ namespace Dike.Client;
 internal sealed class EventFeed<TClient>(KeyChannel channel, ClientContract<TClient> contract, bool isForKey) : IDikeEventFeed<TClient>
     where TClient : class
 {
-    private readonly FeedReader _reader = new(channel.Shell, channel.RequestOf(FeedReader.Method, []), isForKey);
+    private readonly FeedReader _reader = new(channel.Shell, channel.RequestOf(FeedReader.Method, default), isForKey);
     private readonly EventDecoder _decoder = EventDecoder.Of(contract.Machine);
 
     public IAsyncEnumerable<DikeEvent> ReadAsync(string? cursor, CancellationToken cancellationToken) =>
