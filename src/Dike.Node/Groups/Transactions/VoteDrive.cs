@@ -116,8 +116,8 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
 
         Invariant.Require(_fate != Fate.Committed, $"the transaction {id} aborts, and its last agent has committed");
 
-        // A logged abort most likely comes from the Abandon that has ended a deadlock.
-        bool restarts = _fate == Fate.NeverRan && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
+        // The last agent has ended a deadlock. An abort by another group may stand for a rejection whose delegates have run.
+        bool restarts = _fate == Fate.NeverRan && PartAt(_votes) == Agent && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
         return restarts ? new RestartTransaction(id) : new DecideTransaction(id, _refusal);
     }
 

@@ -91,6 +91,22 @@ public sealed class LastAgentTests : FastWorld
     }
 
     [Fact]
+    public void Transact_TheRejectionOfAnotherGroupIsLostWithTheLeader_AbortsInsteadOfRunningItsDelegatesAgain()
+    {
+        Call call = Client.Send(Step(Ledger.Append, "1a", 7), Step(Ledger.Append, "2a", 7), Step(Ledger.RejectThen, "3a", 7));
+        World.Holds = _ => true;
+        World.Send(call);
+        AwaitLetter(letter => letter.Call.Key == "2a").End(new BusyVote(2, IsHot: true).ToResult(default));
+        World.Holds = letter => !letter.Said.Id.IsAttempt && letter.Attempts.Count > 0;
+        World.RunUntil(() => World.Of("3").Delegates.Count > 0);
+
+        RestartFromSnapshots("1");
+
+        AssertEndsWith([], "1a", "2a");
+        Assert.Equal((CallStatus.Aborted, 1), (World.Call(call).Status, World.Of("3").Delegates.Count));
+    }
+
+    [Fact]
     public void Transact_TheLastAgentWaitsInADeadlock_RestartsInOrder()
     {
         Call first = Append(1, "1a", "2a", "3a");
