@@ -201,8 +201,9 @@ internal sealed class CommandIntake(
     }
 
     /// <summary>What fills the limits may be waiting for just this.</summary>
-    private bool FreesKeys(TransactionMessage? message) =>
-        message is FinishPart finish ? applier.Transactions.Find(finish.Id) is not null : message is AbandonTransaction && !applier.Transactions.IsIdle;
+    private bool FreesKeys(TransactionMessage? message) => message is FinishPart finish
+        ? applier.Transactions.Find(finish.Id) is not null
+        : message is AbandonTransaction && !applier.Transactions.IsIdle;
 
     private string? FindUnable(Call call) => CallCheck.CommandsOf(call)
         .SelectMany(command => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span)))

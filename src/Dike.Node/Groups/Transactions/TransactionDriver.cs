@@ -120,14 +120,16 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         return Propose(readsQueue && _resumedThrough <= _seen ? LockQueue.Next(table, Math.Max(applier.LogTime, now.UtcTicks)) : null, now, outputs);
     }
 
-    /// <summary>One of <see cref="GroupOutputs.Calls"/> has ended. It may be that of an earlier epoch: a vote holds until the decision, whoever has asked for it.</summary>
+    /// <summary>One of <see cref="GroupOutputs.Calls"/> has ended, perhaps of an earlier term: a vote holds until the decision.</summary>
     /// <param name="call">The call.</param>
     /// <param name="result">What the other group has said, or Aborted with the reason why it has not.</param>
     /// <param name="nowMs">The time.</param>
     /// <param name="outputs">What is to be done.</param>
     public void Answered(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
-        Invariant.Require(result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status), $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
+        Invariant.Require(
+            result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status),
+            $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
         if (call is { Id.IsAttempt: true, Message: PreparePart })
         {
             Attempts.Answered(call, result, replica.IsLeader && !replica.IsTransferring, nowMs, outputs);

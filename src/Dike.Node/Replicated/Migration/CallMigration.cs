@@ -209,7 +209,8 @@ internal sealed class CallMigration
     private TransactionStep ConvertVotes(TransactionStep call)
     {
         if (call.Method != TransactionPart.Tag
-            || TransactionMessage.Decode(call.Arguments.Span) is not BeginTransaction { Plan: GatheredVotes { Result.Status: CallStatus.Done } votes } begin)
+            || TransactionMessage.Decode(call.Arguments.Span) is not BeginTransaction begin
+            || begin.Plan is not GatheredVotes { Result.Status: CallStatus.Done } votes)
         {
             return call;
         }

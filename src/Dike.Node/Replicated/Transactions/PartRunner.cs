@@ -8,8 +8,8 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// Runs the commands of one part of a transaction on copies of their keys, each on what the one before has left, and gathers all that they do. Nothing of the group changes. Owned by the
-/// <see cref="TransactionRunner"/>; empty between parts.
+/// Runs the commands of one part of a transaction on copies of their keys, each on what the one before has left, and gathers all that they do.
+/// Nothing of the group changes. Owned by the <see cref="TransactionRunner"/>; empty between parts.
 /// </summary>
 /// <param name="applier">The group's state.</param>
 /// <param name="runner">Runs handlers.</param>
@@ -117,7 +117,8 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
 
         if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)
         {
-            return StoredResult.Failed(_at.Slot, new NotSupportedException("Its reply is deferred or computed by a delegate, and in a transaction nobody waits for one. Send it by itself."));
+            return StoredResult.Failed(_at.Slot, new NotSupportedException(
+                "Its reply is deferred or computed by a delegate, and in a transaction nobody waits for one. Send it by itself."));
         }
 
         _replies.AddRange(replies);

@@ -10,7 +10,7 @@ internal readonly record struct TransactionId(int Group, long Time, long Slot) :
 {
     public const int Bytes = sizeof(int) + (2 * sizeof(long));
 
-    /// <summary>Whether a leader has named it without an entry. It then has that leader's applied slot, and a time that is unique in its term.</summary>
+    /// <summary>Whether a leader has named it without an entry. It has the applied slot, and a time that is unique in the term.</summary>
     public bool IsAttempt => Group < 0;
 
     public int Coordinator => IsAttempt ? ~Group : Group;

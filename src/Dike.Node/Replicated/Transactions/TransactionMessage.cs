@@ -40,7 +40,8 @@ internal abstract record TransactionMessage(TransactionMessageKind Kind)
                 ? new BeginTransaction(parts) { Kind = (TransactionMessageKind)kind, Layout = layout, Plan = plan }
                 : throw new InvalidFrameException("a transaction has no part"),
             TransactionMessageKind.Prepare or TransactionMessageKind.PrepareWithValues
-                or TransactionMessageKind.Commit or TransactionMessageKind.CommitWithValues => PreparePart.Read((TransactionMessageKind)kind, ref reader),
+                or TransactionMessageKind.Commit or TransactionMessageKind.CommitWithValues =>
+                PreparePart.Read((TransactionMessageKind)kind, ref reader),
             TransactionMessageKind.Finish => new FinishPart(TransactionId.Read(ref reader), TransactionId.Read(ref reader), reader.Bool()),
             TransactionMessageKind.Ask => new AskCoordinator(TransactionId.Read(ref reader)),
             TransactionMessageKind.Decide => new DecideTransaction(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader)),

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dike.Client;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;

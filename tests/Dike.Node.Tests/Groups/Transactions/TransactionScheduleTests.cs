@@ -5,7 +5,7 @@ namespace Dike.Node.Tests.Groups.Transactions;
 
 public sealed class TransactionScheduleTests
 {
-    /// <summary>A failure names its seed; one schedule alone: <c>new TransactionSchedule(seed, level).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
+    /// <summary>A failure names its seed, for <c>new TransactionSchedule(seed, level).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
     [Theory]
     [InlineData(0, "Prepare", "Ask")]
     [InlineData(FeatureLevels.FastTransactions, "Prepare of attempts", "Abandon of attempts", "Commit", "Abandon")]
