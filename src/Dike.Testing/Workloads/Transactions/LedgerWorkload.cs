@@ -62,7 +62,7 @@ internal sealed class LedgerWorkload(int seed) : Workload(seed)
     protected override async Task OperateAsync(SimulationContext run)
     {
         VirtualCluster cluster = run.Cluster;
-        while (cluster.Rings.Length < cluster.Settings.StateMachines.Names.Count())
+        while (cluster.Rings.Length < cluster.Settings.StateMachines.Names.Count)
         {
             await PauseAsync(run, 100).ConfigureAwait(true);
         }
