@@ -30,14 +30,14 @@ public sealed class TransactionWorkloadTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Run_ParticipantsAreAlwaysToldTheSameDecision_Fails(bool isCommitted)
+    [InlineData(true, "took effect 2 times")]
+    [InlineData(false, "is not atomic")]
+    public void Run_ParticipantsAreAlwaysToldTheSameDecision_Fails(bool isCommitted, string finding)
     {
         RunResult result = Simulator.RunSpoiled(Plan with { Faults = [] }, world => world.Network.SpoilGroupCall = message =>
             TransactionMessage.Decode(message.Span) is FinishPart finish ? (finish with { IsCommitted = isCommitted }).Encode() : message);
 
-        Assert.Contains("is not atomic", result.Failure, StringComparison.Ordinal);
+        Assert.Contains(finding, result.Failure, StringComparison.Ordinal);
     }
 
     [Fact]
