@@ -4,12 +4,16 @@ using Dike.Testing.Measures;
 using Dike.Testing.Simulation;
 
 Terminal terminal = Terminal.OfProcess();
+
+// --help lists them in this order: everyday use, operations, repairs, simulation.
 ICliVerb[] verbs =
 [
-    new SimulateCommand(terminal, Simulator.Run, MeasureRun.Run, Environment.CurrentDirectory), new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
-    new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal), new CertsCommand(terminal),
-    new BackupCommand(terminal), new TransactionsCommand(terminal), new CallCommand(terminal), new DevCommand(terminal),
-    new OutboxCommand(terminal), new ConsumersCommand(terminal), new WatchCommand(terminal), new EventsCommand(terminal),
+    new DevCommand(terminal), new CallCommand(terminal),
+    new WatchCommand(terminal), new EventsCommand(terminal), new StatusCommand(terminal),
+    new BackupCommand(terminal), new OutboxCommand(terminal), new ConsumersCommand(terminal), new TransactionsCommand(terminal),
+    new ContractCommand(terminal), new CertsCommand(terminal),
     .. new ClusterCommands(terminal).Verbs,
+    new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal), new RecoverCommand(terminal),
+    new SimulateCommand(terminal, Simulator.Run, MeasureRun.Run, Environment.CurrentDirectory),
 ];
 return await new CommandLine(terminal, verbs).RunAsync(args);
