@@ -35,11 +35,11 @@ internal sealed class TcpConnection : IConnection
     private TcpConnection(Socket socket, TransportLimits limits, string remoteAddress)
     {
         WireFormat.Require(limits.MaxFrameBytes is >= FrameHeader.MinMaxFrameBytes and <= FrameHeader.MaxMaxFrameBytes);
-        socket.NoDelay = true;
+        Tune(socket, SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
         KeepAlive(socket);
         if (limits.SendBufferBytes is { } bytes)
         {
-            socket.SendBufferSize = bytes;
+            Tune(socket, SocketOptionLevel.Socket, SocketOptionName.SendBuffer, bytes);
         }
 
         _socket = socket;
@@ -202,10 +202,22 @@ internal sealed class TcpConnection : IConnection
     /// </summary>
     private static void KeepAlive(Socket socket)
     {
-        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 5);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 2);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
+        Tune(socket, SocketOptionLevel.Socket, SocketOptionName.KeepAlive, 1);
+        Tune(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 5);
+        Tune(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 2);
+        Tune(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, 3);
+    }
+
+    private static void Tune(Socket socket, SocketOptionLevel level, SocketOptionName option, int value)
+    {
+        try
+        {
+            socket.SetSocketOption(level, option, value);
+        }
+        catch (SocketException)
+        {
+            // Some systems lack an option, and the connection works without it. A broken socket fails its first read.
+        }
     }
 
     private void Cut(string reason)

@@ -23,6 +23,30 @@ public sealed class TcpConnectionTests
     }
 
     [Fact]
+    public async Task FromAccepted_SocketRefusesTcpOptions_CarriesFrames()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs an abstract Unix socket, which refuses every TCP option.");
+        var address = new UnixDomainSocketEndPoint($"\0dike-test-{Environment.ProcessId}");
+        using var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var raw = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        listener.Bind(address);
+        listener.Listen();
+        await raw.ConnectAsync(address);
+        using Socket accepted = await listener.AcceptAsync();
+        var receiver = new RecordingReceiver();
+
+        await using TcpConnection connection = TcpConnection.FromAccepted(accepted, new TransportLimits());
+        connection.Start(receiver);
+        await raw.SendAsync(OneFrame);
+
+        Assert.Equal(FrameKind.GetRoutes, (await receiver.NextAsync()).Kind);
+        Assert.True(connection.Send(FrameKind.GetRoutes, static _ => { }));
+        Assert.Equal(1, await raw.ReceiveAsync(new byte[1]).WaitAsync(Bound.Time));
+        Assert.NotEqual(0, accepted.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive));
+        Assert.Throws<SocketException>(() => accepted.NoDelay = true);
+    }
+
+    [Fact]
     public async Task OnFrame_FrameInPiecesOfOneByte_ArrivesWhole()
     {
         await using SocketPair pair = await SocketPair.OpenAsync();
