@@ -15,6 +15,7 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         options.MaxNodeMemoryBytes = maxNodeMemory ?? options.MaxNodeMemoryBytes;
         Array.ForEach(rings, options.Rings.Add);
         string partial = $"{path}.{Path.GetRandomFileName()[..8]}.partial";
+        var files = new SystemFileSystem();
         FileStream file = CreatePrivate(partial);
         BackupInfo info;
         try
@@ -25,14 +26,14 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
                 RandomAccess.FlushToDisk(file.SafeFileHandle);
             }
 
-            File.Move(partial, path, overwrite: false);
+            files.Rename(partial, path, overwrite: false);
         }
         finally
         {
             File.Delete(partial);
         }
 
-        new SystemFileSystem().SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        files.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
         return Report(info, Invariant($"is written. Transactions were held back for {info.TransactionPause.TotalMilliseconds:N0} ms"));
     }
 

@@ -48,9 +48,11 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
     public IStorageFile Open(string path, bool writable) =>
         SharingRetry.Default.Run(path, () => writable ? SystemFile.OpenForWriting(path, best) : SystemFile.OpenForReading(path));
 
-    public void Rename(string from, string to)
+    public void Rename(string from, string to) => Rename(from, to, overwrite: true);
+
+    public void Rename(string from, string to, bool overwrite)
     {
-        SharingRetry.Default.Run(to, () => File.Move(from, to, overwrite: true));
+        SharingRetry.Default.Run(to, () => File.Move(from, to, overwrite));
         if (OperatingSystem.IsWindows())
         {
             SyncRenamed(to);
@@ -77,7 +79,7 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
         }
     }
 
-    /// <summary>A name is durable on Unix only when its directory was synced; on Windows <see cref="Rename"/> syncs the file.</summary>
+    /// <summary>A name is durable on Unix only when its directory was synced; on Windows <see cref="Rename(string, string, bool)"/> syncs the file.</summary>
     public void SyncDirectory(string path)
     {
         if (!OperatingSystem.IsWindows())
