@@ -374,11 +374,20 @@ internal sealed class JournalFiles
         IStorageFile file = Files.Create(path);
         using AlignedBuffer zeros = new((int)Math.Min(FillBytes, bytes));
         zeros.Span.Clear();
-        for (long offset = 0; offset < bytes; offset += zeros.Span.Length)
+        try
         {
-            long begun = Stopwatch.GetTimestamp();
-            file.Write(zeros.Span[..(int)Math.Min(zeros.Span.Length, bytes - offset)], offset);
-            rest?.Invoke(Stopwatch.GetElapsedTime(begun));
+            for (long offset = 0; offset < bytes; offset += zeros.Span.Length)
+            {
+                long begun = Stopwatch.GetTimestamp();
+                file.Write(zeros.Span[..(int)Math.Min(zeros.Span.Length, bytes - offset)], offset);
+                rest?.Invoke(Stopwatch.GetElapsedTime(begun));
+            }
+        }
+        catch
+        {
+            // Windows cannot delete a file that is open for writing, and Unix would not free its space.
+            file.Dispose();
+            throw;
         }
 
         return file;

@@ -33,7 +33,5 @@ internal sealed class FaultyFile(FaultyFileSystem disk, string path, StrongBox<b
     /// <summary>The same file under another name: what is written under either is there under both.</summary>
     public FaultyFile Renamed(string to) => new(disk, to, content);
 
-    public void Dispose()
-    {
-    }
+    public void Dispose() => disk.Close(this);
 }

@@ -23,6 +23,7 @@ internal sealed class FaultyFileSystem : IFileSystem
     private readonly Dictionary<string, FaultyFile> _names = [];
     private readonly Dictionary<string, FaultyFile> _durableNames = [];
     private readonly HashSet<string> _locks = [];
+    private readonly HashSet<FaultyFile> _writers = [];
 
     // What happened to names since their directory was synced: a crash may keep any of it, a rename within a directory as a whole.
     private readonly List<(string Directory, Action<Dictionary<string, FaultyFile>> Change)> _unsyncedNames = [];
@@ -146,13 +147,14 @@ internal sealed class FaultyFileSystem : IFileSystem
     {
         lock (_gate)
         {
-            return _names[path].Content;
+            return _names[Path.GetFullPath(path)].Content;
         }
     }
 
     /// <summary>Replaces a file's bytes, or removes the file.</summary>
     public void Damage(string path, byte[]? bytes)
     {
+        path = Path.GetFullPath(path);
         lock (_gate)
         {
             if (bytes is null)
@@ -174,6 +176,7 @@ internal sealed class FaultyFileSystem : IFileSystem
 
     public IReadOnlyList<string> FileNames(string directory)
     {
+        directory = Path.GetFullPath(directory);
         lock (_gate)
         {
             if (Count($"list {Path.GetFileName(directory)}") is { } error)
@@ -189,16 +192,17 @@ internal sealed class FaultyFileSystem : IFileSystem
     {
         lock (_gate)
         {
-            return _names.ContainsKey(path);
+            return _names.ContainsKey(Path.GetFullPath(path));
         }
     }
 
-    public IStorageFile Create(string path) => Do($"create {Path.GetFileName(path)}", () =>
+    public IStorageFile Create(string path) => OpenWriter(Do($"create {Path.GetFileName(path)}", () =>
     {
+        path = Path.GetFullPath(path);
         var made = new FaultyFile(this, path, []);
         ChangeNames(path, names => names[path] = made);
         return made;
-    });
+    }));
 
     public IStorageFile Open(string path, bool writable)
     {
@@ -209,12 +213,14 @@ internal sealed class FaultyFileSystem : IFileSystem
                 throw writable ? error : ReadFault.At(path, 0, error);
             }
 
-            return _names.TryGetValue(path, out FaultyFile? file) ? file : throw new FileNotFoundException("No such file.", path);
+            FaultyFile file = _names.GetValueOrDefault(Path.GetFullPath(path)) ?? throw new FileNotFoundException("No such file.", path);
+            return writable ? OpenWriter(file) : file;
         }
     }
 
     public void Rename(string from, string to) => Do($"rename {Path.GetFileName(to)}", () =>
     {
+        (from, to) = (RequireClosed(from), RequireClosed(to));
         FaultyFile renamed = _names[from].Renamed(to);
         if (Path.GetDirectoryName(from) == Path.GetDirectoryName(to))
         {
@@ -235,12 +241,14 @@ internal sealed class FaultyFileSystem : IFileSystem
 
     public void Delete(string path) => Do($"delete {Path.GetFileName(path)}", () =>
     {
+        path = RequireClosed(path);
         ChangeNames(path, names => names.Remove(path));
         return true;
     });
 
     public void SyncDirectory(string path) => Do($"sync-directory {Path.GetFileName(path)}", () =>
     {
+        path = Path.GetFullPath(path);
         foreach (string gone in _durableNames.Keys.Where(name => Path.GetDirectoryName(name) == path && !_names.ContainsKey(name)).ToList())
         {
             _durableNames.Remove(gone);
@@ -302,6 +310,32 @@ internal sealed class FaultyFileSystem : IFileSystem
                 throw ReadFault.At(file.Path, offset, error);
             }
         }
+    }
+
+    internal void Close(FaultyFile file)
+    {
+        lock (_gate)
+        {
+            _writers.Remove(file);
+        }
+    }
+
+    private FaultyFile OpenWriter(FaultyFile file)
+    {
+        lock (_gate)
+        {
+            FaultyFile handle = file.Renamed(file.Path);
+            _writers.Add(handle);
+            return handle;
+        }
+    }
+
+    /// <returns>The full path.</returns>
+    private string RequireClosed(string path)
+    {
+        string full = Path.GetFullPath(path);
+        Assert.False(_writers.Any(writer => writer.Path == full), $"'{full}' is open for writing, so Windows would not rename or delete it.");
+        return full;
     }
 
     private void ChangeNames(string path, Action<Dictionary<string, FaultyFile>> change)

@@ -67,7 +67,7 @@ internal sealed class JournalOnFaultyDisk : IAsyncDisposable
         return JournalRecovery.Run(JournalFiles.Open(directory, Identity, Options.SegmentBytes), _ => { }).CutBlocks;
     }
 
-    public static string SegmentPath(int number) => $"{Place}/journal/{number:D10}.segment";
+    public static string SegmentPath(int number) => Path.GetFullPath($"{Place}/journal/{number:D10}.segment");
 
     /// <summary>Appends one record and waits until it is synced: one batch per record.</summary>
     public async Task AppendAsync(LogRecord record) => await Watcher.SyncedAsync(Log.Append([record]));

@@ -5,7 +5,7 @@ namespace Dike.Storage.Tests.Faults;
 /// <summary>A data directory is set aside as a whole or not at all, wherever the process dies meanwhile.</summary>
 public sealed class SettingAsideTests
 {
-    private const string Place = JournalOnFaultyDisk.Place;
+    private static readonly string Place = Path.GetFullPath(JournalOnFaultyDisk.Place);
 
     [Theory]
     [InlineData(false)]
@@ -27,7 +27,7 @@ public sealed class SettingAsideTests
             disk = disk.AfterCrash();
             DataDirectory.Open(Place, disk).Dispose(); // Goes on with what was begun.
 
-            Dictionary<string, string> moved = Files(disk, "/old");
+            Dictionary<string, string> moved = Files(disk, "old");
             Dictionary<string, string> kept = Files(disk, "");
             aside += moved.Count > 0 ? 1 : 0;
             Assert.True(
@@ -69,7 +69,7 @@ public sealed class SettingAsideTests
         try
         {
             using DataDirectory directory = DataDirectory.Open(Place, disk);
-            Assert.Equal($"{Place}/old", directory.SetAside("old"));
+            Assert.Equal(Path.Combine(Place, "old"), directory.SetAside("old"));
         }
         catch (IOException)
         {
@@ -92,8 +92,10 @@ public sealed class SettingAsideTests
 
     /// <summary>What lies at a place and in the directories that a data directory has, by its name there.</summary>
     private static Dictionary<string, string> Files(FaultyFileSystem disk, string below) => disk.Fingerprint()
-        .Where(file => Path.GetDirectoryName(file.Key) is { } directory && (directory == Place + below || directory == $"{Place}{below}/journal") && !file.Key.EndsWith(".new", StringComparison.Ordinal))
-        .ToDictionary(file => file.Key[(Place + below).Length..], file => file.Value);
+        .Where(file => Path.GetDirectoryName(file.Key) is { } directory
+            && (directory == Path.Combine(Place, below) || directory == Path.Combine(Place, below, "journal"))
+            && !file.Key.EndsWith(".new", StringComparison.Ordinal))
+        .ToDictionary(file => file.Key[Path.Combine(Place, below).Length..], file => file.Value);
 
     private static bool IsSame(Dictionary<string, string> expected, Dictionary<string, string> found) =>
         expected.Count == found.Count && expected.All(file => found.GetValueOrDefault(file.Key) == file.Value);

@@ -144,7 +144,7 @@ public sealed class DataDirectoryTests
         directory.WriteDocument("identity", Old);
         disk.IsFull = true;
 
-        Assert.Contains("no space for the document '/data/identity.dike'", Assert.Throws<DiskFullException>(() => directory.WriteDocument("identity", New)).Message, StringComparison.Ordinal);
+        Assert.Contains($"no space for the document '{Path.GetFullPath("/data/identity.dike")}'", Assert.Throws<DiskFullException>(() => directory.WriteDocument("identity", New)).Message, StringComparison.Ordinal);
 
         Assert.Equal(["identity.dike"], disk.FileNames("/data"));
         Assert.Equal(Old, directory.ReadDocument("identity"));
@@ -165,7 +165,7 @@ public sealed class DataDirectoryTests
             damaged[offset] ^= 4;
             disk.Damage("/data/identity.dike", damaged);
             LogDamagedException error = Assert.Throws<LogDamagedException>(() => directory.ReadDocument("identity"));
-            Assert.Contains("/data/identity.dike", error.Message, StringComparison.Ordinal);
+            Assert.Contains(Path.GetFullPath("/data/identity.dike"), error.Message, StringComparison.Ordinal);
         }
 
         Tried.Damages(intact.Length);

@@ -161,7 +161,7 @@ public sealed class JournalRefusalTests
         LogDamagedException error =
             Assert.Throws<LogDamagedException>(() => WriteAheadLog.Open(directory, identity, JournalOnFaultyDisk.Options, NullLogger.Instance));
         Assert.Equal(before, disk.Fingerprint());
-        Assert.Contains(JournalOnFaultyDisk.Place + "/journal", error.Message, StringComparison.Ordinal);
+        Assert.Contains(Path.GetFullPath(JournalOnFaultyDisk.Place + "/journal"), error.Message, StringComparison.Ordinal);
         return error;
     }
 

@@ -39,6 +39,6 @@ public sealed class ProbeFileTests
         using var file = new ProbeFile(_directory);
         _disk.Plan(operation => operation.StartsWith("write probe", StringComparison.Ordinal), FaultKind.Error);
 
-        Assert.Contains("'/data/probe'", Assert.Throws<IOException>(file.Write).Message, StringComparison.Ordinal);
+        Assert.Contains($"'{Path.GetFullPath("/data/probe")}'", Assert.Throws<IOException>(file.Write).Message, StringComparison.Ordinal);
     }
 }

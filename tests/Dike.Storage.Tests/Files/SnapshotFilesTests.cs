@@ -137,7 +137,7 @@ public sealed class SnapshotFilesTests : IDisposable
         var disk = new FaultyFileSystem();
         SnapshotFiles store = Open(disk);
         store.Save(Group, info, blocks);
-        string path = Path.Combine("/data", "snapshots", "7-00000000000000000005.snapshot");
+        string path = Path.GetFullPath("/data/snapshots/7-00000000000000000005.snapshot");
         byte[] intact = disk.BytesOf(path);
         int damages = 0;
         for (int offset = 0; offset < intact.Length; offset += offset % 4096 > 250 ? 97 : 1)
@@ -170,7 +170,7 @@ public sealed class SnapshotFilesTests : IDisposable
         var disk = new FaultyFileSystem();
         SnapshotFiles store = Open(disk);
         store.Save(Group, info, blocks);
-        disk.Damage(Path.Combine("/data", "snapshots", "7-00000000000000000006.snapshot"), disk.BytesOf(Path.Combine("/data", "snapshots", "7-00000000000000000005.snapshot")));
+        disk.Damage(Path.GetFullPath("/data/snapshots/7-00000000000000000006.snapshot"), disk.BytesOf(Path.GetFullPath("/data/snapshots/7-00000000000000000005.snapshot")));
 
         LogDamagedException refused = Assert.Throws<LogDamagedException>(() => store.Read(Group, new Slot(6), info.ContentHash, out _));
         Assert.Contains("slot 5 of group 7", refused.Message, StringComparison.Ordinal);

@@ -8,7 +8,7 @@ namespace Dike.Storage.Tests.Files;
 /// <summary>Many small snapshots share files, whatever happens to the disk while they are moved there.</summary>
 public sealed class SnapshotPackTests
 {
-    private const string Place = "/data/snapshots";
+    private static readonly string Place = Path.GetFullPath("/data/snapshots");
     private const int FewLoose = 4;
 
     [Fact]
