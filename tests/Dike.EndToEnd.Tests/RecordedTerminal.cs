@@ -23,7 +23,7 @@ internal sealed class RecordedTerminal
 
     public Terminal Terminal { get; }
 
-    public string Output => _output.ToString();
+    public string Output => _output.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
 
     public string Error => _error.ToString();
 

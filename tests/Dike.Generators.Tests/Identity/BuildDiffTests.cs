@@ -55,7 +55,7 @@ public sealed class BuildDiffTests : IDisposable
 
     private (int ExitCode, string Output) Diff(Compilation older, Compilation newer)
     {
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         var job = new ContractJob(new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), isJson: false);
         return (job.Diff(Save(older, "old.dll"), Save(newer, "new.dll")), output.ToString().TrimEnd());
     }

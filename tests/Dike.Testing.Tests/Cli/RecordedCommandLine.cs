@@ -36,7 +36,7 @@ internal sealed class RecordedCommandLine : IDisposable
     /// <summary>What <c>--figures</c> gives.</summary>
     public Func<MeasureOptions, Action<string>, Measured> Measure { get; init; } = static (_, _) => throw new MeasurementFailedException("nothing was to be measured");
 
-    public string Output => _output.ToString();
+    public string Output => _output.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
 
     public string Error => _error.ToString();
 
