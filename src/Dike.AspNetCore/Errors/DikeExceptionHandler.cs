@@ -56,8 +56,15 @@ internal sealed class DikeExceptionHandler(
             WebLog.EarlierHandler(logger);
         }
 
-        return app => next(app.Use(CatchAsync));
+        return app =>
+        {
+            app.Use(CatchAsync);
+            next(environment.IsDevelopment() ? new InsideDeveloperPage(app, (http, rest) => CatchAsync(http, rest, IsRoutine)) : app);
+        };
     }
+
+    /// <summary>Whether it is an ordinary answer to the caller, whose stack helps no developer.</summary>
+    private static bool IsRoutine(Exception error) => error is CommandRejectedException or IdempotencyHeaderException;
 
     /// <summary>Steers every request to the app's own writer or ASP.NET Core's default one, which customizes the finished body once.</summary>
     private async Task WriteAsync(ProblemDetailsContext context)
@@ -90,13 +97,16 @@ internal sealed class DikeExceptionHandler(
         }
     }
 
-    private async Task CatchAsync(HttpContext http, RequestDelegate next)
+    private Task CatchAsync(HttpContext http, RequestDelegate next) =>
+        CatchAsync(http, next, static error => error is DikeException or DikeCanceledException or IdempotencyHeaderException);
+
+    private async Task CatchAsync(HttpContext http, RequestDelegate next, Func<Exception, bool> catches)
     {
         try
         {
             await next(http).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is DikeException or DikeCanceledException or IdempotencyHeaderException)
+        catch (Exception error) when (catches(error))
         {
             if (!await TryHandleAsync(http, error, http.RequestAborted).ConfigureAwait(false))
             {
@@ -107,7 +117,7 @@ internal sealed class DikeExceptionHandler(
 
     private void Log(Exception exception, int status)
     {
-        LogLevel level = exception is CommandRejectedException or IdempotencyHeaderException ? LogLevel.Debug
+        LogLevel level = IsRoutine(exception) ? LogLevel.Debug
             : status == StatusCodes.Status500InternalServerError ? LogLevel.Error
             : LogLevel.Warning;
         string reason = PlainText.Escape(exception.Message);

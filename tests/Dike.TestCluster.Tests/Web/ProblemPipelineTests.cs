@@ -68,7 +68,31 @@ public sealed class ProblemPipelineTests
 
         using HttpResponseMessage response = await app.GetTestClient().GetAsync("/");
 
-        Assert.Equal((expected, !isDikeFirst), ((int)response.StatusCode, log.Seen.Contains(3012)));
+        Assert.Equal((expected, !isDikeFirst), ((int)response.StatusCode, log.Seen.Contains((3012, null))));
+    }
+
+    [Theory]
+    [InlineData("Development", false)]
+    [InlineData("Production", true)]
+    public async Task Rejection_LogsNoStack_ButABugDoes(string environment, bool usesHandler)
+    {
+        using var log = new EventIds();
+
+        // An empty builder adds no developer exception page.
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = environment });
+        builder.WebHost.UseTestServer();
+        builder.Logging.ClearProviders().AddProvider(log);
+        builder.Services.AddDikeProblemDetails();
+        await using WebApplication app = builder.Build();
+        (usesHandler ? app.UseExceptionHandler() : app)
+            .Run(http => http.Request.Path == "/bug" ? throw new FormatException() : http.Response.WriteAsJsonAsync(Reject()));
+        await app.StartAsync();
+
+        using HttpResponseMessage rejected = await app.GetTestClient().GetAsync("/");
+        using HttpResponseMessage failed = await app.GetTestClient().GetAsync("/bug");
+
+        Assert.Equal((422, 500), ((int)rejected.StatusCode, (int)failed.StatusCode));
+        Assert.IsType<FormatException>(Assert.Single(log.Seen, entry => entry.Error is not null).Error);
     }
 
     [Fact]
@@ -101,7 +125,7 @@ public sealed class ProblemPipelineTests
 
     private sealed class EventIds : ILoggerProvider, ILogger
     {
-        public ConcurrentQueue<int> Seen { get; } = new();
+        public ConcurrentQueue<(int Id, Exception? Error)> Seen { get; } = new();
 
         public ILogger CreateLogger(string categoryName) => this;
 
@@ -111,7 +135,7 @@ public sealed class ProblemPipelineTests
             where TState : notnull => null;
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            Seen.Enqueue(eventId.Id);
+            Seen.Enqueue((eventId.Id, exception));
 
         public void Dispose() => Seen.Clear();
     }
