@@ -68,7 +68,8 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
     [InlineData(1, "HashSet", "k", "Count", "[1,1]")]
     [InlineData(2, "key", "", "Add", "1")]
     [InlineData(2, "query Kept()", "k", "Sub")]
-    [InlineData(2, "but got 0", "k", "Add")]
+    [InlineData(2, "n: it is missing", "k", "Add")]
+    [InlineData(2, "Small, Large", "k", "Plain", "", "", "30s", "small,large", "")]
     [InlineData(2, "no option '--jsno'", "k", "Add", "--jsno")]
     [InlineData(2, "n: expected Int32", "k", "Add", "2147483648")]
     [InlineData(2, "n: expected Int32", "k", "Add", "1,5")]
@@ -104,7 +105,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
             M member {Item}.New | 2 | Byte = initial
             M type {Packed} | packable
             """).Sheets.Single();
-        var writer = new ArgumentWriter(sheet);
+        var writer = new ArgumentWriter(new(sheet));
         ContractLine put = sheet.Methods.Single();
 
         Assert.Equal([1, 7], writer.Encode(put, ["""{"old":7}"""]));
@@ -138,6 +139,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
                 Client = { Timeout = TimeSpan.FromMinutes(1) },
             };
             options.StateMachines.Add<Showcase>(machine => machine.Partitions = 1);
+            options.StateMachines.Add<Bookings>(machine => machine.Partitions = 1);
             Node = await DikeNode.StartAsync(options);
         }
 

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -92,10 +93,26 @@ internal static class ContractEmitter
             properties.Add("HasOwnSnapshot = true");
         }
 
+        if (string.Join("\n    + ", CallNotesOf(machine).Select(note => Text(note.ToLine(machine.WireName)))) is { Length: > 0 } notes)
+        {
+            properties.Add("CallNotes = " + notes);
+        }
+
         properties.AddRange(new MigrationEmitter(machine).Properties());
         properties.AddRange(machine.Migration.Fault is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
         return properties;
     }
+
+    private static IEnumerable<SchemaNote> CallNotesOf(MachineModel machine) =>
+    [
+        .. from handler in machine.Handlers
+           where handler.Parameters.Any(parameter => parameter.IsParams)
+           select new SchemaNote(SchemaNote.Params, "", handler.WireName),
+        .. from codec in machine.Codecs
+           let names = string.Join(",", codec.Parts.Where(part => part.IsOptional).Select(part => part.Member.TrimStart('@')))
+           where names.Length > 0 && !codec.IsPrivate
+           select new SchemaNote(SchemaNote.Optional, ContractLines.NameOf(codec), names),
+    ];
 
     private static string EventOf(MachineModel machine, HandlerModel declared) =>
         $"\n    global::Dike.EventContract.Of(Method_{Suffix(declared.Tag)}, "

@@ -31,6 +31,9 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
 
     /// <summary>Null unless it is a member.</summary>
     public InitialModel? Initial { get; init; }
+
+    /// <summary>Whether it is a member of an argument, and has its <see cref="Initial"/> value when a caller omits it.</summary>
+    public bool IsOptional { get; init; }
 }
 
 /// <summary>What becomes of one value that a command leaves in two places of a state, apart from what it holds.</summary>

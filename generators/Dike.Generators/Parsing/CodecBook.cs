@@ -24,6 +24,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private readonly ConstructorCalls _calls = new(compilation);
     private readonly HashSet<Entry> _deferred = [];
     private readonly HashSet<Entry> _searched = [];
+    private readonly HashSet<Entry> _inArguments = [];
 
     /// <summary>Adds a type and all it is made of. The type must be free of problems.</summary>
     public void Add(ITypeSymbol type, bool needsDelegates = false, bool isArgument = false, bool isReplaceable = false, bool isRefilledLast = false)
@@ -66,6 +67,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             }
         }
 
+        AddToArguments(_entries.Values.Where(entry => entry.IsArgument));
         return new(_entries.Values.Select(ToModel).OrderBy(codec => codec.Name, StringComparer.Ordinal));
     }
 
@@ -168,6 +170,14 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
     private bool MayGrow(ITypeSymbol? level) => level is { SpecialType: SpecialType.None, ContainingAssembly.Name: not "Dike" } && (!SymbolEqualityComparer.Default.Equals(level.ContainingAssembly, compilation.Assembly)
         || level.DeclaringSyntaxReferences.Any(part => part.GetSyntax() is TypeDeclarationSyntax declared && declared.Modifiers.Any(SyntaxKind.PartialKeyword)) || MayGrow(level.BaseType));
 
+    private void AddToArguments(IEnumerable<Entry> entries)
+    {
+        foreach (Entry entry in entries.Where(_inArguments.Add))
+        {
+            AddToArguments(entry.Reached);
+        }
+    }
+
     private void Search(Entry entry)
     {
         if (_searched.Add(entry) && entry.Shape.Form != TypeForm.Converted)
@@ -184,6 +194,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
         { Object: { } members } shape => new(codec, TypeNames.Identifier(members.Members[index].Name), index + 1, shape.Type.IsReferenceType ? AbsentMembers.ValueOf(members, index, types, _calls) : null)
         {
             Initial = AddedMembers.ValueOf(members, index, types, _calls),
+            IsOptional = _inArguments.Contains(entry) && OptionalMembers.Has(members, index, types, _calls),
             IsPrivate = !members.Members[index].IsReadable,
             Field = entry.SkipsConstructor ? ToModel(members.Members[index], ComparerSource.Default)
                 : members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types))

@@ -25,7 +25,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
         }
 
         ContractLine line = machine.Find(name);
-        byte[] arguments = new ArgumentWriter(machine.Sheet, terminal.Error).Encode(line, values);
+        byte[] arguments = new ArgumentWriter(machine.Schema, terminal.Error).Encode(line, values);
         MethodContract method = PublishedMachine.ContractOf(line);
         try
         {

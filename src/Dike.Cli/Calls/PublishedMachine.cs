@@ -1,23 +1,28 @@
 using System.Globalization;
 using Dike.Client;
 using Dike.Compatibility;
+using Dike.Migration;
 
 namespace Dike.Cli.Calls;
 
 /// <summary>The machine of a ring, known only by the contract that a node publishes.</summary>
-internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions options, ContractSheet sheet)
+internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions options, MachineSchema schema)
 {
-    public ContractSheet Sheet => sheet;
+    public MachineSchema Schema => schema;
 
-    public IEnumerable<ContractLine> Methods => sheet.Methods.Where(line => !IsEvent(line));
+    public ContractSheet Sheet => schema.Sheet;
 
-    public bool HasEvents => sheet.Methods.Any(IsEvent);
+    public IEnumerable<ContractLine> Methods => Sheet.Methods.Where(line => !IsEvent(line));
+
+    public bool HasEvents => Sheet.Methods.Any(IsEvent);
 
     public static async Task<PublishedMachine> FindAsync(IDikeClient client, DikeCallOptions options, CancellationToken cancellationToken)
     {
         // A declared ring may not exist yet. It has its machine's name, and the call waits for it.
         RoutingTable table = await client.Admin.GetRoutingTableAsync(cancellationToken);
-        string? machine = table.Rings.FirstOrDefault(ring => ring.Name == options.Ring)?.Machine;
+        RingRoute? found = Names.Find(table.Rings, ring => ring.Name, options.Ring!);
+        options = options with { Ring = found?.Name ?? options.Ring };
+        string? machine = found?.Machine;
         string rings = string.Join(", ", table.Rings.Select(ring => ring.Name).DefaultIfEmpty("none"));
         return new(client, options, ToolChannel.Of(client.Admin).Contract(machine ?? options.Ring!) ?? throw new UsageException(machine is null
             ? $"There is no ring '{options.Ring}'. The cluster has: {rings}."
@@ -38,7 +43,7 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
     {
         ContractLine[] choices = [.. Methods.Where(line => !mustBeQuery || line.Kind == LineKind.Query)];
         return Names.Find(choices, one => one.Name, name) ?? throw new UsageException(
-            $"{sheet.Machine} has no {(mustBeQuery ? "query" : "method")} '{name}'. Choose one of these:\n"
+            $"{Sheet.Machine} has no {(mustBeQuery ? "query" : "method")} '{name}'. Choose one of these:\n"
             + string.Join('\n', choices.Select(SignatureOf)));
     }
 
@@ -46,10 +51,10 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
     public KeyChannel Open(string key)
     {
         // With the text, the client refuses to send the call to a node whose build would misread it.
-        StateScope scope = sheet.Head!.Scope == "key" ? StateScope.Key : StateScope.Partition;
-        var machine = new MachineContract(sheet.Machine, scope, (int)sheet.Head.Version, (int)sheet.Head.MinVersion, "", "published")
+        StateScope scope = Sheet.Head!.Scope == "key" ? StateScope.Key : StateScope.Partition;
+        var machine = new MachineContract(Sheet.Machine, scope, (int)Sheet.Head.Version, (int)Sheet.Head.MinVersion, "", "published")
         {
-            Text = sheet.ToString(),
+            Text = Sheet.ToString(),
         };
         try
         {

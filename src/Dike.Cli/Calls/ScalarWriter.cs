@@ -11,7 +11,11 @@ namespace Dike.Cli.Calls;
 internal static class ScalarWriter
 {
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
-    private static readonly string[] Instants = ["yyyy-MM-dd", "yyyy-MM-ddTHH:mmK", "yyyy-MM-ddTHH:mm:ss.FFFFFFFK"];
+    private static readonly string[] Instants =
+    [
+        "yyyy-MM-dd", "yyyy-MM-ddTHH:mmK", "yyyy-MM-ddTHH:mm:ss.FFFFFFFK",
+        "yyyy-MM-dd H:mmK", "yyyy-MM-dd H:mm:ss.FFFFFFFK", "yyyy-MM-dd H:mm K", "yyyy-MM-dd H:mm:ss.FFFFFFF K",
+    ];
 
     /// <exception cref="FormatException">The text is no such value.</exception>
     public static byte[] Encode(string scalar, string text)
@@ -32,6 +36,19 @@ internal static class ScalarWriter
             throw new FormatException($"expected {scalar}{example}, but got {SettingText.Quote(text)}.", error);
         }
     }
+
+    /// <summary>The rest of a warning about a text that the user may mean differently, or null.</summary>
+    public static string? Warning(string scalar, string text) => scalar switch
+    {
+        "TimeSpan" => SettingText.DurationWarning(text),
+        "DateTimeOffset" when DateTime.TryParseExact(text, Instants, Invariant, DateTimeStyles.AdjustToUniversal, out DateTime time)
+            && time.Kind == DateTimeKind.Unspecified => "has no offset, so it is read as UTC. End the time with Z or an offset such as +02:00",
+        _ => null,
+    };
+
+    /// <summary>Whether two words look like one time that the shell has split.</summary>
+    public static bool IsSplitTime(string first, string second) =>
+        DateTime.TryParseExact($"{first} {second}", Instants, Invariant, DateTimeStyles.AdjustToUniversal, out _);
 
     public static byte[] Bytes<T>(T number)
         where T : IBinaryInteger<T>

@@ -20,7 +20,9 @@ internal sealed class TypeLayout
         Arguments = type.Arguments;
         Members = sheet.MembersOf(text);
         Cases = Form switch { "union" => Members, "class" => sheet.MembersOf(WireType.SubclassesOf(text)), _ => [] };
-        IsDictionary = Form is "map" or "ordered" && new TypeLayout(sheet, Arguments[0]).IsPlain;
+        IsWrapper = Form is "class" or "struct" && Cases.Count == 0
+            && Members is [{ Type: not "JsonElement" } only] && WireType.SizeOf(only.Type) is not null;
+        IsDictionary = Form is "map" or "ordered" && new TypeLayout(sheet, Arguments[0]) is { IsPlain: true } or { IsWrapper: true };
     }
 
     public string Name { get; }
@@ -40,6 +42,9 @@ internal sealed class TypeLayout
 
     /// <summary>Whether it is a JSON object with its keys as names. Other dictionaries are arrays of pairs.</summary>
     public bool IsDictionary { get; }
+
+    /// <summary>Whether its only member is a scalar, as in a typed id. That scalar can stand for it.</summary>
+    public bool IsWrapper { get; }
 
     /// <summary>Whether a value can be typed without JSON.</summary>
     public bool IsPlain => Scalar is not (null or "JsonElement");

@@ -44,7 +44,7 @@ internal sealed class NodeParts
         {
             Features = new(options.Cluster.MaxFeatureLevel),
             Contracts = options.StateMachines.Contracts + options.StateMachines.Revisions,
-            Schemas = string.Concat(options.StateMachines.Names.Select(name => options.StateMachines.Find(name)!.Contract.Schema.Text)),
+            Schemas = string.Concat(options.StateMachines.Names.Select(name => options.StateMachines.Find(name)!.Contract.Published)),
             Platform = options.Platform,
         };
         Local.Roster = files.Membership is { } known ? Read(Roster.DocumentName, () => new Roster(files.Directory, known, files.Identity)) : null;

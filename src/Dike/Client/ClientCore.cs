@@ -41,8 +41,8 @@ internal sealed class ClientCore
     public RingRoute? Ring(string name) => _routes.Ring(name);
 
     /// <summary>A machine's contract as a connected node has published it, or null.</summary>
-    public Compatibility.ContractSheet? Contract(string machine) =>
-        _links.Ready.OrderBy(link => link.Id).Select(link => link.Contracts?.Find(machine)).FirstOrDefault(sheet => sheet is not null);
+    public Migration.MachineSchema? Contract(string machine) =>
+        _links.Ready.OrderBy(link => link.Id).FirstOrDefault(link => link.Contracts?.Find(machine) is not null)?.Contracts!.SchemaOf(machine);
 
     /// <summary>Takes a call under an id that the shell has not used before. It may end before this returns.</summary>
     public void Begin(long id, CallRequest request, TimeSpan now) => _calls.Begin(id, request, now);

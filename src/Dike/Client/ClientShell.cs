@@ -126,7 +126,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     }
 
     /// <inheritdoc cref="ClientCore.Contract"/>
-    public Compatibility.ContractSheet? Contract(string machine)
+    public Migration.MachineSchema? Contract(string machine)
     {
         lock (_lock)
         {

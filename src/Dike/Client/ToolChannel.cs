@@ -24,7 +24,7 @@ internal sealed class ToolChannel(ClientShell shell, TimeProvider time)
         (admin as AdminClient)?.Tools ?? throw new ArgumentException("Use a client that Dike has made, not a substitute.", nameof(admin));
 
     /// <inheritdoc cref="ClientCore.Contract"/>
-    public Compatibility.ContractSheet? Contract(string machine) => shell.Contract(machine);
+    public Migration.MachineSchema? Contract(string machine) => shell.Contract(machine);
 
     /// <summary>Random, and never 0.</summary>
     public ulong NewId() => shell.Platform.NextId() | 1;

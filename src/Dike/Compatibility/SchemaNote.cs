@@ -40,6 +40,15 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     public const string Empty = "empty";
     public const string Unknown = "?";
 
+    /// <summary>The members of a type that a caller may omit. Only clients get this note and the next two, so no revision depends on them.</summary>
+    public const string Optional = "optional";
+
+    /// <summary>A method whose last parameter has <c>params</c>. It has no place.</summary>
+    public const string Params = "params";
+
+    /// <summary>An initial value that <see cref="Initial"/> hides, because its bytes may differ between nodes.</summary>
+    public const string Default = "default";
+
     /// <summary>The place of a custom snapshot.</summary>
     public const string Snapshot = "Export";
 

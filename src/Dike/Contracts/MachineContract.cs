@@ -114,12 +114,19 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string Notes { get; init; } = "";
 
+    /// <summary>Tells tools what callers may omit. It is never stored, and is part of no hash or revision.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public string CallNotes { get; init; } = "";
+
     /// <summary>Lists the migration steps that need no access to the machine's class.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<MigrationStep[]>? MigrationSteps { get; init; }
 
     /// <summary>This build as a client knows it.</summary>
     internal MachineSchema Schema => field ??= SchemaWith([], [], []);
+
+    /// <summary>What a node tells its clients.</summary>
+    internal string Published => Schema.Text + CallNotes + (HasPackables ? Schema.HiddenDefaults() : "");
 
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 

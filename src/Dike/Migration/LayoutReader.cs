@@ -32,6 +32,8 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
         return Of(method.Result, method.Name + "()", method.Name);
     }
 
+    public Layout UserType(string type) => OfUser(type, genericNames: null);
+
     private static LayoutForm FormOf(string word, int arguments) => (word, arguments) switch
     {
         ("class", 0) => LayoutForm.Class,

@@ -80,6 +80,12 @@ internal sealed class MachineSchema
     /// <summary>An initial value that may differ between processes, and is therefore good only for a result.</summary>
     public InitialValue? UncheckedInitialOf(string place) => InitialValue.Of(_unchecked.GetValueOrDefault(place));
 
+    /// <summary>The <see cref="SchemaNote.Default"/> notes of a build with <c>[MemoryPackable]</c> types.</summary>
+    public string HiddenDefaults() => string.Concat(
+        from pair in _initial.OrderBy(pair => pair.Key, StringComparer.Ordinal)
+        where pair.Value is not null && MayVary(pair.Key, pair.Value)
+        select new SchemaNote(SchemaNote.Default, pair.Key, InitialValue.Of(pair.Value)!.Text).ToLine(Sheet.Machine));
+
     /// <summary>MemoryPack may write padding, and all nodes of one build must have the same <see cref="Text"/>.</summary>
     private bool MayVary(string place, byte[]? value) => !(value?.Length <= sizeof(int) && InitialValue.IsBlank(value))
         && (Sheet.Find(LineKind.State, place) ?? Sheet.Find(LineKind.Member, place))?.Member.Type.Contains('{') != false;

@@ -369,6 +369,7 @@ file static class MContract
         Text = global::IM.Contract,
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
+        CallNotes = "# M optional {Item} | Price,Remark\n",
         Notes = "# M order | file\n"
             + "# M unrecorded extra | true\n"
             + "# M unrecorded flags | true\n"

@@ -13,7 +13,7 @@ public sealed class DurationArgumentTests
         ContractSheet sheet = new ContractSet("M command Wait | 00000001 | (delay: TimeSpan) | void").Sheets.Single();
         using var warnings = new StringWriter();
 
-        byte[] bytes = new ArgumentWriter(sheet, warnings).Encode(sheet.Methods.Single(), [text]);
+        byte[] bytes = new ArgumentWriter(new(sheet), warnings).Encode(sheet.Methods.Single(), [text]);
 
         Assert.Equal(ScalarWriter.Bytes(TimeSpan.FromDays(48).Ticks), bytes);
         Assert.Matches(warning, warnings.ToString());
