@@ -78,7 +78,10 @@ public sealed class LocalFeed : IAsyncLifetime
     public Task<string> DotnetAsync(string directory, int exitCode, params string[] arguments) => RunAsync("dotnet", directory, exitCode, arguments);
 
     /// <summary>Starts a program. The caller reads its output and ends it.</summary>
-    public Process Start(string program, string directory, params string[] arguments)
+    public Process Start(string program, string directory, params string[] arguments) => Start(program, directory, [], arguments);
+
+    /// <summary>The same, with more environment variables.</summary>
+    public Process Start(string program, string directory, Dictionary<string, string> variables, string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
@@ -93,20 +96,30 @@ public sealed class LocalFeed : IAsyncLifetime
             start.Environment["NUGET_PACKAGES"] = Path.Combine(_root, "restored");
         }
 
+        foreach ((string name, string value) in variables)
+        {
+            start.Environment[name] = value;
+        }
+
         return Process.Start(start)!;
     }
 
     /// <summary>Runs a program, which must end with this code.</summary>
     /// <returns>Its standard output.</returns>
-    public async Task<string> RunAsync(string program, string directory, int exitCode, params string[] arguments)
+    public Task<string> RunAsync(string program, string directory, int exitCode, params string[] arguments) =>
+        FinishAsync(Start(program, directory, arguments), exitCode);
+
+    /// <summary>The same for a program that has been started.</summary>
+    public static async Task<string> FinishAsync(Process started, int exitCode)
     {
         using var deadline = new CancellationTokenSource(Bound);
-        using Process process = Start(program, directory, arguments);
+        using Process process = started;
+        string command = string.Join(' ', [process.StartInfo.FileName, .. process.StartInfo.ArgumentList]);
         try
         {
             string[] said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(deadline.Token), process.StandardError.ReadToEndAsync(deadline.Token));
             await process.WaitForExitAsync(deadline.Token);
-            Assert.True(process.ExitCode == exitCode, $"{program} {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{said[0]}{said[1]}");
+            Assert.True(process.ExitCode == exitCode, $"{command} ended with {process.ExitCode}:\n{said[0]}{said[1]}");
             return said[0];
         }
         finally
