@@ -19,8 +19,9 @@ public sealed class DescriptorTests
     public void Rule_IsComplete(string id)
     {
         DiagnosticDescriptor rule = Descriptors.Single(descriptor => descriptor.Id == id);
-        string unshipped = File.ReadAllText(Repository.PathOf("analyzers/Dike.Analyzers/AnalyzerReleases.Unshipped.md"));
-        Assert.Contains($"{id} | {rule.Category} | {rule.DefaultSeverity} | {rule.Title}\n", unshipped, StringComparison.Ordinal);
+        string releases = string.Concat(
+            Directory.GetFiles(Repository.PathOf("analyzers/Dike.Analyzers"), "AnalyzerReleases.*.md").Select(File.ReadAllText));
+        Assert.Contains($"{id} | {rule.Category} | {rule.DefaultSeverity} | {rule.Title}\n", releases, StringComparison.Ordinal);
         Assert.True(rule.IsEnabledByDefault);
         Assert.NotEmpty(rule.Description.ToString(null));
 

@@ -43,6 +43,10 @@ public sealed class OrdinaryCodeTests
     [Theory]
     [InlineData("ILogger? x;", "DIKE0012", "reply.Logger")]
     [InlineData("IMailer? x;", "DIKE0012", "reply.Services.GetRequiredService<IMailer>()")]
+    [InlineData("[Command] public void A(IDikeClient dike) { }", "DIKE0012", "restore it as; to call another machine, send a message")]
+    [InlineData("public M(IDikeClient dike) { }", "DIKE0014", "context.Send")]
+    [InlineData("public event Action? Changed;", "DIKE0012", "context.Publish")]
+    [InlineData("Dictionary<string, System.Reflection.PropertyInfo[]> x = [];", "DIKE0012", "not data; if it is a cache, mark it [Transient]")]
     [InlineData("public M(IMailer mailer) { }", "DIKE0014", "reply.Services")]
     [InlineData("[Query] public DateTime A() => DateTime.UtcNow;", "DIKE0001", "QueryContext context")]
     [InlineData("[Query] public int A(CommandContext c) => 1;", "DIKE0013", "take a QueryContext")]
@@ -73,6 +77,20 @@ public sealed class OrdinaryCodeTests
 
         Assert.Contains(words, said.GetMessage(null), StringComparison.Ordinal);
         Assert.Equal(id, said.Id);
+    }
+
+    [Fact]
+    public async Task ClientInAHandler_PointsToMessages_AndNotIntoTheCodec()
+    {
+        using var project = new UserProject("""
+            [StateMachine] public partial class Show { [Command] public int Book(int seats) => seats; }
+            [StateMachine] public partial class M { [Command] public void A(IDikeClient dike) => _ = dike.Show("k").BookAsync(1); }
+            """);
+
+        Diagnostic[] said = [.. (await project.DiagnosticsAsync()).Where(one => one.Severity >= DiagnosticSeverity.Warning)];
+
+        Assert.All(said, one => Assert.Contains("context.Send", one.GetMessage(null), StringComparison.Ordinal));
+        Assert.Equal(["DIKE0004", "DIKE0012"], said.Where(one => one.Severity == DiagnosticSeverity.Error).Select(one => one.Id).Order());
     }
 
     [Theory]

@@ -14,7 +14,27 @@ internal static class GeneratedMembers
 {
     /// <returns>Whether the body is not to be read.</returns>
     public static bool TryJudge(BodyCollector body) =>
-        body.Member.ContainingType?.BaseType.Is("System.Text.Json.Serialization.JsonSerializerContext") == true || (body.Member is IMethodSymbol method && TryJudge(method, body));
+        body.Member.ContainingType?.BaseType.Is("System.Text.Json.Serialization.JsonSerializerContext") == true
+        || TryJudgeClient(body) || (body.Member is IMethodSymbol method && TryJudge(method, body));
+
+    /// <summary>A handler reaches Dike's generated proxies and codecs only through a client. The fault is that call, not what a codec does.</summary>
+    private static bool TryJudgeClient(BodyCollector body)
+    {
+        if (body.Member.ContainingType is not { IsFileLocal: true } type
+            || SymbolNames.FindAttribute(type, KnownNames.GeneratedCode)?.ConstructorArguments.FirstOrDefault().Value is not "Dike.Generators")
+        {
+            return false;
+        }
+
+        if (body.Member is IMethodSymbol { MethodKind: MethodKind.ExplicitInterfaceImplementation })
+        {
+            // Getting the client is the error. Some of these calls compiled in released versions.
+            CatalogueRow row = CatalogueText.Rows["T:Dike.IDikeClient"];
+            body.Add(row.Fault, Verdict.Warning, row.Advice, new Step(null, null, "the network"));
+        }
+
+        return true;
+    }
 
     private static bool TryJudge(IMethodSymbol method, BodyCollector body)
     {

@@ -18,7 +18,7 @@ internal static class RequestCalls
             return true;
         }
 
-        if (FindLoss(method, call) is { } advice)
+        if (FindLoss(method, call, body) is { } advice)
         {
             body.Add(Fault.LostRequest, Verdict.Warning, advice, new Step(method, call.Syntax));
         }
@@ -27,7 +27,7 @@ internal static class RequestCalls
         return SymbolNames.IsOfSchedule(method) && !method.IsOf(body.Engine.Compilation);
     }
 
-    private static string? FindLoss(IMethodSymbol method, IOperation call)
+    private static string? FindLoss(IMethodSymbol method, IOperation call, BodyCollector body)
     {
         bool isEvent = EventShape.IsPublish(method);
         if (!(isEvent || SymbolNames.IsSchedule(call.Type)) || !method.ContainingType.Is(KnownNames.CommandContext))
@@ -40,10 +40,19 @@ internal static class RequestCalls
             return $"{method.Name} alone does nothing, so call {(method.Name == "Start" ? "an effect" : "a command")} on its result";
         }
 
+        if (method.Name != "Send" && method.TypeArguments.FirstOrDefault() is INamedTypeSymbol target && IsAnotherMachine(target, body))
+        {
+            return $"{method.Name} throws for another machine, so pass 'this', or send a message with context.Send<{target.Name}>(key)";
+        }
+
         return method.Name != "After" && IsAlwaysRejected(call)
             ? "the rejection that follows rolls it back, so return a value that reports the failure"
             : null;
     }
+
+    /// <summary>A static helper may serve any machine.</summary>
+    private static bool IsAnotherMachine(INamedTypeSymbol target, BodyCollector body) =>
+        body.Member is { IsStatic: false, ContainingType: { } own } && !own.IsSame(target) && body.Engine.Types.IsMachine(own);
 
     /// <summary>Whether its block runs straight on to <c>return Reply.Reject(...)</c>.</summary>
     private static bool IsAlwaysRejected(IOperation call) =>

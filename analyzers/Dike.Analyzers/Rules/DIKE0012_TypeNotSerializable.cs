@@ -27,7 +27,9 @@ internal static class DIKE0012_TypeNotSerializable
         {
             ISymbol declared = member.Field.Declared;
             string where = FaultPath.Of(member.Name, member.Field.Type, inState: true, machine.Types);
-            string problem = member.Problem + ServiceAdvice.For(member.Field.Type);
+            string problem = HoldsReflection(member.Field.Type)
+                ? "reflection objects are not data; if it is a cache, mark it [Transient] and rebuild it in OnRestored"
+                : ServiceAdvice.AddTo(member.Problem!, member.Field.Type);
             ShapeEdit edit = HoldsData(member.Field.Type) ? ShapeEdit.None : ShapeEdit.MarkTransient;
             yield return Create(MachineLocation.Of(machine, declared), $"State member '{member.Name}'", machine.Type.Name, where, problem,
                 ShapeFix.Of(edit, machine, declared));
@@ -49,7 +51,8 @@ internal static class DIKE0012_TypeNotSerializable
         foreach (IEventSymbol subscribers in MachineLevels.Of(machine.Type).SelectMany(level => level.GetMembers()).OfType<IEventSymbol>()
             .Where(member => machine.Snapshots.IsEmpty && HiddenFields.HasField(member)))
         {
-            yield return Create(MachineLocation.Of(machine, subscribers), $"State member '{subscribers.Name}'", machine.Type.Name, subscribers.Name, "an event holds delegates, and they are not data");
+            yield return Create(MachineLocation.Of(machine, subscribers), $"State member '{subscribers.Name}'", machine.Type.Name, subscribers.Name,
+                "a C# event holds delegates, which are not data" + ServiceAdvice.Outbox);
         }
 
         foreach (HandlerShape handler in machine.Handlers)
@@ -69,6 +72,13 @@ internal static class DIKE0012_TypeNotSerializable
     private static bool HoldsData(ITypeSymbol type) => SequenceTypes.IsCollection(type) || type.Name == "PriorityQueue"
         || (type.IsOfFramework() && Substitutes.For(type.Name) is not null);
 
+    private static bool HoldsReflection(ITypeSymbol type) => type switch
+    {
+        IArrayTypeSymbol array => HoldsReflection(array.ElementType),
+        INamedTypeSymbol { Arity: > 0 } generic => generic.TypeArguments.Any(HoldsReflection),
+        _ => type.IsReferenceType && SymbolNames.NameOf(type.ContainingNamespace) == "System.Reflection",
+    };
+
     private static Diagnostic OfParameter(HandlerShape handler, MachineShape machine)
     {
         IParameterSymbol? parameter = handler.WireParameters.FirstOrDefault(candidate => IsAtFault(candidate.Type, handler, machine));
@@ -81,7 +91,7 @@ internal static class DIKE0012_TypeNotSerializable
                 FaultPath.Of(parameter.Name, parameter.Type, inState: false, machine.Types),
                 handler.IsEffect && ServiceAdvice.For(parameter.Type).Length > 0
                     ? handler.Detail + "; if it is a service, take an EffectContext and get it from effect.Services"
-                    : handler.Detail);
+                    : ServiceAdvice.AddTo(handler.Detail, parameter.Type));
     }
 
     private static Diagnostic Create(Location at, string what, string owner, string where, string problem, ImmutableDictionary<string, string?>? fix = null) =>

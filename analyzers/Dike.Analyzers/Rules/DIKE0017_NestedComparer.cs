@@ -13,7 +13,7 @@ internal static class DIKE0017_NestedComparer
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "Collection has a comparer that a restore cannot know",
+        "Comparer of a nested collection is lost on restore",
         "This {0} goes into the state of '{1}' with {2}, and a restored one would have another: the command will fail; use {3}",
         RuleCategory.Shape,
         DiagnosticSeverity.Warning,

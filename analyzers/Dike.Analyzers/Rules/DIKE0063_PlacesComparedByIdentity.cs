@@ -8,7 +8,7 @@ internal static class DIKE0063_PlacesComparedByIdentity
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "Two places of the state are compared by identity",
+        "State objects are compared by reference",
         "'{0}' asks whether two places of the state hold the very same object, which a restore changes: {1}; {2}",
         RuleCategory.State,
         DiagnosticSeverity.Warning,

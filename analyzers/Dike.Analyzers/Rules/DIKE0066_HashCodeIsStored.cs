@@ -19,7 +19,7 @@ internal static class DIKE0066_HashCodeIsStored
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "Hash code is kept in a member that is written",
+        "Hash code is stored in a serialized member",
         "'{0}' is written with its object, and {1}; compute the hash code each time",
         RuleCategory.State,
         DiagnosticSeverity.Error,

@@ -8,7 +8,7 @@ internal static class DIKE0073_DerivedCollectionIsStored
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "Collection of another class than the declared one is stored in the state",
+        "State holds a collection subclass",
         "'{0}' stores a collection whose class a restore does not keep: {1}; {2}",
         RuleCategory.State,
         DiagnosticSeverity.Warning,

@@ -7,12 +7,13 @@ namespace Dike.Analyzers.Rules;
 /// <summary>What to write in the place of an injected service, as the end of a message. Empty for a type that looks like data.</summary>
 internal static class ServiceAdvice
 {
+    public const string Outbox =
+        "; to call another machine, send a message with context.Send, and to notify other code, publish an event with context.Publish";
+
     private static readonly string[] Suffixes = ["Client", "Service", "Repository", "Context", "Factory", "Provider", "Sender", "Connection"];
 
-    public static string For(ITypeSymbol type) => type.Name switch
+    public static string For(ITypeSymbol type) => ForKnown(type) ?? type switch
     {
-        "ILogger" or "ILoggerFactory" => "; to log, remove it and return Reply.Done.Then(reply => reply.Logger.LogInformation(...))",
-        "TimeProvider" => "; for the time, remove it and read context.Time of a CommandContext or QueryContext parameter",
         _ when SequenceTypes.IsCollection(type) || type is { ContainingAssembly.Name: "Dike", TypeKind: TypeKind.Class } => "",
         _ when type.TypeKind == TypeKind.Interface || Array.Exists(Suffixes, suffix => type.Name.EndsWith(suffix, StringComparison.Ordinal)) =>
             $"; if it is a service, remove it and call reply.Services.GetRequiredService<{NameOf(type)}>() in Reply.Then or Reply.From, "
@@ -20,8 +21,20 @@ internal static class ServiceAdvice
         _ => "",
     };
 
+    /// <summary>Adds the advice to a problem. A concrete type would not help with a service that is known by its name.</summary>
+    public static string AddTo(string problem, ITypeSymbol type) =>
+        ForKnown(type) is { } advice ? problem.Replace(ObjectShapes.ConcreteAdvice, "") + advice : problem + For(type);
+
     public static string ForConstructorsOf(MachineShape machine) => string.Concat(
         machine.Type.InstanceConstructors.SelectMany(constructor => constructor.Parameters).Select(parameter => For(parameter.Type)).Distinct());
+
+    private static string? ForKnown(ITypeSymbol type) => type.Name switch
+    {
+        "ILogger" or "ILoggerFactory" => "; to log, remove it and return Reply.Done.Then(reply => reply.Logger.LogInformation(...))",
+        "IDikeClient" or "DikeClient" => Outbox,
+        "TimeProvider" => "; for the time, remove it and read context.Time of a CommandContext or QueryContext parameter",
+        _ => null,
+    };
 
     private static string NameOf(ITypeSymbol type) =>
         type.WithNullableAnnotation(NullableAnnotation.None).ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat);

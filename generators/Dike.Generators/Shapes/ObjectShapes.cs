@@ -10,6 +10,8 @@ namespace Dike.Generators.Shapes;
 /// </summary>
 internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol machine)
 {
+    public const string ConcreteAdvice = "; declare a concrete type";
+
     /// <summary>The header of an object holds its number of members in a byte whose highest values are taken.</summary>
     public const int MostMembers = 249;
 
@@ -28,7 +30,7 @@ internal sealed class ObjectShapes(Compilation compilation, INamedTypeSymbol mac
         {
             return TypeShape.Unsupported(type, IsOfBaseLibrary(type) && Substitutes.For(type.Name) is { } substitute
                 ? "it is abstract; use " + substitute
-                : "it is abstract, and Dike knows no class to restore it as; declare a concrete type");
+                : "it is abstract, and Dike knows no class to restore it as" + ConcreteAdvice);
         }
 
         if (type.IsValueType && SymbolNames.HasAttribute(type, KnownNames.InlineArray))

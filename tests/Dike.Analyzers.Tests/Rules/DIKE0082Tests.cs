@@ -15,4 +15,16 @@ public sealed class DIKE0082Tests
         [Command] public Reply F(bool b, CommandContext c) { c.Start(this).Mail(); if (b) return Reply.Done; return Reply.Reject("no"); }
         [Command] public Reply G(bool b, CommandContext c) { c.Start(this).Mail(); return b ? Reply.Done : Reply.Reject("no"); }
         """));
+
+    [Fact]
+    public Task Request_ForAnotherMachine_IsReportedUnlessItIsAMessage() => MarkedLines.AssertAsync(Verify.WithUsings("""
+        [StateMachine] public partial class Show { [Command] public void End(CommandContext c) => Seat.Later(this, c); }
+        [StateMachine] public partial class Seat
+        {
+            [Command] public void A(CommandContext c) => c.After(new Show(), TimeSpan.Zero).End(); // DIKE0082 context.Send<Show>(key)
+            [Command] public void B(CommandContext c) => c.Cancel(new Show()).End(); // DIKE0082 Cancel throws
+            [Command] public void C(CommandContext c) { c.After(this, TimeSpan.Zero).C(); c.Send<Show>("k").End(); }
+            public static void Later(Show show, CommandContext c) => c.After(show, TimeSpan.Zero).End();
+        }
+        """));
 }
