@@ -326,7 +326,9 @@ public sealed class PackageTests(LocalFeed feed)
         }
 
         await File.WriteAllTextAsync(file, Source.Replace("+=", "-=", StringComparison.Ordinal), TestContext.Current.CancellationToken);
-        Assert.Contains("the body of command Add has changed", await feed.DotnetAsync(project, 1, "build", "-t:RecordContracts", "--no-restore"), StringComparison.Ordinal);
+        Assert.Matches(
+            "(?s)these edits may change what a command does.*the body of command Add has changed",
+            await feed.DotnetAsync(project, 1, "build", "-t:RecordContracts", "--no-restore"));
 
         await File.WriteAllTextAsync(file, Source.Replace("long n", "int n", StringComparison.Ordinal), TestContext.Current.CancellationToken);
         await feed.DotnetAsync(project, 0, "format", "analyzers", "--no-restore", "--diagnostics", "DIKE0021");
@@ -335,6 +337,10 @@ public sealed class PackageTests(LocalFeed feed)
 
         await feed.DotnetAsync(project, 0, "build", "-t:RecordContracts", "--no-restore", "-p:RecordBreaks=true");
         Assert.Contains("(n: Int32)", await File.ReadAllTextAsync(record, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+
+        Array.ForEach([file, .. Directory.GetFiles(project, "DikeContracts.*")], File.Delete);
+        string said = await feed.DotnetAsync(project, 0, "build", "-t:RecordContracts", "--no-restore");
+        Assert.Contains("this project has no valid state machine", said, StringComparison.Ordinal);
     }
 
     [Fact]

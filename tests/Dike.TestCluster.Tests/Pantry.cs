@@ -23,7 +23,7 @@ public sealed partial class Pantry
     public byte[] Dump(int bytes) => new byte[bytes * _history.Count];
 
     [Query]
-    public Reply<int> CountOf(string name) => _jars.TryGetValue(name, out Jar? jar) ? jar.Count : Reply.Reject("not-found", "No such jar.");
+    public Reply<int> CountOf(string name) => _jars.TryGetValue(name, out Jar? jar) ? jar.Count : Reply.Reject("not-found");
 
     [Query]
     public IReadOnlyCollection<string> Names() => _jars.Keys;

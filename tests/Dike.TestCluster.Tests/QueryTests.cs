@@ -25,9 +25,11 @@ public sealed class QueryTests
 
         Assert.Equal(2, await pantry.CountOfAsync("tea"));
         var rejected = await Assert.ThrowsAsync<CommandRejectedException>(() => pantry.CountOfAsync("rice"));
-        Assert.Contains("not-found", rejected.Message, StringComparison.Ordinal);
+        Assert.Equal("Query Pantry.CountOf of key 'home' in ring 'Pantry' was rejected: not-found.", rejected.Message);
         Assert.All(await cluster.Client.PantryReplicas("home").CountOfAsync("rice"), one => Assert.IsType<CommandRejectedException>(one.Error));
-        await Assert.ThrowsAsync<PartitionsFailedException>(async () => await cluster.Client.PantryPartitions().CountOfAsync("rice").ToListAsync());
+        var scan = await Assert.ThrowsAsync<PartitionsFailedException>(
+            async () => await cluster.Client.PantryPartitions().CountOfAsync("rice").ToListAsync());
+        Assert.EndsWith("in ring 'Pantry' was rejected: not-found (key 'home').", scan.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<CommandFailedException>(() => pantry.LaterAsync());
     }
 

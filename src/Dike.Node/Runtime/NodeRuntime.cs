@@ -100,11 +100,12 @@ internal sealed class NodeRuntime : IAsyncDisposable
             runtime.Begin(cancellationToken);
             return runtime;
         }
-        catch
+        catch (Exception error)
         {
             if (runtime is not null)
             {
-                await runtime.DisposeAsync().ConfigureAwait(false);
+                string reason = error is OperationCanceledException ? "its start was cancelled" : "it could not start";
+                await runtime.EndAsync(reason, isPlanned: true).ConfigureAwait(false);
             }
 
             files?.Dispose();

@@ -63,9 +63,10 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         if (!contract.Hash.Equals(machines.AcceptedContractOf(contract.Name), StringComparison.OrdinalIgnoreCase))
         {
             throw Refusal.Configuration(
-                $"The data in '{directory.Location}' was used by a build whose contract of {contract.Name} does not fit this one, which would misread what that has written: since then, {conflict}. "
-                + "Data from before feature level 5 is not migrated. Start that build's code on this version of Dike, wait for the level, and then "
-                + "deploy the change. If nobody needs the data, start with an empty directory. "
+                $"The data in '{directory.Location}' was used by a build whose contract of {contract.Name} differs. "
+                + $"This build would misread the data, because {conflict}. "
+                + "Data from before feature level 5 is not migrated. Start the old code on this version of Dike, wait for the level, and then "
+                + "deploy the change. If you do not need the data, start with an empty directory. "
                 + $"If you know that nothing stored is affected, set Dike:StateMachines:{contract.Name}:AcceptedContract to {contract.Hash}.");
         }
 

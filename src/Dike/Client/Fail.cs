@@ -62,7 +62,7 @@ internal static class Fail
         call.OutcomeIfNotNow);
 
     public static DikeOverloadedException NodeOverloaded(PendingCall call, string message, NodeLink link) => new(
-        $"{Name(call)} was refused by node '{link.NodeName}', a limit on work in flight is reached{Detail(message)}. "
+        $"{Name(call)} was refused by node '{link.NodeName}', which is overloaded{Detail(message)}. "
         + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {RetryAfter.TotalMilliseconds} ms.",
         call.RetryId,
         RetryAfter,
@@ -91,7 +91,8 @@ internal static class Fail
             return new(code, $"{message} {Doubt}", call.RetryId, "A retry of the order", Outcome.Unknown);
         }
 
-        return new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? (call.Request as ToolRequest)?.Name);
+        string? name = call.Request is ToolRequest or KeyedRequest { Method.IsQuery: true } ? Name(call) : null;
+        return new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? name);
     }
 
     public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit)

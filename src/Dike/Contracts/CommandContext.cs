@@ -211,7 +211,9 @@ public sealed partial class CommandContext
 
         if (_desk is not null && machine.Name != Kind)
         {
-            throw new InvalidOperationException($"A command of '{Kind}' schedules commands of its own machine only, not '{method.Name}' of '{machine.Name}'.");
+            throw new InvalidOperationException(
+                $"A command of '{Kind}' schedules commands of its own machine only, not '{method.Name}' of '{machine.Name}'. "
+                + "Schedule a command that sends that machine a message.");
         }
 
         if (Timers.Count >= _timersLeft)

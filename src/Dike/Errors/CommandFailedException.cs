@@ -9,7 +9,7 @@ public sealed class CommandFailedException : DikeException
             Outcome.Refused,
             false,
             commandId,
-            $"{subject ?? "The handler"} threw {failureType} at slot {slot}: {failureMessage} The state is unchanged.")
+            $"{subject ?? "The handler"} threw {failureType} at slot {slot}{Ending(failureMessage)} The state is unchanged.")
     {
         FailureType = failureType;
         FailureMessage = failureMessage;
@@ -36,4 +36,12 @@ public sealed class CommandFailedException : DikeException
 
     /// <summary>The slot of the command in its group's log.</summary>
     public long Slot { get; }
+
+    /// <summary>A result that was restored from a snapshot has no message.</summary>
+    private static string Ending(string message) => message switch
+    {
+        "" => ".",
+        [.., '.' or '!' or '?'] => $": {message}",
+        _ => $": {message}.",
+    };
 }

@@ -67,8 +67,10 @@ public sealed class HostingTests
             await first.StopAsync();
         }
 
-        using IHost refused = Build<BrokenPurse>(directory.Path, null, ("Dike:Cluster:MaxFeatureLevel", "4"));
+        using var refusal = new RecordingLoggers();
+        using IHost refused = Build<BrokenPurse>(directory.Path, refusal, ("Dike:Cluster:MaxFeatureLevel", "4"));
         string[] words = (await Assert.ThrowsAsync<DikeConfigurationException>(() => refused.StartAsync())).Message.TrimEnd('.').Split(' ');
+        Assert.EndsWith("has stopped: it could not start", refusal.Single(2101).Text, StringComparison.Ordinal);
 
         using var log = new RecordingLoggers();
         using IHost host = Build<BrokenPurse>(directory.Path, log, (words[^3], words[^1]), ("Dike:Cluster:MaxFeatureLevel", "4"));

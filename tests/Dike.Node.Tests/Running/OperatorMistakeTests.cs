@@ -23,6 +23,7 @@ public sealed class OperatorMistakeTests
         await cluster.StartNodeAsync(0);
         await cluster.Client.Tally("k").AddAsync(1);
         Assert.Empty((await cluster.Client.Admin.GetStatusAsync())[0].Warnings);
+        Assert.Contains("start more nodes with this node's address", cluster.Logs[0].Single(2416).Text, StringComparison.Ordinal);
 
         await cluster.StartNodeAsync(1);
         Assert.Equal([4, 0], await ReplicasAsync());

@@ -33,7 +33,7 @@ public sealed class StoredContractsTests : IDisposable
 
         DikeConfigurationException refused = Assert.Throws<DikeConfigurationException>(() => Start(build, hasSnapshot));
 
-        Assert.Contains($"since then, {words}. ", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"This build would misread the data, because {words}. ", refused.Message, StringComparison.Ordinal);
         Assert.EndsWith("set Dike:StateMachines:Purse:AcceptedContract to ab12.", refused.Message, StringComparison.Ordinal);
         Assert.Equal(before, _directory.ReadDocument(StoredContracts.DocumentName));
     }

@@ -239,7 +239,7 @@ public sealed class ClientCoreTests
         DikeOverloadedException error = shell.Error<DikeOverloadedException>(id);
         Assert.Equal(Outcome.NotApplied, error.Outcome);
         Assert.True(error.RetryAfter > TimeSpan.Zero);
-        Assert.Contains("queue full", error.Message, StringComparison.Ordinal);
+        Assert.Contains("by node 'a', which is overloaded (queue full). ", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -24,6 +24,13 @@ public sealed class DikeExceptionTests
         (new DikeCursorException(DikeCursorProblem.Expired, "m"), DikeErrorCode.Cursor, Outcome.NotApplied),
     ];
 
+    [Theory]
+    [InlineData("", ".")]
+    [InlineData("boom", ": boom.")]
+    [InlineData("Boom!", ": Boom!")]
+    public void CommandFailed_EndsItsSentence(string message, string ending) =>
+        Assert.Equal($"The handler threw X at slot 1{ending} The state is unchanged.", new CommandFailedException("X", message, 1, Id).Message);
+
     [Fact]
     public void Outcome_EveryError_HasTheOneOfItsMeaning()
     {

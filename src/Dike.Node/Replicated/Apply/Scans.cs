@@ -49,7 +49,8 @@ internal static class Scans
             }
             else if (skipped is null)
             {
-                return result with { LocalMessage = $"key '{ErrorText.ShortKey(key)}': {result.LocalMessage ?? result.Message}" };
+                string message = result.LocalMessage ?? result.Message;
+                return result with { LocalMessage = $"key '{ErrorText.ShortKey(key)}'{(message.Length == 0 ? "" : ": ")}{message}" };
             }
         }
 

@@ -89,6 +89,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         slot, "messages, effects and cancelling timers need feature level 5. 'dike status' shows which node holds it back") with
     {
         Code = LevelCode,
+
+        // The session of a command that waited for a transaction does keep the text above, so every build must have the same.
+        LocalMessage = "messages, effects, events and cancelling timers need feature level 5. 'dike status' shows which node holds it back",
     };
 
     /// <summary>What a command has answered a ticket with.</summary>

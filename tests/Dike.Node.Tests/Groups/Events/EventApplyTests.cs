@@ -118,6 +118,8 @@ public sealed class EventApplyTests
         Run(Cry("a"));
 
         Assert.Equal((true, false), (_applied[^1].Result!.AwaitsLevel, Events.IsUsed));
+        Assert.StartsWith("messages, effects, events and", _applied[^1].Result!.LocalMessage, StringComparison.Ordinal);
+        Assert.StartsWith("messages, effects and cancelling", _applied[^1].Result!.Message, StringComparison.Ordinal);
     }
 
     [Fact]
