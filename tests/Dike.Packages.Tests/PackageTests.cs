@@ -18,6 +18,8 @@ public sealed class PackageTests(LocalFeed feed)
     public void Pack_EveryPackage_HasReadmeAndSymbols()
     {
         string[] packages = Directory.GetFiles(feed.Packages, "*.nupkg");
+
+        // --no-build leaves out Dike.Aspire.Hosting, which .ci/aspire packs.
         Assert.Equal(11, packages.Length);
         foreach (string package in packages)
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text;
+using System.Text.Json.Nodes;
 
 namespace Dike.Packages.Tests;
 
@@ -29,6 +30,10 @@ public sealed class TemplateTests(LocalFeed feed)
             Assert.Equal("15", await http.GetStringAsync("/counters/home", token));
             Assert.Contains("uPlot", await http.GetStringAsync("/dike", token), StringComparison.Ordinal);
             Assert.Contains(feed.Packages, File.ReadAllText(Path.Combine(solution, "Directory.Build.props")), StringComparison.Ordinal);
+
+            JsonObject paths = JsonNode.Parse(await http.GetStringAsync("/openapi/v1.json", token))!["paths"]!.AsObject();
+            Assert.Equal(["/", "/counters/{key}", "/counters/{key}/add/{n}"], paths.Select(path => path.Key).Order(StringComparer.Ordinal));
+            Assert.Equal(["200", "422"], paths["/counters/{key}/add/{n}"]!["post"]!["responses"]!.AsObject().Select(response => response.Key));
         }
         finally
         {

@@ -14,16 +14,22 @@ var builder = WebApplication.CreateBuilder(args);
 // Keys are spread over the partitions. Their number cannot change later.
 builder.AddDike(dike => dike.AddStateMachine<DikeNamespace.Counter>(machine => machine.Partitions = 16));
 builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
+builder.Services.AddOpenApi();
 
 var app = builder.Build();
-if (!app.Environment.IsDevelopment())
+if (app.Environment.IsDevelopment())
+{
+    app.MapOpenApi();
+}
+else
 {
     app.UseExceptionHandler();
 }
 
 var counter = app.MapGroup("/counters/{key:maxlength(128)}");
 counter.MapGet("/", (string key, IDikeClient dike) => dike.Counter(key).ReadAsync());
-counter.MapPost("/add/{n:long}", (string key, long n, IDikeClient dike) => dike.Counter(key).AddAsync(n));
+counter.MapPost("/add/{n:long}", (string key, long n, IDikeClient dike) => dike.Counter(key).AddAsync(n))
+    .ProducesProblem(StatusCodes.Status422UnprocessableEntity);
 
 app.MapGet("/", () => "Try POST /counters/home/add/1 and GET /counters/home. The dashboard is at /dike.");
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
