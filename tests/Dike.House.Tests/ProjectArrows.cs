@@ -18,6 +18,7 @@ internal static class ProjectArrows
         ["Dike.Testing"] = ["Dike.Node", "Dike.Generators"],
         ["Dike.Cli"] = ["Dike.Node", "Dike.Testing"],
         ["Dike.AspNetCore"] = ["Dike"],
+        ["Dike.Aspire.Hosting"] = [],
         ["Dike.Templates"] = [],
         ["Dike.Generators"] = [],
         ["Dike.Analyzers"] = [],

@@ -18,13 +18,18 @@ public sealed class ProjectArrowsTests
                 .Select(test => $"{test.Path}: does not reference {test.Tested}."));
 
     [Fact]
-    public void Solution_EveryProjectButThePeers_IsInIt()
+    public void Solution_EveryProjectButThePeersAndAspire_IsInIt()
     {
         string solution = Repository.Read("Dike.sln").Replace('\\', '/');
 
-        // The systems that Dike is compared with stay out of its build.
+        // The systems that Dike is compared with stay out of its build, and so does the large download of Aspire.
         Assert.Equal(
-            ["tests/Dike.Benchmarks.Peers/Dike.Benchmarks.Peers.csproj"],
+            [
+                "src/Dike.Aspire.Hosting/Dike.Aspire.Hosting.csproj",
+                "tests/Aspire/App/CounterApp.csproj",
+                "tests/Aspire/Tests/Dike.Aspire.Hosting.Tests.csproj",
+                "tests/Dike.Benchmarks.Peers/Dike.Benchmarks.Peers.csproj",
+            ],
             Projects.Where(path => !solution.Contains(path, StringComparison.Ordinal)));
     }
 

@@ -10,7 +10,8 @@ internal static class PublicSurface
 {
     private static readonly ImmutableHashSet<string> Namespaces =
         ImmutableHashSet.Create(
-            StringComparer.Ordinal, "Dike", "Dike.Paxos", "Dike.Storage", "Dike.Node", "Dike.Testing", "Microsoft.AspNetCore.Builder");
+            StringComparer.Ordinal, "Dike", "Dike.Paxos", "Dike.Storage", "Dike.Node", "Dike.Testing", "Microsoft.AspNetCore.Builder",
+            "Aspire.Hosting", "Aspire.Hosting.ApplicationModel");
 
     /// <summary>Files whose public types are read together or not at all.</summary>
     private static readonly ImmutableHashSet<string> Together = ImmutableHashSet.Create(
