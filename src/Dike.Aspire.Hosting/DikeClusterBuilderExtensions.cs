@@ -42,12 +42,11 @@ public static class DikeClusterBuilderExtensions
         layout.RequireOwnPorts(builder.Resources.OfType<DikeClusterResource>().Select(other => other.Layout));
         ProjectResource[] projects = [.. Enumerable.Range(0, nodes).Select(number => builder.AddProject<TProject>(layout.NameOf(number)).Resource)];
         var cluster = new DikeClusterResource(layout, projects);
-        builder.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
+        builder.Eventing.Subscribe<BeforeStartEvent>((_, token) =>
         {
             RequireSingleProcesses(cluster);
             layout.RequireAllStoredNodes();
-            layout.RequireFreePorts();
-            return Task.CompletedTask;
+            return layout.RequireFreePortsAsync(token);
         });
 
         string check = $"{name}_majority";

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -7,6 +8,8 @@ namespace Aspire.Hosting;
 internal sealed record LocalLayout(string Name, int Count, int Port, string DataDirectory)
 {
     public const int MaxNodes = 32;
+
+    private static readonly TimeSpan PortTimeout = TimeSpan.FromSeconds(10);
 
     public string Addresses => AddressesOfFirst(Count);
 
@@ -30,14 +33,22 @@ internal sealed record LocalLayout(string Name, int Count, int Port, string Data
     }
 
     /// <summary>A new node or a client must not reach another cluster that happens to listen at one of these addresses.</summary>
-    public void RequireFreePorts()
+    public async Task RequireFreePortsAsync(CancellationToken cancellationToken)
     {
-        for (int node = 0; node < Count; node++)
+        var waited = Stopwatch.StartNew();
+        int node = 0;
+        while (node < Count)
         {
             try
             {
                 using var listener = new TcpListener(IPAddress.Loopback, Port + node);
                 listener.Start();
+                node++;
+            }
+            catch (SocketException) when (waited.Elapsed < PortTimeout)
+            {
+                // Aspire stops the nodes of the last run only after their AppHost has exited.
+                await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken).ConfigureAwait(false);
             }
             catch (SocketException error)
             {

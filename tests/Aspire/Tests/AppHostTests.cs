@@ -62,6 +62,18 @@ public sealed class AppHostTests : IDisposable
     }
 
     [Fact]
+    public async Task Start_WithReplicasOfANode_IsRefused()
+    {
+        await using IDistributedApplicationTestingBuilder builder = CreateBuilder();
+        builder.AddDikeCluster<CounterApp>("dike", 1, _port, _data).WithNodes((node, _) => node.WithReplicas(2));
+        DistributedApplication app = await builder.BuildAsync(Token);
+
+        var error = await Assert.ThrowsAsync<DistributedApplicationException>(() => app.StartAsync(Token));
+
+        Assert.Contains("Remove WithReplicas", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task WaitFor_WhenAllNodesFail_FailsToo()
     {
         await using IDistributedApplicationTestingBuilder builder = CreateBuilder();
