@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>A base class gets the state from its heir, by a member that is abstract.</summary>
 public sealed class AbstractMemberTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("DIKE0005", "abstract IEnumerable<int> All { get; } [Command] public int A() => [|All.First()|];", "override IEnumerable<int> All => set;")]
     [InlineData("DIKE0005", "abstract IEnumerable<int> All(int least); [Command] public int A() => [|All(1).First()|];", "override IEnumerable<int> All(int least) => set.Where(n => n >= least);")]
     [InlineData("DIKE0052", "abstract List<int> All(); [Query] public int A() { [|All().Sort()|]; return 0; }", "override List<int> All() => list;")]
@@ -14,7 +14,7 @@ public sealed class AbstractMemberTests
     [InlineData("DIKE0062", "abstract List<int> All(); protected void OnRestored() => [|All().Sort()|];", "override List<int> All() => list;")]
     public Task Result_IsTheState_IsFollowed(string id, string above, string below) => Shop.FlagsAsync(id, Classes(above, below));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("abstract IEnumerable<int> All { get; } [Command] public int A() => All.First();", "override IEnumerable<int> All => set.Order();")]
     [InlineData("abstract List<int> All(); [Query] public int A() { All().Sort(); return 0; }", "override List<int> All() => [.. list];")]
     [InlineData("abstract List<int> All { get; } [Query] public int A() { All.Sort(); return 0; }", "override List<int> All => [.. list];")]

@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>The fixes that bring a <c>CommandContext</c> into a handler: where it goes, what it is called, and where none is offered.</summary>
 public sealed class ContextFixTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("DateTimeOffset.UtcNow", "context.Time")]
     [InlineData("DateTimeOffset.Now", "context.Time")]
     [InlineData("DateTime.UtcNow", "context.Time.UtcDateTime")]
@@ -18,7 +18,7 @@ public sealed class ContextFixTests
         $"private string at = \"\"; [Command] public void Bid(CommandContext context) => at = $\"{{{{|DIKE0001:{clock}|}}:O}}\";",
         $"private string at = \"\"; [Command] public void Bid(CommandContext context) => at = $\"{{{replacement}:O}}\";");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("int n = 1", "CommandContext context, int n = 1")]
     [InlineData("int n, string s = \"\"", "int n, CommandContext context, string s = \"\"")]
     [InlineData("int n, string s", "int n, string s, CommandContext context")]
@@ -73,7 +73,7 @@ public sealed class ContextFixTests
         "private List<Guid> ids = []; [Command] public void Open(int n) => ids = Enumerable.Range(0, n).Select(_ => {|DIKE0003:Guid.NewGuid()|}).ToList();",
         "private List<Guid> ids = []; [Command] public void Open(int n, CommandContext context) => ids = Enumerable.Range(0, n).Select(_ => context.NewGuid()).ToList();");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Query] public DateTime Read() => {|DIKE0001:DateTime.UtcNow|};")]
     [InlineData("private DateTime at = {|DIKE0001:DateTime.UtcNow|};")]
     [InlineData("private DateTime at; public Auction() => at = {|DIKE0001:DateTime.UtcNow|};")]

@@ -9,7 +9,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>In a user's build the analyzers see what the generator made: it must neither be reported nor change what is.</summary>
 public sealed class GeneratorInterplayTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("private long value; [Command] public Reply<long> Add(long n) => value += n; [Query] public long Read() => value;")]
     [InlineData("private readonly Dictionary<string, List<Guid>> map = new(); [Command] public void Put(string key, CommandContext context) => map[key] = [context.NewGuid()];")]
     [InlineData("private DateTimeOffset at; [Command] public Reply At(CommandContext context) { at = context.Time; return Reply.Done.Then(r => Console.WriteLine(DateTime.Now)); }")]
@@ -33,7 +33,7 @@ public sealed class GeneratorInterplayTests
         Assert.Equal(reports, (await AnalyzerRun.DiagnosticsAsync(head + Verify.InMachine("[Command] public int A() => Environment.TickCount;"))).Length);
 
     /// <summary>Of a faulty class there is a stub, whose interface must not hide the fault: a call of it would fail at run time, and nobody would have said why.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("[StateMachine(MinVersion = 2)] public sealed partial class Late { [Command] public void A() { }")]
     [InlineData("[StateMachine(Version = 0)] public sealed partial class Late { [Command] public void A() { }")]
     [InlineData("[StateMachine(\"no good\")] public sealed partial class Late { [Command] public void A() { }")]

@@ -10,7 +10,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>With the analyzers of the SDK themselves, so that their diagnostics stand where they really do.</summary>
 public sealed class MachineSuppressorTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("CA1822", "[Command] public int A() => 1;", "public int B() => 1;")]
     [InlineData("CA1024", "int n; [Query] public int GetCount() { return n; }", "public int GetOther() { return n; }")]
     [InlineData("CA1030", "[Command] public void RaiseBid() { }", "public void RaiseOther() { }")]

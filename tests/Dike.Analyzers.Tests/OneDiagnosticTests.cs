@@ -10,7 +10,7 @@ public sealed class OneDiagnosticTests
     private const string Caller = " static class Caller { static Task Call(IDikeClient dike) => dike.M(\"key\").AAsync(default!); }";
     private const string Plain = "[StateMachine] public partial class M { [Command] public int A(int n) => n; } ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("DIKE0010", "[StateMachine] public class M { [Command] public int A(int n) => n; }", "partial class M")]
     [InlineData("DIKE0010", "public class Outer { [StateMachine] public partial class M { [Command] public int A(int n) => n; } }", "partial class Outer")]
     [InlineData("DIKE0014", "[StateMachine] public static partial class M { [Command] public static int A(int n) => n; }", "public partial class M")]

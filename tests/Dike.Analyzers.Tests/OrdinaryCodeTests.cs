@@ -28,7 +28,7 @@ public sealed class OrdinaryCodeTests
 
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly List<Payment> x = []; [Command] public void A(Payment p) => x.Add(p);")]
     [InlineData("readonly bool[,] x = new bool[2, 2]; [Command] public void A(params int[] at) => x[at[0], at[1]] = true;")]
     [InlineData("System.Text.Json.JsonElement? x; [Command] public void A(System.Text.Json.JsonElement value) => x = value;")]

@@ -8,7 +8,7 @@ public sealed class SortedStateTests
 {
     private const string Map = "readonly StateSortedDictionary<int, Item> x = [];";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly StateSortedSet<string> x = []; [Command] public string[] A() => [x.First(), .. x.Reverse()];")]
     [InlineData("readonly StateSortedSet<(long, string)> x = new(); [Query] public int A() => x.IndexOf(x.Reverse().First());")]
     [InlineData("readonly StateSortedSet<(DayOfWeek, int?, string)> x; public M() => x = [];")]

@@ -147,7 +147,7 @@ public sealed class BaseClassTests
         Assert.Equal("02000000", Convert.ToHexString(probe.Invoke(probe.Create(), WireNames.TagOf("Add"), new byte[4]).Value));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("protected", "", "01")]
     [InlineData("protected virtual", "", "01")]
     [InlineData("protected virtual", "protected override void OnRestored() { base.OnRestored(); Runs += 2; }", "03")]

@@ -166,7 +166,7 @@ public sealed class CleanCompilationTests
         Assert.Equal(["ONE", "ALL"], consumer.Problems.Select(problem => problem.Id));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("<inheritdoc/>", "override int A", "<inheritdoc cref=\"M:Base.A(System.Int32)\" />")]
     [InlineData("<inheritdoc/>", "int B", "<inheritdoc cref=\"M:IHas.B(System.Int32)\" />")]
     [InlineData("<summary>More: <inheritdoc/></summary>", "int B", "<summary>More: <inheritdoc cref=\"M:IHas.B(System.Int32)\" /></summary>")]

@@ -8,7 +8,7 @@ public sealed class ForeignBaseTests
 {
     private const string Own = "[StateMachine] public partial class M : B { private int own = 3; [Query] public int Own() => own; }";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("private int n; private string? Name { get; set; }", "n += by; Name += by;", "n + Name")]
     [InlineData("private readonly Dictionary<string, (int A, string? B)[]> all = new(StringComparer.OrdinalIgnoreCase);", "all[by > 1 ? \"a\" : \"A\"] = [(by, null)];", "all.Count + \"\" + all[\"a\"][0].A")]
     [InlineData("private readonly List<int> a = []; private readonly List<int> b = []; internal long? N;", "a.Add(by); b.AddRange(a); N = by;", "b.Sum() + \"\" + N")]

@@ -131,7 +131,7 @@ public sealed class InvalidMachineTests
         }
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[StateMachine] public partial struct M;")]
     [InlineData("[StateMachine] public static partial class M;")]
     [InlineData("[StateMachine] file partial class M { private int x; [Command] public int F() => ++x; }")]

@@ -54,7 +54,7 @@ public sealed class ParsedMachinesTests
         Assert.Equal(ModelOf(fresh), ModelOf(compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], fresh.SyntaxTrees[^1])));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class Far { int a; }", "class Far { long b; }", true)]
     [InlineData("class Far;", "class Farther { M m; }", true)]
     [InlineData("class InBody;", "struct InBody;", true)]
@@ -106,7 +106,7 @@ public sealed class ParsedMachinesTests
         Assert.Equal([Models.UndoKind.Fields, Models.UndoKind.Export, Models.UndoKind.Fields], new[] { without, with, without }.Select(compilation => ModelOf(compilation).Undo));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Dike.StateMachine] partial class M;", "", 1)]
     [InlineData("[Serializable][type: Obsolete, global::Dike.StateMachineAttribute(\"N\")] partial record M;", "", 1)]
     [InlineData("[St\\u0061teMachine] partial class M;", "", 1)]
@@ -120,7 +120,7 @@ public sealed class ParsedMachinesTests
     public void Of_AttributeHoweverItIsSpelled_FindsEachMachineOnce(string one, string other, int machines) =>
         Assert.Equal(machines, ParsedMachines.Of(Consumer.Compile(one, other), TestContext.Current.CancellationToken).Count);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class Far;", "[StateMachine] partial class N;")]
     [InlineData("[StateMachine] partial class N;", "class Far;")]
     [InlineData("[StateMachine] partial class N { [Command] public int F() => 1; }", "[StateMachine] partial class N { [Command] public int F() => 2; }")]

@@ -52,7 +52,7 @@ public sealed class SharingTests
         Assert.Equal(before, after);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly Dictionary<int, byte[]> a = []; readonly List<byte[]> b = [];", "b.Add(a[1] = [1])", "a[1][0]++")]
     [InlineData("double[] a = [1], b = [];", "b = a", "a[0]++")]
     [InlineData("Memory<byte> a, b;", "a = new byte[3]; b = a[1..]", "a.Span[1]++")]
@@ -74,7 +74,7 @@ public sealed class SharingTests
         Assert.Equal(changed, twins.Live.State());
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("List<Fixed> a = [], b = [];", "a.Add(new(1, [\"x\"])); b.Add(a[0])")]
     [InlineData("List<Holder> a = [];", "a.Add(new(null)); a.Add(a[0])")]
     [InlineData("Order[] a = [], b = []; byte[] c = [], d = [];", "a = b; c = d")]

@@ -7,7 +7,7 @@ namespace Dike.Generators.Tests;
 public sealed class SnapshotStateTests
 {
     /// <summary>Each machine is filled with two words, and shows after a restore what it showed before.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("ISnapshotState<Words>", "public Words Export() => new(words, words.Count); public void Import(Words w) => words = w.All;", "public sealed record Words(List<string> All, int Count);")]
     [InlineData("ISnapshotState<M.Words>", "Words ISnapshotState<Words>.Export() => new() { All = words }; void ISnapshotState<Words>.Import(Words w) => words = w.All; private struct Words { public List<string> All; }")]
     [InlineData("ISnapshotState<(int Count, string[] All)>", "public (int Count, string[] All) Export() => (words.Count, [.. words]); public void Import((int Count, string[] All) w) => words = [.. w.All.Take(w.Count)];")]

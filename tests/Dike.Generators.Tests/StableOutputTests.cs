@@ -50,7 +50,7 @@ public sealed class StableOutputTests
         }
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("List<Pair> alpha", "IReadOnlyList<Pair> alpha")]
     [InlineData("[Query] public List<Pair>", "[Query] public Pair[]")]
     [InlineData("= -1.5", "= 2.5")]

@@ -47,7 +47,7 @@ public sealed class UndoBoundsTests
     }
 
     /// <summary>As above with 250 milliseconds. The first command makes the state and does not run again.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData(1, 5_000, 4_999, 4_999)]
     [InlineData(1_000, 250, 249, 249)]
     [InlineData(1_000, 300, 47, 49)]

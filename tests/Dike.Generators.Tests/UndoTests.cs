@@ -31,7 +31,7 @@ public sealed class UndoTests
         }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public long A; public string? B { get; set; } public ImmutableArray<R> C; public (Guid, decimal?) D; public sealed record R(int X);", "Fields")]
     [InlineData("public byte[]? A;", "Replay")]
     [InlineData("public long A; [Transient] public long B;", "Export")]
@@ -106,7 +106,7 @@ public sealed class UndoTests
     }
 
     /// <summary>Past every bound of the points: their number, their bytes, the commands of one and of all, and the log that they lean on.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData(2, 0, 5_000)]
     [InlineData(40, 0, 100)]
     [InlineData(40, UndoPoints.MostBytes / 20, 100)]

@@ -27,7 +27,7 @@ public sealed class BaseClassTests
         """);
 
     /// <summary>Editors show nothing in another file than the machine's, and the class may be right for other machines.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("private Func<int> rule = () => 1; [Command] public int Touch() => rule();", "DIKE0012")]
     [InlineData("public event Action? Changed; [Command] public void Touch() => Changed?.Invoke();", "DIKE0012")]
     [InlineData("[Command] public void Touch(Stream stream) { }", "DIKE0012")]

@@ -65,7 +65,7 @@ public sealed class EdgesTests
         + "struct Text { public Text(int length, int holes) { } public void AppendFormatted(string part) => _ = Environment.TickCount; }")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0001", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("(int, int) all = [|pair|];")]
     [InlineData("(int, int)? all = [|((Now, int)?)pair|];")]
     [InlineData("var nested = (1, pair); (int, (int, int)) all = [|nested|];")]
@@ -83,7 +83,7 @@ public sealed class EdgesTests
     [InlineData("var other = pair; _ = pair != other;")]
     public Task OperatorThatNoItemOfATupleNeeds_IsNot(string statements) => Shop.IsQuietAsync(WithTuple(statements));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("await new It();", "public It GetAwaiter() => Now(this); public bool IsCompleted => true; public void GetResult() { }", "GetAwaiter")]
     [InlineData("await new It();", "public It GetAwaiter() => this; public bool IsCompleted => Now(true); public void GetResult() { }", "IsCompleted")]
     [InlineData("await new It();", "public It GetAwaiter() => this; public bool IsCompleted => true; public int GetResult() => Now(1);", "GetResult")]
@@ -102,7 +102,7 @@ public sealed class EdgesTests
         Assert.Contains($"A → Later → It.{step} → Now", said.Single(one => one.Id == "DIKE0001").GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() { IRule rule = new Good(); return rule.Of(); } interface IRule { int Of(); } class Good : IRule { public int Of() => 1; } "
         + "class Bad : IRule { public int Of() => Environment.TickCount; }")]
     [InlineData("[Command] public int A() => new Good().Run(); abstract class Rule { public int Run() => Of(); protected abstract int Of(); } "

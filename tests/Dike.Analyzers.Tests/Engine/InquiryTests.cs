@@ -11,7 +11,7 @@ public sealed class InquiryTests
 {
     private const int Long = 40;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("DIKE0052", "[Query] public int A() => [|H0().Amount++|];", "Order H#() => H+();", "Order H#() => current;")]
     [InlineData("DIKE0052", "[Query] public int A() { H0(out Order o); return [|o.Amount++|]; }", "void H#(out Order o) => H+(out o);", "void H#(out Order o) => o = current;")]
     [InlineData("DIKE0052", "[Query] public int A() { List<Order> all = []; H0(all); return [|all[0].Amount++|]; }", "void H#(List<Order> to) => H+(to);", "void H#(List<Order> to) => to.AddRange(open);")]

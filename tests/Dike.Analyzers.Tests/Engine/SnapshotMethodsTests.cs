@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Engine;
 /// <summary>Export and Import of a machine run on every replica, and not equally often: they are handler code, however they are implemented.</summary>
 public sealed class SnapshotMethodsTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("public long Export() => {|DIKE0001:DateTime.UtcNow|}.Ticks; public void Import(long snapshot) => value = snapshot;")]
     [InlineData("public long Export() => value; public void Import(long snapshot) => value = snapshot + {|DIKE0002:Random.Shared|}.Next(6);")]
     [InlineData("long ISnapshotState<long>.Export() => {|DIKE0001:DateTime.UtcNow|}.Ticks; void ISnapshotState<long>.Import(long snapshot) => value = snapshot;")]
@@ -35,7 +35,7 @@ public sealed class SnapshotMethodsTests
     [InlineData("private readonly Dictionary<string, int> names = []; public string[] Export() => {|DIKE0005:names.Keys.ToArray()|}; public void Import(string[] snapshot) { }")]
     public Task Export_OfAHashCollectionsOrder_IsFlagged(string members) => Verify.SourceAsync(Machine("string[]", members));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("string[]", "private readonly HashSet<string> names = []; public string[] Export() => [.. names.Order(StringComparer.Ordinal)]; public void Import(string[] snapshot) => names.UnionWith(snapshot);")]
     [InlineData("HashSet<string>", "private readonly HashSet<string> names = []; public HashSet<string> Export() => names; public void Import(HashSet<string> snapshot) => names.UnionWith(snapshot);")]
     [InlineData("long", "private readonly Func<long, long> twice = n => 2 * n; public event Action? Changed; public long Export() => twice(value); public void Import(long snapshot) { value = snapshot / 2; Changed?.Invoke(); }")]

@@ -111,7 +111,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     public Task Order_OfALoopThatCallsAHelper_IsJudged(string body, string expected, string? byFacts = null) =>
         ExpectAsync(expected, $"[Command] public void A(CommandContext context) {{ DeterministicRandom random = context.Random; foreach (Bill bill in bills.Values) {{ {body} }} }}", byFacts);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("if (ledger.TryFind(name, out Bill bill)) bill.Settle();", "DIKE0052 Error")]
     [InlineData("bills.Values.Each(bill => bill.Settle());", "DIKE0052 Error")]
     [InlineData("bills.Values.ToList().Each(bill => bill.Due = 0);", "DIKE0052 Error")]

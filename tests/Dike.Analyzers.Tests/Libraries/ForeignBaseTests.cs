@@ -37,7 +37,7 @@ public sealed class ForeignBaseTests
         }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("protected override void OnClose() => n++; protected override int Count() => n; [Query] public int A() => Half();", "")]
     [InlineData("protected override void Tell() => Console.WriteLine(); [Command] public int A() => Half();", "")]
     [InlineData("protected override void OnClose() => n = Environment.TickCount;", "DIKE0001 B.Close → B.Finish → OnClose → Environment.TickCount", "DIKE0001 B.Close → OnClose → Environment.TickCount")]
@@ -74,7 +74,7 @@ public sealed class ForeignBaseTests
     public Task BaseClass_HasOneDiagnosticForAFault(string level, string members, string expected) =>
         ExpectAsync(expected, "public abstract " + level, $"[StateMachine] public partial class M : B {{ {members} }}");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("protected virtual long Now() => DateTime.UtcNow.Ticks; protected long Stamp() => Now(); }", "protected override long Now() => 1; [Command] public long A() => Stamp();", "")]
     [InlineData("protected virtual long Now() => DateTime.UtcNow.Ticks; protected long Stamp() => Now(); }", "[Command] public long A() => Stamp();", "DIKE0001 A → B.Stamp → B.Now")]
     [InlineData("protected virtual long Now() => 1; protected long Stamp() => Now(); } public class Real : B { long n; protected override long Now() => n = DateTime.UtcNow.Ticks; }", "[Query] public long A() => Stamp();", "")]
@@ -123,7 +123,7 @@ public sealed class ForeignBaseTests
             await AnalyzerRun.DiagnosticsAsync(Project("[StateMachine] public partial class M : B;", Compiled(WithFacts(library, FactsGenerator.Unasked)))));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("private int n;", "0", "n")]
     [InlineData("protected int N { get; set; }", "0", "N")]
     [InlineData("protected int N { get; set; } private int n;", "N", "n")]
@@ -159,7 +159,7 @@ public sealed class ForeignBaseTests
         "DIKE0003 A → Items.InsertItem");
 
     /// <summary>The project of the base class has said nothing of these, for it knows neither the heir nor what that gives.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("public abstract class B<T> where T : new() { protected T State { get; } = new(); [Command] public void A() { } }",
         "public class S { public Guid Id { get; set; } = Guid.NewGuid(); } [StateMachine] public partial class M : B<S>;", "DIKE0003 new M() → ")]
     [InlineData("public abstract class B { int t; [Command] public void A() => t = Now(); protected virtual int Now() => Environment.TickCount; } public class Fake : B { protected override int Now() => 1; }",

@@ -31,7 +31,7 @@ public sealed class GeneratedSourcesTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>The compiler deflates all but the shortest texts. The short one also has the name of the file that was written by hand.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData(DebugInformationFormat.PortablePdb, 0, "DEBUG")]
     [InlineData(DebugInformationFormat.PortablePdb, 500, "DEBUG")]
     [InlineData(DebugInformationFormat.Embedded, 500, "DEBUG")]

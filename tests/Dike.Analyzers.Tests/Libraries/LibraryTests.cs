@@ -87,7 +87,7 @@ public sealed class LibraryTests
         await ExpectInEachFormAsync(expected, members, library, byFacts: byFacts);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly List<Invoice> all = []; [Query] public bool A() => all[0].IsOpen;", "DIKE0063 A → Invoice.IsOpen → Status and Open")]
     [InlineData("Book? book; [Query] public bool A() => book!.IsOpen();", "DIKE0063 A → Book.IsOpen → Invoice.IsOpen → Status and Open")]
     [InlineData("[Query] public bool A() => new Invoice(Status.Open).IsOpen;", "")]
@@ -106,7 +106,7 @@ public sealed class LibraryTests
         await ExpectInEachFormAsync(expected, members, library);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("new Late(1) == new Late(2)", "DIKE0001 A → Late.Equals → Environment.TickCount")]
     [InlineData("new Plain(1) != new Plain(2)", "")]
     [InlineData("Rules.Hidden > 0", "DIKE0037 A → Rules.Hidden")]
@@ -118,7 +118,7 @@ public sealed class LibraryTests
         public static class Rules { public static int Hidden { get; private set; } public static int Open { get; set; } public static int Fixed { get; } = 1; }
         """));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("bin/Release/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Warning, "uses System.DateTime.UtcNow; to have it checked, let Library reference Dike")]
     [InlineData("bin/Release/net10.0", "new ThreadLocal<int>()", DiagnosticSeverity.Info, "; to have it checked, let Library reference Dike")]
     [InlineData("library/1.0.0/lib/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Info, "; if it is deterministic, say so")]
@@ -162,7 +162,7 @@ public sealed class LibraryTests
         Assert.Equal(("DIKE0007", severity), (said.Id, said.Severity));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("", "")]
     [InlineData("static IEnumerable<int> All(int[] some) { foreach (int n in some.Select(n => n + 1)) yield return n; }", "")]
     [InlineData("static long Now() => DateTime.UtcNow.Ticks;", "DIKE0007 A → Rules.One; some code of Library uses System.DateTime.UtcNow; if it is deterministic, say so with [assembly: Deterministic(\"M:Rules.One\")]")]
@@ -172,7 +172,7 @@ public sealed class LibraryTests
     public Task Package_IsScreenedAsAWhole(string other, string expected) =>
         ExpectAsync(expected, "[Command] public int A() => Rules.One();", Compiled(Library($"public static class Rules {{ public static int One() => 1; {other} }}")));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("new Late().Run()", "DIKE0001 A → Late.Of → Environment.TickCount")]
     [InlineData("((Policy)new Late()).Run()", "DIKE0001 A → Late.Of → Environment.TickCount")]
     [InlineData("new Plain().Run()", "")]
@@ -226,7 +226,7 @@ public sealed class LibraryTests
         return ExpectAsync(expected, "[Command] public int A() => Outer.Of();", inner, Compiled(WithFacts(outer, symbol)));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("", "", "DIKE0007 A → Rules.Twice; the code of Library cannot be seen")]
     [InlineData("[assembly: Deterministic]", "", "")]
     [InlineData("", "[assembly: Dike.Deterministic(\"T:Rules\")]", "")]
@@ -245,7 +245,7 @@ public sealed class LibraryTests
         return ExpectAsync("DIKE0007 A → Rules.One; it is too large, or calls what another generator writes", "[Command] public int A() => Rules.One();", Compiled(library));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("DEBUG", "[StateMachine] partial class M;", false)]
     [InlineData(FactsGenerator.Unasked, "", false)]
     [InlineData(FactsGenerator.Always, "", true)]
@@ -284,7 +284,7 @@ public sealed class LibraryTests
         Assert.Equal(areWritten, Facts.Of(WithFacts(Library($"public class Rules {{ public int G() => 1; {members} }} [StateMachine] partial class M;"), FactsGenerator.Unasked).Assembly).Contains("M:Rules.G"));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("name = Rules.Keys(stock).First();", "DIKE0005 A → Rules.Keys → all")]
     [InlineData("name = Rules.Copy(stock)[0];", "DIKE0005 A → Rules.Copy → Rules.Keys → all")]
     [InlineData("name = Rules.Fixed()[0];", "DIKE0005 A → Rules.Fixed")]
@@ -303,7 +303,7 @@ public sealed class LibraryTests
             }
             """));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("bin/Release/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says whether it changes what it is given")]
     [InlineData("lib/net10.0/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says")]
     [InlineData("bin/Release/Library.dll", "Rules.Reset(new())", "DIKE0007 A → Rules.Reset; nothing says")]

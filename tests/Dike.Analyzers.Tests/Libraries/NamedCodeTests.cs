@@ -11,7 +11,7 @@ public sealed class NamedCodeTests
 {
     private const string Rules = "public class Rules { public static int Now => Environment.TickCount; }";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("", "Far.Off.Rules.Now", "")]
     [InlineData("", "Far.Off.@R\\u0075les.Now", "")]
     [InlineData("using Far.Off;", "Rules.Now", "")]
@@ -25,7 +25,7 @@ public sealed class NamedCodeTests
     [InlineData("", "default(IClock)!.Read()", "interface IClock { int Read(); } class Host : Far.Off.Rules { class Clock : IClock { public int Read() => Now; } }")]
     public Task Type_ThatIsNamedOnTheWay_IsRead(string head, string value, string otherFile) => FindsTheClockAsync(Rules, head, $"return {value};", otherFile);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public static int Late(this int n) => Now;", "return 1.Late();")]
     [InlineData("extension(int n) { public int Late => Now; }", "return 1.Late;")]
     [InlineData("extension(string) { public static int operator -(string text) => Now; }", "return -\"\";")]
@@ -63,7 +63,7 @@ public sealed class NamedCodeTests
     public async Task Word_OfAProjectThatNobodyNames_Counts() =>
         AssertSays("DIKE0006", await BuildAsync(Project("", "return System.Math.Abs(1);", ""), Library("[assembly: Nondeterministic(\"T:System.Math\")]")));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("", "1", "class Host { int Start() => new M().A() + Far.Off.Rules.Now; }")]
     [InlineData("using Far.Off;", "1", "")]
     [InlineData("static class Rates { public static readonly int Most = 1; }", "Rates.Most", "class Host { int Start() => Rates.Most + Far.Off.Rules.Now; }")]

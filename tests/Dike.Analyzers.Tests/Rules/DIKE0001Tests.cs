@@ -51,7 +51,7 @@ public sealed class DIKE0001Tests
     [Fact]
     public Task Provider_OfTheProjectAroundLogTime_IsQuiet() => Shop.IsQuietAsync(Providers("=> now;", "Day(new Fixed(context.Time))"));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("=> now;", "Day([|TimeProvider.System|])")]
     [InlineData("=> now;", "[|TimeProvider.System.GetUtcNow()|].Day")]
     [InlineData("=> now > default(DateTimeOffset) ? now : base.GetUtcNow();", "Day([|new Fixed(context.Time)|])")]

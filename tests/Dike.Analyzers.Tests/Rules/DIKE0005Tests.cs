@@ -86,7 +86,7 @@ public sealed class DIKE0005Tests
     public Task Order_DoesNotMatter_IsQuiet(string members) => FlagsAsync(members);
 
     /// <summary>An error, but for the search of an item that may be the only one. Order by hash codes differs between any two processes, so there an argument is as bad as the state.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => list = frozen.Keys.ToList();", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A(System.Collections.Frozen.FrozenSet<string> pool) => list = [.. pool.Items];", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A(ImmutableHashSet<string> more) => list = more.ToList();", DiagnosticSeverity.Error)]

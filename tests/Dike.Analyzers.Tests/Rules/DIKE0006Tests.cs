@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0006Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => [|Rate()|]; [Nondeterministic] private static int Rate() => 1;")]
     [InlineData("[Command] public int A() => [|Bank.Rate|]; [Nondeterministic] private static class Bank { public static int Rate => 1; }")]
     [InlineData("[Command] public int A() => [|Deep()|]; private static int Deep() => Rate; [Nondeterministic] private static int Rate => 1;")]

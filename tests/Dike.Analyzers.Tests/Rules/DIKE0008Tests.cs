@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0008Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("dike.flag_float", "no")]
     [InlineData("dike.max_depth", "0")]
     [InlineData("dike.max_methods", "many")]
@@ -17,14 +17,14 @@ public sealed class DIKE0008Tests
         Assert.StartsWith($"{key} in .editorconfig has no effect with '{value}': write ", said.Single(one => one.Id == "DIKE0008").GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("System.Math.Pow")]
     [InlineData("M:System.Math.Pow")]
     [InlineData("M:System.Math.Power(*)")]
     [InlineData("M:(*)")]
     public Task IdOfNothing_IsFlagged(string id) => Verify.SourceAsync($"[assembly: {{|DIKE0008:Nondeterministic(\"{id}\")|}}]");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("N:System")]
     [InlineData("T:System.Math")]
     [InlineData("M:System.Math.Pow(*)")]

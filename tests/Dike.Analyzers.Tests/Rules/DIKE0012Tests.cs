@@ -31,7 +31,7 @@ public sealed class DIKE0012Tests
     [InlineData("public class Pairs<T> { public Pairs<(T, T)>? Next; } public Pairs<int>? {|DIKE0012:First|};")]
     public Task Type_WithoutContent_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("private readonly Dictionary<string, List<(int A, DateTimeOffset? B)>> state = new();")]
     [InlineData("private SortedDictionary<Guid, Bid> bids = new(); public sealed record Bid(string Who, decimal Amount, Bid? Previous);")]
     [InlineData("[Transient] private Func<int>? cached; [Transient] public Stream? Log { get; set; }")]
@@ -46,7 +46,7 @@ public sealed class DIKE0012Tests
     [InlineData("public class B(int n) { public int Next() => n++; } public class D() : B(1) { public int X { get; set; } } private D? held;")]
     public Task Data_IsQuiet(string members) => Verify.MachineAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("System.Net.IPAddress", "; use its text")]
     [InlineData("Tuple<int, int>", "; use a tuple in parentheses, or a record")]
     [InlineData("System.Collections.Concurrent.ConcurrentDictionary<int, int>", "; use a Dictionary: commands run one at a time")]
@@ -123,7 +123,7 @@ public sealed class DIKE0012Tests
         }
         """);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { readonly List<int> a = []; [Transient] public IList<int> View; public T() => View = a.AsReadOnly(); }", "its member a cannot be read from outside, and nothing would rebuild T.View")]
     [InlineData("class T { T(P[] a) => A = a; public P[] A { get; } } public class P { public int N; [field: Transient] public event Action? Changed; }", "or by setters, and nothing would rebuild P.Changed")]
     [InlineData("class T { T(int a) => A = a; public int A { get; } public static T One { get; } = new(1); public static T Two { get; } = new(2); }", "equal to none of its static ones")]
@@ -163,7 +163,7 @@ public sealed class DIKE0012Tests
         await SharedProject.DiagnosticsAsync("public abstract class Shared { [Transient] readonly List<int> events = []; }", seenAs, "Own? held; public class Own : Shared { int n; Own() { } }"),
         diagnostic => diagnostic.Id == "DIKE0012");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public class Shared(int id) { public int Id { get; } = id; public int Tries { get; private set; } }", true)]
     [InlineData("public class Shared { Shared() { } public int N { get; } public const int Most = 1; }", true)]
     [InlineData("public class Shared { public static readonly int Most = 1; public Shared(long n) { } public int N { get; } }", true)]

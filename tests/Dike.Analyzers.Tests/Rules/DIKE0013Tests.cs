@@ -25,7 +25,7 @@ public sealed class DIKE0013Tests
     [InlineData("[Command] public void {|DIKE0013:ToString|}(CommandContext context) { }")]
     public Task Signature_NotCallable_IsFlaggedOnce(string members) => Verify.MachineAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void Add(int n = 1) { } [Command(\"add-long\")] public void Add(long n) { }")]
     [InlineData("[Command] public void Add(CommandContext context, int n) { } [Query] internal int Read() => 1;")]
     [InlineData("private static T Same<T>(T value) => value; private void Swap(ref int a, params int[] b) { }")]

@@ -24,7 +24,7 @@ public sealed class DIKE0014Tests
     [InlineData("[StateMachine] public partial class {|DIKE0014:M|} : ISnapshotState<int>, ISnapshotState<long> { [Command] public void A() { } public int Export() => 1; public void Import(int n) { } long ISnapshotState<long>.Export() => 1; void ISnapshotState<long>.Import(long n) { } }")]
     public Task Class_NotUsable_IsFlaggedOnce(string source) => Verify.SourceAsync(source);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[StateMachine] public sealed partial class M { private M() { } [Command] public void A() { } }")]
     [InlineData("[StateMachine] public partial class M { public M() { } public M(int n) { } [Command] public void A() { } }")]
     [InlineData("public interface IAny { void A(); } [StateMachine(\"m-1\", Version = 3, MinVersion = 2)] internal partial class M : IAny { [Command] public void A() { } }")]

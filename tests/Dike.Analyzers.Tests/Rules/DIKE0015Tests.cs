@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0015Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("private int {|DIKE0015:bookings|}; [Command] public int Book() => ++bookings;")]
     [InlineData("private readonly List<int> {|DIKE0015:bookings|} = []; [Command] public void Book(int n) => bookings.Add(n);")]
     [InlineData("private readonly PriorityQueue<int, int> {|DIKE0015:bookings|} = new(); [Command] public void Book(int n) => bookings.Enqueue(n, n);")]

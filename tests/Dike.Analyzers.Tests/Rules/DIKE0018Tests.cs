@@ -9,7 +9,7 @@ public sealed class DIKE0018Tests
 {
     private const string Ranked = "sealed class By(List<int> held) : IComparer<int> { public int Compare(int a, int b) => held[a] - held[b]; } List<int> scores = []; ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] private int [|next|]; [Command] public void A() => count = ++next;")]
     [InlineData("[Transient] private readonly HashSet<string> [|seen|] = []; [Command] public void A(string s) { if (seen.Add(s)) count++; }")]
     [InlineData("~[|Auction|]() { }")]
@@ -18,7 +18,7 @@ public sealed class DIKE0018Tests
     [InlineData("} public abstract class Base { protected abstract int Sum { get; set; } [Command] public int A(int n) => Sum += n; } [StateMachine] public partial class Heir : Base { [Transient] protected override int [|Sum|] { get; set; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly Door door = new() { Most = 3 }; [Command] public void A() => door.Open();")]
     [InlineData("readonly Door door = new(); public Gate() => door.Opens += () => count++; [Command] public void A() => door.Open();")]
     [InlineData("Door? door; void Count() => count++; [Command] public void A() { door = new(); door.Opens += Count; } [Command] public void B() => door?.Open();")]
@@ -27,7 +27,7 @@ public sealed class DIKE0018Tests
     public Task Member_OfAnObjectThatARestoreReplaces_IsFlaggedIfOnlyTheMachineGaveIt(string members) =>
         Shop.FlagsAsync("DIKE0018", Gate("[|Gate|]") + members, DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly Door door = new() { Most = 3 }; void OnRestored() => door.Most = 3; [Command] public void A() => door.Open();")]
     [InlineData("readonly Door door = new() { Most = 3 }; [Command] public void A(int n) { door.Most = n; door.Open(); }")]
     [InlineData("readonly Door door = new(); void Count() => count++; public Gate() => door.Opens += Count; void OnRestored() => door.Opens += Count; [Command] public void A() => door.Open();")]
@@ -64,7 +64,7 @@ public sealed class DIKE0018Tests
         $"[Transient] private readonly Dictionary<int, int> [|index|] = []; [Command] public void A(int id, int n) {{ {store} }} [Command] public void B(int id) => count = {lookUp};",
         DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] int [|size|]; [Command] public bool A() => ++size < 9; [Command] public void B() => size--;")]
     [InlineData("[Transient] bool [|isPaused|]; [Command] public void A() => isPaused = true; [Command] public void B() { if (!isPaused) count++; }")]
     [InlineData("[Transient] string? [|last|]; [Command] public void A(string s) => last = s; [Command] public void B() => name = last ?? \"\";")]
@@ -78,14 +78,14 @@ public sealed class DIKE0018Tests
     public Task Queue_BetweenCommands_IsFlagged(string type, string store, string take) => Shop.FlagsAsync(
         "DIKE0018", $"[Transient] private readonly {type} [|line|] = []; [Command] public void A(int n) => {store}; [Command] public void B() => count = {take};", DiagnosticSeverity.Warning);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() { spare.Push(new()); while (spare.TryPop(out List<int>? one)) count += one.Count; }")]
     [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = (spare.TryPop(out List<int>? one) ? one : new List<int>()).Count;")]
     [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = spare.Pop().Count; void OnRestored() => spare.Push([]);")]
     [InlineData("[Command] public void A() => spare.Push([]); [Command] public void B() => count = Rent().Count; List<int> Rent() { if (spare.Count > 0) return spare.Pop(); return []; }")]
     public Task Stack_ThatIsScratchOrAPoolOrRebuilt_IsQuiet(string members) => Shop.IsQuietAsync("[Transient] private readonly Stack<List<int>> spare = []; " + members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] private bool [|isSent|]; [Command] public Reply A() { count += isSent ? 1 : 2; return Reply.Done.Then(reply => { isSent = true; }); } void OnRestored() => isSent = false;")]
     [InlineData("[Transient] private int [|sent|]; [Command] public Reply A(int n) => Reply.Done.Then(reply => Note(n)); void Note(int n) => sent = n; [Command] public bool B(int n) => sent == n;")]
     [InlineData("[Transient] private Action? [|stamp|]; [Command] public Reply A() => Reply.Done.Then(reply => { stamp = Console.WriteLine; }); [Command] public void B() => stamp?.Invoke();")]
@@ -173,7 +173,7 @@ public sealed class DIKE0018Tests
     [InlineData(Ranked + "[Transient] IList<int> view; public Auction() => view = scores.AsReadOnly(); [Command] public void A() => view = (scores = []).AsReadOnly();")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] bool isKnown; [Transient] int sum; [Command] public void A(int n) { if (isKnown) sum += n; numbers.Add(n); } [Command] public int B() { if (!isKnown) { sum = numbers.Sum(); isKnown = true; } return sum; }")]
     [InlineData("[Transient] bool isBulk; void Put() { if (!isBulk) count++; } [Command] public void A() { isBulk = true; try { Put(); } finally { isBulk = false; } } [Command] public void B() => Put();")]
     [InlineData("[Transient] int known = -1; [Command] public void A() => known = numbers.Count; [Command] public int B() => known >= 0 ? known : numbers.Count;")]

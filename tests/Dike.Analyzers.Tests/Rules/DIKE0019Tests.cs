@@ -8,7 +8,7 @@ public sealed class DIKE0019Tests
 {
     private const string Money = "public class Shared { public string? Currency { get; set; } private long cents; ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Money + "}", "cents", null)]
     [InlineData(Money + "public void Add(long n) => cents += n; }", "cents", "Add")]
     [InlineData(Money + "public long Next() => ++cents; }", "cents", "Next")]
@@ -25,7 +25,7 @@ public sealed class DIKE0019Tests
         AssertSays("DIKE0019", wayIn, await SharedProject.DiagnosticsAsync(types, SeenAs.ReferenceAssembly));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public struct Shared { public int Id; [Transient] public int Seen; private int Count { get; set; } public void Up() => Count++; }", "Count")]
     [InlineData("public class Shared { public int Id { get; set; } protected int Count { get; set; } [Transient] public int Seen; }", "Count")]
     [InlineData("public class Base { public int Id { get; set; } } public class Shared : Base { public new int Id { get; set; } }", "Id")]
@@ -38,7 +38,7 @@ public sealed class DIKE0019Tests
         }
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public class Shared { public string? Name { get; set; } public required int Id { get; init; } public List<int> Lines { get; set; } = []; public int Raw; }")]
     [InlineData("public sealed class Shared(int count, decimal price) { public int Count { get; } = count; public decimal Price { get; } = price; public decimal Total => Count * Price; public override string ToString() => \"\"; }")]
     [InlineData("public record Shared(int Count, Shared? Next) { public static Shared None { get; } = new(0, null); public string Text => \"\"; public Shared More(int n) => this with { Count = n }; }")]

@@ -73,7 +73,7 @@ public sealed class DIKE0021Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void Put(int n, List<(int A, int B)[]> all) { }", "command Put")]
     [InlineData("[Query] public (int, (int A, int B))? Get() => null;", "query Get")]
     [InlineData("public Box<(int A, int B)>? Held; public record Box<T>(T Value);", "state Held")]

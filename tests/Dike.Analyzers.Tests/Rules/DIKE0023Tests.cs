@@ -8,7 +8,7 @@ public sealed class DIKE0023Tests
 {
     private const string Source = "[StateMachine] partial class M { const int Fee = 1; long sum; [Command] public long Add(long n) => sum += Net(n); long Net(long n) => n - Fee; int Other() => 7; }";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("n - Fee", "n + Fee", "DIKE0023")]
     [InlineData("Fee = 1", "Fee = 2", "DIKE0023")]
     [InlineData("[StateMachine] partial class M { const int Fee = 1", "[StateMachine(Version = 2)] partial class M { const int Fee = 2", "DIKE0022 DIKE0023")]
@@ -239,7 +239,7 @@ public sealed class DIKE0023Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("sum = start", "sum = -start")]
     [InlineData("this(start, 5)", "this(start, 6)")]
     [InlineData("less = 0", "less = 1")]

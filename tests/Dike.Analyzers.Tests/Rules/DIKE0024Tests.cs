@@ -12,7 +12,7 @@ public sealed class DIKE0024Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("<<<<<<< HEAD", "is no line of a contract")]
     [InlineData("Account state x | many | Int32", "is no line of a contract")]
     [InlineData("Gone machine | key | 1 | 1", "There is no machine 'Gone'")]

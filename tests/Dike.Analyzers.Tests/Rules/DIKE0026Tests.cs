@@ -6,7 +6,7 @@ public sealed class DIKE0026Tests
 {
     private const string Packable = "[MemoryPack.MemoryPackable] public partial ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("record P(Dictionary<string, int> Map);", "held.Map")]
     [InlineData("record P(List<ImmutableHashSet<int>> Sets);", "held.Sets")]
     [InlineData("record P(Q? Inner, P? Next); " + Packable + "class Q { [MemoryPack.MemoryPackInclude] private ISet<int>? set; }", "held.Inner.set")]
@@ -25,7 +25,7 @@ public sealed class DIKE0026Tests
         Assert.Contains(words, said.GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("record P(string Name, byte Small, long Large, Guid Id, decimal Price, List<int> Items, SortedDictionary<int, string> Map, DayOfWeek Day, P? Next);")]
     [InlineData("record P((int, long, int) Tuple, byte? Small, (string, byte) Managed);")]
     [InlineData("struct P { public int A; public short B; public bool C; public byte D; }")]

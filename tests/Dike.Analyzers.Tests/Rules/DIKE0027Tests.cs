@@ -6,7 +6,7 @@ public sealed class DIKE0027Tests
 {
     private const string Packable = "[MemoryPack.MemoryPackable] public partial ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Packable + "record P(List<P> Inner); private P? held;", "'sent.Inner' contains itself")]
     [InlineData(Packable + "record P(IQ Inner); [MemoryPack.MemoryPackUnion(0, typeof(Q))] " + Packable + "interface IQ; " + Packable + "record Q(IQ[] More) : IQ;", "'sent.Inner.More' contains itself")]
     [InlineData(Packable + "class P { public Grow<int>? First; } " + Packable + "class Grow<T> { public Grow<List<T>>? Next; }", "contains itself")]
@@ -18,7 +18,7 @@ public sealed class DIKE0027Tests
         Assert.Contains(words, said.GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Packable + "record P(Q One, List<Q> Others); " + Packable + "record Q(string Name); [Command] public void Put(P sent) { }")]
     [InlineData(Packable + "class P { [MemoryPack.MemoryPackIgnore] public P? Parent { get; set; } } [Command] public void Put(P sent) { }")]
     [InlineData(Packable + "record P(V At); " + Packable + "struct V { public int X; public V Mirrored => new() { X = -X }; } [Command] public void Put(P sent) { }")]

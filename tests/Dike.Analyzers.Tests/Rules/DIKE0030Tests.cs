@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0030Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A(CommandContext c) => [|c.Time.LocalDateTime|].Hour;")]
     [InlineData("[Command] public DateTimeOffset A(DateTime d) => [|d|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public DateTime A(string s) => [|DateTime.Parse(s, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal)|];", DiagnosticSeverity.Warning)]

@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0031Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A(Item item) => [|item.GetHashCode()|];")]
     [InlineData("[Command] public int A() => [|current.GetHashCode()|] + [|corner.GetHashCode()|] + [|(1, 2).GetHashCode()|];")]
     [InlineData("[Command] public int A() => [|new { name }.GetHashCode()|];")]
@@ -13,7 +13,7 @@ public sealed class DIKE0031Tests
     [InlineData("[Command] public int A() => [|new Key().GetHashCode()|]; private class Key { public override int GetHashCode() => HashCode.Combine(1); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0031", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A(Guid id, DayOfWeek day, long? n) => id.GetHashCode() ^ day.GetHashCode() ^ n.GetHashCode() ^ EqualityComparer<int>.Default.GetHashCode(count);")]
     [InlineData("[Command] public int A() => new Key(1, 2).GetHashCode(); private record struct Key(int X, long Y);")]
     [InlineData("[Command] public int A() => new Key().GetHashCode(); private class Key { public override int GetHashCode() => 7; }")]

@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0034Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => [|Task.Run(() => 1).Result|];")]
     [InlineData("[Command] public void A() => [|Later()|]; private static async void Later() => await Task.CompletedTask;")]
     [InlineData("[Command] public int A() => [|numbers.AsParallel().Sum()|];")]

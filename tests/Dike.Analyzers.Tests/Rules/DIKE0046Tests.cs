@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0046Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("""private static readonly Regex Word = new("a", RegexOptions.None, TimeSpan.FromSeconds(1)); [Command] public bool A() => [|Word|].IsMatch(name);""")]
     [InlineData("""[GeneratedRegex("a", RegexOptions.None, 100)] private static Regex Word() => null!; [Command] public bool A() => [|Word()|].IsMatch(name);""")]
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", [|RegexOptions.IgnoreCase|] | RegexOptions.Multiline);""", DiagnosticSeverity.Warning)]
@@ -16,7 +16,7 @@ public sealed class DIKE0046Tests
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?i)id", [|RegexOptions.IgnoreCase|]);""", DiagnosticSeverity.Warning)]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0046", members, severity);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, Regex.InfiniteMatchTimeout);""")]
     [InlineData("""[GeneratedRegex("a", RegexOptions.IgnoreCase)] private static Regex Word() => (Regex)AppContext.GetData("a")!; [Command] public bool A() => Word().IsMatch(name);""")]
     [InlineData("""[Command] public bool A(RegexOptions given) => Regex.IsMatch(name, "(?i)id", RegexOptions.CultureInvariant) || Regex.IsMatch(name, "(?i)id", given);""")]

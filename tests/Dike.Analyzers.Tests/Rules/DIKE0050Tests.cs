@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0050Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply A() => Reply.Done.Then(reply => [|count = 1|]);")]
     [InlineData("""[Command] public Reply A() => Reply.Done.Then(async reply => { await Task.Yield(); [|orders.Remove("a")|]; });""")]
     [InlineData("""[Command] public Reply A() => Reply.Done.Then(reply => { [|(count, name) = (1, "a")|]; int.TryParse("1", [|out count|]); });""")]
@@ -17,7 +17,7 @@ public sealed class DIKE0050Tests
     [InlineData("[Command] public Reply A() => After(() => [|count++|]); private static Reply After(Action action) => Reply.Done.Then(reply => action());")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0050", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply A() { List<int> copy = [.. numbers]; return Reply.Done.Then(reply => copy.Sort()); }")]
     [InlineData("[Command] public Reply A() => Reply.Done.Then(reply => { var mine = new Order { Amount = 1 }; mine.Grow(); });")]
     [InlineData("[Command] public Reply A() { Order gone = waiting.Dequeue(); return Reply.Done.Then(reply => gone.Grow()); }")]

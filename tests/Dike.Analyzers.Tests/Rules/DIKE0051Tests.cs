@@ -5,21 +5,21 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0051Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply<int> A() => Reply.From(reply => [|count|] + [|numbers|].Count);")]
     [InlineData("[Command] public Reply<int> A() => Reply.From(reply => [|Twice|]); private int Twice => 2 * count;")]
     [InlineData("[Command] public Reply A() => Reply.Done.Then([|Show|]); private void Show(ReplyContext reply) => Console.WriteLine(name);")]
     [InlineData("[Command] public Reply A() => Reply.Done.Then(reply => Console.WriteLine([|this|]));")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0051", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply<int> A() { int now = count; return Reply.From(reply => now); }")]
     [InlineData("""private readonly Item item = new("a", 1); private string Title { get; } = "a"; [Command] public Reply A() => Reply.Done.Then(reply => Console.WriteLine(item + Title));""")]
     [InlineData("private readonly Order first = new(); [Command] public Reply A() => Reply.Done.Then(reply => Console.WriteLine(first.Id + nameof(count)));")]
     [InlineData("[Command] public Reply A(string s) => Reply.Done.Then(reply => Show(s)); private void Show(string s) => Console.WriteLine(s);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(
         "[Command] public Reply<int> A() => Reply.From(reply => count * count + numbers.Count);",
         "[Command] public Reply<int> A() { var countNow = count; var numbersCountNow = numbers.Count; return Reply.From(reply => countNow * countNow + numbersCountNow); }")]

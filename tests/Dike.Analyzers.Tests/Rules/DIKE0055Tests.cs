@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0055Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public bool A(int n) => [|Even(n)|]; private static bool Even(int n) => n == 0 || Odd(n - 1); private static bool Odd(int n) => n != 0 && Even(n - 1);")]
     [InlineData("[Command] public void A() { [|while (true) { foreach (int n in numbers) break; }|] }")]
     [InlineData("public class Node { public List<Node> Below = []; public virtual int Size() => 1 + Below.Sum(node => node.Size()); } Node top = new(); [Command] public int A() => [|top.Size()|];")]
@@ -14,7 +14,7 @@ public sealed class DIKE0055Tests
         + "class Deep : IRule { public int Of(int n) => Down(n); static int Down(int n) => n == 0 ? 0 : Down(n - 1); }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0055", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A(int a, int b) => Gcd(a, b); private static int Gcd(int a, int b) => b == 0 ? a : Gcd(b, a % b);")]
     [InlineData("""[Command] public int A(string s) => Nest(s, 0); private static int Nest(string s, int depth) => depth > 32 || s == "" ? depth : Nest(s[1..], depth + 1);""")]
     [InlineData("[Command] public int A() => Down(10); private static int Down(int n) => n == 0 ? 0 : Down(n - 1);")]

@@ -16,7 +16,7 @@ public sealed class DIKE0056Tests
     [InlineData("[Command] public int A() => numbers.Select(n => [|B()|]).Count(); [Command] public Reply<int> B() => count++;")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0056", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => B() + 1; [Query] public int B() => count;")]
     [InlineData("[Command] public void A() => Bump(); [Command] public void B() => Bump(); private void Bump() => count++;")]
     [InlineData("[Command] public Reply<int> A() => B(1); [Command] public Reply<int> B(int n) => count += n;")]

@@ -10,7 +10,7 @@ public sealed class DIKE0058Tests
     [InlineData("[Command] public Reply A() { Reply all = Reply.Done; int sum = 0; foreach (int n in numbers) { sum += n; all = all.Then(reply => Console.WriteLine([|sum|])); } return all; }")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0058", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public Reply A() { int sum = 0; foreach (int n in numbers) sum += n; return Reply.Done.Then(reply => Console.WriteLine(sum)); }")]
     [InlineData("[Command] public Reply A() { for (int i = 0; i < count; i++) { if (slots[i] == 0) return Reply.Done.Then(reply => Console.WriteLine(i)); } return Reply.Done; }")]
     [InlineData("[Command] public Reply A(int n) { Reply done = Reply.Done; if (n > 0) done = done.Then(reply => Console.WriteLine(n)); else n++; return done; }")]

@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0059Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Command] public Reply A(int n) { count -= n; if (count < 0) return [|Reply.Reject("no")|]; return Reply.Done; }""")]
     [InlineData("""[Command] public Reply A(int[] all) { foreach (int n in all) { if (n < 0) return [|Reply.Reject("no")|]; Keep(n); } return Reply.Done; } """
         + "private void Keep(int n) => numbers.Add(n);")]
@@ -12,7 +12,7 @@ public sealed class DIKE0059Tests
     [InlineData("""[Command] public Reply A(int n) { try { count = Step(n); } catch (OverflowException) { return [|Reply.Reject("x")|]; } return Reply.Done; } int Step(int n) => checked(++count + n);""")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0059", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("""[Command] public Reply A(int n) { if (count < n) return Reply.Reject("no"); count -= n; return Reply.Done; }""")]
     [InlineData("""[Command] public Reply A(int n) { if (count >= n) { count -= n; return Reply.Done; } return Reply.Reject("no"); }""")]
     [InlineData("""[Command] public Reply A(string id) => orders.Remove(id) ? Reply.Done : Reply.Reject("no");""")]

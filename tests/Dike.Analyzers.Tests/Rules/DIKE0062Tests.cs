@@ -7,7 +7,7 @@ public sealed class DIKE0062Tests
     private const string Restored = "partial void OnRestored(); ";
     private const string Own = "} [StateMachine] public partial class Own : ISnapshotState<int[]> { private readonly List<int> all = []; public void Import(int[] given) => all.AddRange(given); ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Restored + "partial void OnRestored() => [|count++|];")]
     [InlineData(Restored + "partial void OnRestored() => [|Tidy()|]; void Tidy() => open.RemoveAll(order => order.Amount == 0);")]
     [InlineData(Restored + "[Transient] List<Order> index = []; partial void OnRestored() { index = [.. open]; [|index[0].Grow()|]; }")]
@@ -20,7 +20,7 @@ public sealed class DIKE0062Tests
     [InlineData("public class Door { public int N; [field: Transient] public event Action? Opens; } readonly Door door = new(); void Note() { } void OnRestored() => [|door.Opens -= Note|];")]
     public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0062", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Restored + "[Transient] int sum; partial void OnRestored() => sum = numbers.Sum();")]
     [InlineData(Restored + "[Transient] readonly Dictionary<string, Order> byId = []; partial void OnRestored() { byId.Clear(); foreach (Order order in open) byId[order.Id] = order; }")]
     [InlineData(Own + Restored + "int sum; partial void OnRestored() => sum = all.Sum(); public int[] Export() => [.. all];")]

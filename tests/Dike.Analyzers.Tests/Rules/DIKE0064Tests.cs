@@ -22,7 +22,7 @@ public sealed class DIKE0064Tests
         Assert.Contains("'Add'", said.GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData($"[StateMachine] public partial class M {{ {Rows} [Command(Proven = true)] {Add} }}")]
     [InlineData($"[StateMachine] public partial class M {{ {Rows} [Command(Proven = false)] {Add} }}")]
     [InlineData($"public abstract class B {{ {Rows} [Command] {Add} }} [StateMachine] public partial class M : B;")]
@@ -37,7 +37,7 @@ public sealed class DIKE0064Tests
     [Fact]
     public void Analyzer_HasNothingButInfos() => Assert.All(new HintAnalyzer().SupportedDiagnostics, rule => Assert.Equal(DiagnosticSeverity.Info, rule.DefaultSeverity));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command]", "[Command(Proven = true)]")]
     [InlineData("[Command()]", "[Command(Proven = true)]")]
     [InlineData("""[Obsolete("No."), Dike.Command("put" /* old */)]""", """[Obsolete("No."), Dike.Command("put", Proven = true /* old */)]""")]

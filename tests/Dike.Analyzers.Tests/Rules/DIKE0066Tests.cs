@@ -7,7 +7,7 @@ public sealed class DIKE0066Tests
     private const string Code = "public string Code = \"\"; ";
     private const string Reads = " public override int GetHashCode() => kept; ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("int? kept; public override int GetHashCode() => kept ??= [|Code.GetHashCode()|];")]
     [InlineData("public readonly int kept; public T(string code) => kept = [|HashCode.Combine(Code = code, 1)|];" + Reads)]
     [InlineData("int kept; public T() { int sum = 17; sum = (sum * 31) + Code.GetHashCode(); kept = [|sum|]; }" + Reads)]
@@ -28,7 +28,7 @@ public sealed class DIKE0066Tests
         await VerifyAsync("int? kept; public override int GetHashCode() => kept ??= Code.Length;", "[Command] public void Put(T one) { }");
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Transient] int? kept; public override int GetHashCode() => kept ??= Code.GetHashCode();")]
     [InlineData("int hashRounds; public T() => hashRounds = 3; public override int GetHashCode() => HashCode.Combine(Code, hashRounds);")]
     [InlineData("int kept; public T() => kept = Code.Length.GetHashCode();" + Reads)]

@@ -6,7 +6,7 @@ public sealed class DIKE0067Tests
 {
     private const string Map = "Dictionary<string, int>";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Queue<int>", "HashSet<int>", "[|all.ToHashSet()|]", "all = new(saved)")]
     [InlineData("List<int>", "HashSet<int>", "[|[.. all]|]", "all = [.. saved]")]
     [InlineData("List<int>", "(int Count, ImmutableHashSet<int> All)", "(all.Count, [|all.Where(n => n > 0).ToImmutableHashSet()|])", "all = [.. saved.All]")]

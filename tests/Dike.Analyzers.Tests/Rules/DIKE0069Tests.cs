@@ -8,7 +8,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0069Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("public partial class Count; Count? held;", "partial class Count { readonly int value; }", "lacks its member {Auction.Count}.value")]
     [InlineData("public partial struct Count; List<Count> held = [];", "partial struct Count { public int Value { get; } }", "is only a stub")]
     [InlineData("public partial struct Count; [Command] public void Put(Count count) { }", "partial struct Count { public int Value; }", "lacks its member {Auction.Count}.Value")]

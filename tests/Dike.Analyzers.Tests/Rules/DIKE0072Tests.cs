@@ -32,7 +32,7 @@ public sealed class DIKE0072Tests
     [InlineData("C", "class C : Base<Time>; class First : Base<Time>;", "[assembly: SurrogateConverter(typeof(First))]")]
     public Task Fault_IsFlaggedAtItsAttribute(string named, string converter, string before = "") => WithBaseAsync($"{before} [assembly: {{|DIKE0072:SurrogateConverter(typeof({named}))|}}] {converter}");
 
-    [Theory]
+    [SampledTheory]
     [InlineData("C", "class C : Base<Time>;")]
     [InlineData("C", "class C : Base<Time>;", "[assembly: SurrogateConverter(typeof(C))]")]
     [InlineData("C<>", "class C<T> : Base<Maybe<T>>;")]
@@ -84,7 +84,7 @@ public sealed class DIKE0072Tests
         [StateMachine] partial class M { [Command] public void Take(Row row) { } }
         """);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("/*state*/", "public Id Last;", "DIKE0021")]
     [InlineData("/*state*/", "public (int, Id) Last;", "DIKE0021")]
     [InlineData("/*member*/", "public Id Parent { get; init; }", "DIKE0021")]
@@ -127,7 +127,7 @@ public sealed class DIKE0072Tests
         [StateMachine] public partial class M { private readonly Dictionary<int, List<int>> all = []; {{members}} }
         """);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("(int Month, int Day)", "(int Day, int Month)", "DIKE0021")]
     [InlineData("int Day)", "short Day)", "DIKE0021")]
     [InlineData("Length = 30", "Length = 31", "DIKE0023")]

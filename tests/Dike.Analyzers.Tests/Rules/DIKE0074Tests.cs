@@ -4,7 +4,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0074Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public int A() => [|\"\"\"\r\na\r\nb\r\n\"\"\"|].Length;")]
     [InlineData("[Command] public int A() => [|\"\"\"\r\na\r\nb\r\n\"\"\"u8|].Length;")]
     [InlineData("[Command] public void A() => name = [|@\"a\r\nb\"|];")]
@@ -15,7 +15,7 @@ public sealed class DIKE0074Tests
     [InlineData("[Command] public void A() => name = [|Text()|]; static string Text() => @\"a\r\nb\";")]
     public Task Literal_WithTheFilesCrlf_IsFlagged(string members) => Shop.FlagsAsync("DIKE0074", members);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("[Command] public void A() => name = @\"a\nb\";")]
     [InlineData("[Command] public void A() => name = \"a\\r\\n\" +\r\n Text; const string Text =\r\n \"\\r\\n\";")]
     [InlineData("[Command] public void A() => name = \"\"\"\r\none line\r\n\"\"\";")]

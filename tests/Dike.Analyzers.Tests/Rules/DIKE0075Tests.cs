@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0075Tests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly Dictionary<int, Item> x = new Dictionary<int, Item>();", "StateDictionary<int, Item> x = new StateDictionary<int, Item>()")]
     [InlineData("private List<Item> x = [];", "private readonly StateList<Item> x")]
     [InlineData("Queue<Item> x { get; } = new();", "StateQueue<Item> x")]
@@ -46,7 +46,7 @@ public sealed class DIKE0075Tests
         Assert.False(hasHint && await project.FixFirstAsync(new DIKE0075Fix()));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("SortedSet<int>", "x.Add(scores[1] = 2)", DiagnosticSeverity.Warning, "'scores'.*declare it as a StateSortedSet")]
     [InlineData("Dictionary<int, bool>", "x[1] = scores.TryAdd(1, 2)", DiagnosticSeverity.Warning, "declare it as a StateDictionary")]
     [InlineData("PriorityQueue<int, int>", "x.Enqueue(1, scores[1] = 2)", DiagnosticSeverity.Warning, "replace it with a StateSortedSet")]

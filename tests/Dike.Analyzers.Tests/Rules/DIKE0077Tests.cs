@@ -7,7 +7,7 @@ public sealed class DIKE0077Tests
 {
     private const string Agenda = "StateSet<(long Due, int Id)>";
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Agenda, "[Query] public long A() => x.First().Due;")]
     [InlineData(Agenda, "[Query] public long[] A() => [.. x.Select(one => one.Due)];")]
     [InlineData(Agenda, "[Command] public void A(long now) { foreach (var one in x) { if (one.Due > now) break; x.Remove(one); } }")]
@@ -22,7 +22,7 @@ public sealed class DIKE0077Tests
         Assert.Contains("declare it as a StateSorted", said.GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Agenda, "[Query] public long A() => x.Min().Due + x.Sum(one => one.Id) + x.MinBy(one => one.Due).Id + x.Count;")]
     [InlineData(Agenda, "[Query] public int A() => x.Where(one => one.Id > 0).OrderBy(one => one.Due).First().Id + x.Order().First().Id;")]
     [InlineData(Agenda, "[Query] public int A() => (from one in x where one.Id > 0 orderby one.Due select one.Id).First();")]

@@ -11,7 +11,7 @@ public sealed class CollectionInterfaceTests
     private const string TwoThenOne = "020000000201";
     private const string OneThenTwo = "020000000102";
 
-    [Theory]
+    [SampledTheory]
     [InlineData(Views + "ReadOnlyCollection<byte>", "given[0]", TwoThenOne, TwoThenOne, "02")]
     [InlineData(Views + "ReadOnlySet<byte>", "given.Max()", TwoThenOne, OneThenTwo, "02")]
     [InlineData(Views + "ReadOnlyDictionary<byte, byte>", "given[1]", "0200000002080109", "0200000001090208", "09")]

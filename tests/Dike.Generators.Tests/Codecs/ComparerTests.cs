@@ -12,7 +12,7 @@ public sealed class ComparerTests
         public sealed record Equal(int Sign) : IComparer<int> { public int Compare(int x, int y) => Sign * x.CompareTo(y); }
         """;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("HashSet<string> value = new(StringComparer.OrdinalIgnoreCase);", "value = new(StringComparer.Ordinal);")]
     [InlineData("HashSet<string> value = new(StringComparer.OrdinalIgnoreCase);", "value = [];")]
     [InlineData("Dictionary<string, int> value = [];", "value = new(StringComparer.OrdinalIgnoreCase);")]

@@ -25,7 +25,7 @@ public sealed class ConverterTests
 
     private const string ByTens = "class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => value.Nanoseconds / 10; public static Time FromSurrogate(long tens) => new(10 * tens); ";
 
-    [Theory]
+    [SampledTheory]
     [InlineData(ByTens + "}", "A value of Time comes back from C as one that is not equal")]
     [InlineData(ByTens + "public static bool AreEqual(Time a, Time b) => a == b ? true : throw new FormatException(); }", "C cannot compare two values of Time: System.FormatException")]
     [InlineData("class C : ISurrogateConverter<Time, long> { public static long ToSurrogate(Time value) => value.Nanoseconds; public static Time FromSurrogate(long n) => n == 25 ? throw new FormatException(\"odd\") : new(n); }", "C cannot make a value of Time: System.FormatException: odd")]

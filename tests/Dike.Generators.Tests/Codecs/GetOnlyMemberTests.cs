@@ -34,7 +34,7 @@ public sealed class GetOnlyMemberTests
     [InlineData("record T(int Z) { public SortedSet<K> A { get; } = new(Comparer<K>.Create((x, y) => y.N - x.N)); } record K(int N);", "new(1)", "t.A.Add(new(1)); t.A.Add(new(2));", "t.A.Min!.N == 2")]
     public void Import_MemberWithoutASetter_HasItsValueAndItsComparer(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public T(string id) => Id = \"o-\" + id; public string Id { get; } }", "new(\"1\")", "", "t.Id == \"o-1\"")]
     [InlineData("class T { public T(string name) => Name = name.Trim(); public string Name { get; set; } }", "new(\"a\")", "t.Name = \" b \";", "t.Name == \" b \"")]
     [InlineData("class T(int cents) { public readonly int Cents = 100 * cents; }", "new(2)", "", "t.Cents == 200")]
@@ -67,7 +67,7 @@ public sealed class GetOnlyMemberTests
         + "readonly record struct I(byte A, long B, ImmutableArray<int> C, System.Numerics.BigInteger D, KeyValuePair<DayOfWeek, Guid> E);", "default", "", "t.I.C.IsDefault")]
     public void Import_ConstructorWouldNotTakeWhatItsObjectHasBecome_IsNotRun(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
-    [Theory]
+    [SampledTheory]
     [InlineData($"class T(int n) {{ public int N = n; public HashSet<string> A {{ get; }} = new({IgnoreCase}); }}", "new(1)", "t.A.Add(\"a\");", "t.A.Contains(\"A\")")]
     [InlineData($"class T(int n) {{ public int N = n; public HashSet<string> A {{ get; }} = new[] {{ \"a\" }}.ToHashSet({IgnoreCase}); }}", "new(1)", "", "t.A.Contains(\"A\")")]
     [InlineData("class T(int n) { public int N = n; [Transient] public int Key = 7; }", "new(1)", "", "t.Key == 7")]
@@ -78,7 +78,7 @@ public sealed class GetOnlyMemberTests
     [InlineData("class T { public T(Packed p) => (P = p).N = 7; public Packed P; }" + Packed, "new(new())", "", "t.P.N == 7")]
     public void Import_ConstructorIsNeededOrTakesNothingThatChanges_Runs(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public int N { get; set { field = value + 1; Key = 7; Dirty = true; } } public bool Dirty { get; set; } [Transient] public int Key; }", "new() { N = 1 }", "t.Dirty = false;", "t is { N: 2, Key: 7, Dirty: false }")]
     [InlineData("class T { public int A { get; set => field = Key = value <= Max ? value : throw new FormatException(); } public int Max { get; set; } [Transient] public int Key; }", "new() { Max = 5, A = 3 }", "", "t.Key == 3")]
     [InlineData("class T { public C[] All { get; set => field = [.. value.Select(c => new C { N = c.N, Up = this })]; } = []; } class C { public int N; [Transient] public T? Up; }", "new() { All = [new()] }", "", "t.All[0].Up == t")]
@@ -194,7 +194,7 @@ public sealed class GetOnlyMemberTests
         Assert.Equal(bytes, probe.Export(restored));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { private readonly List<int> _a = [7]; public IReadOnlyList<int> A => _a; public void Up() => _a.Add(1); }", "new()", "t.Up();", "t.A is [7, 1]")]
     [InlineData(
         "class T { private int left; public T(int left) => this.left = left > 0 ? left : throw new FormatException(); public int Use() => --left; public int Left => left; }",
@@ -216,7 +216,7 @@ public sealed class GetOnlyMemberTests
         "new(0, new(\"a\"))", "", "t.A.X == \"a\"")]
     public void Import_MemberThatCannotBeReadFromOutside_IsRestored(string types, string value, string change, string holds) => AssertRestored(types, value, change, holds);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { private T(int a) => A = a; public static T Of(int a) => new(a); public int A { get; } }", "T.Of(2)", "", "t.A == 2")]
     [InlineData(
         "class T { public T(IEnumerable<int> a, int more) => A = [.. a, more]; public List<int> A { get; } public required string B { get; init; } }",

@@ -73,7 +73,7 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Add", [2]).KeepsChanges);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "")]
     [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking = [];", "")]
     [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];")]

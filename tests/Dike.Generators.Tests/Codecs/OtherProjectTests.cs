@@ -22,7 +22,7 @@ public sealed class OtherProjectTests
     public void Import_ConstructorOrSetterChangesWhatItIsGiven_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf(value, holds), "public " + types), "M"));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public List<string> Items { get; } = [\"first\"]; }", "new() { Items = { \"a\" } }", "t.Items is [\"first\", \"a\"]")]
     [InlineData("class T { public Dictionary<string, int> Stock { get; } = new(StringComparer.OrdinalIgnoreCase); }", "new() { Stock = { [\"a\"] = 1 } }", "t.Stock[\"A\"] == 1")]
     [InlineData("class T { public T(int left) => Left = left > 0 ? left : throw new FormatException(); public int Left { get; private set; } public bool IsOut { get; private set; } "
@@ -35,7 +35,7 @@ public sealed class OtherProjectTests
     public void Import_ClosedTypeOfAProjectThatIsWhollySeen_HasWhatWasExported(string types, string value, string holds) =>
         AssertRestored(MachineProbe.Of(Consumer.LoadWithProject(MachineOf(value, holds), "public " + types), "M"));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { readonly List<int> _lines = []; public T(string id) => Id = id; public string Id { get; } public IReadOnlyList<int> Lines => _lines; public T Add() { _lines.Add(4); return this; } }",
         "new T(\"a\").Add()", "t is { Id: \"a\", Lines: [4] }")]
     [InlineData("class T { readonly HashSet<string> tags = new(StringComparer.OrdinalIgnoreCase); public bool Add(string tag) => tags.Add(tag); public T With() => Add(\"a\") ? this : null!; }", "new T().With()", "!t.Add(\"A\")")]
@@ -52,7 +52,7 @@ public sealed class OtherProjectTests
         AssertRestored(probe);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("public class T { int n; public int Next() => n++; }", false)]
     [InlineData("public class T { readonly List<int> all = []; readonly IReadOnlyList<int> view; public T() => view = all; public int Size => view.Count; }")]
     [InlineData("public class T { int n; [Transient] int twice; public int Next() => twice = 2 * n++; }")]

@@ -143,7 +143,7 @@ public sealed class TrialImportTests
         }
         """).Load(), "M"));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); Name = name; } public T() => Name = \"\"; public string Name { get; } }", "new()")]
     [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); Name = name; } public T() : this(\"a\") { Name = \"\"; } public string Name { get; } }", "new()")]
     [InlineData("class T { public T(string name) { ArgumentException.ThrowIfNullOrEmpty(name); Name = name.Trim(); } public string Name { get; } }", "new(\" \")")]

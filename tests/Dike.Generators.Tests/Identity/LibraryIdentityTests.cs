@@ -34,7 +34,7 @@ public sealed class LibraryIdentityTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("77", "78", "command Pay")]
     [InlineData("40", "41", "command Pay")]
     [InlineData("text", "next", "command Pay")]

@@ -18,8 +18,12 @@ public sealed class PlainObjectTests
 {
     private const int Steps = 6;
 
-    private static readonly Dictionary<string, Case> Cases =
-        new[] { ValueCases.All, ConstructorCases.All, LayoutCases.All, ReferenceCases.All }.SelectMany(all => all).ToDictionary(one => one.Name);
+    private static readonly Case[] All = [.. ValueCases.All, .. ConstructorCases.All, .. LayoutCases.All, .. ReferenceCases.All];
+
+    // Both tiers compile the cases that the tests below name.
+    private static readonly Dictionary<string, Case> Cases = Tier.Sample(All)
+        .Union(All.Where(one => one.Name.StartsWith("Json", StringComparison.Ordinal) || one.Name == "KeysViewFromConstructor"))
+        .ToDictionary(one => one.Name);
 
     private static readonly string[] Sources = [.. Cases.Values.Select(one => one.Source)];
     private static readonly Lazy<Assembly> Built = new(() => Consumer.Of(Sources).Load());

@@ -116,7 +116,7 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
         Assert.Single(Consumer.Built(Consumer.Compile($"[StateMachine] public partial class M {{ {Counter} }}"), "DIKE_PROOFS").Files);
 
     /// <summary>Their code is not there yet, cannot be followed to its end, or writes what no export shows.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData("_ = Late;", "private partial int Late { get; }")]
     [InlineData("Late();", "partial void Late();")]
     [InlineData("_ = new Late(items);", "private partial class Late { public partial Late(List<int> all); }")]
