@@ -33,7 +33,8 @@ public sealed class TemplateTests(LocalFeed feed)
 
             JsonObject paths = JsonNode.Parse(await http.GetStringAsync("/openapi/v1.json", token))!["paths"]!.AsObject();
             Assert.Equal(["/", "/counters/{key}", "/counters/{key}/add/{n}"], paths.Select(path => path.Key).Order(StringComparer.Ordinal));
-            Assert.Equal(["200", "422"], paths["/counters/{key}/add/{n}"]!["post"]!["responses"]!.AsObject().Select(response => response.Key));
+            JsonObject responses = paths["/counters/{key}/add/{n}"]!["post"]!["responses"]!.AsObject();
+            Assert.Equal(["200", "422"], responses.Select(response => response.Key).Order(StringComparer.Ordinal));
         }
         finally
         {

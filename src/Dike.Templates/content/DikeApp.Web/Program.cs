@@ -28,8 +28,8 @@ else
 
 var counter = app.MapGroup("/counters/{key:maxlength(128)}");
 counter.MapGet("/", (string key, IDikeClient dike) => dike.Counter(key).ReadAsync());
-counter.MapPost("/add/{n:long}", (string key, long n, IDikeClient dike) => dike.Counter(key).AddAsync(n))
-    .ProducesProblem(StatusCodes.Status422UnprocessableEntity);
+counter.MapPost("/add/{n:long}", (string key, long n, IDikeClient dike) => dike.Counter(key).AddAsync(n));
+counter.ProducesProblem(StatusCodes.Status422UnprocessableEntity);
 
 app.MapGet("/", () => "Try POST /counters/home/add/1 and GET /counters/home. The dashboard is at /dike.");
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
