@@ -122,9 +122,30 @@ public sealed class BaseClassTests
     }
 
     [Fact]
-    public void Generate_ExampleOfTheDocs_KeepsTheStateOfItsBaseClass()
+    public void Generate_MachineThatOverridesACommand_KeepsTheStateOfItsBaseClass()
     {
-        MachineProbe probe = MachineProbe.Of(Consumer.Of(DocsPage.ExampleWith("abstract class Owned")).Load(), "SavingsAccount");
+        MachineProbe probe = MachineProbe.Of(Consumer.Of("""
+            public abstract class Owned
+            {
+                private string? _owner;
+
+                [Command] public void Own(string name) => _owner = name;
+                [Query] public string? Owner() => _owner;
+                [Command] public abstract Reply Close();
+            }
+
+            [StateMachine]
+            public sealed partial class SavingsAccount : Owned
+            {
+                public bool IsClosed { get; private set; }
+
+                public override Reply Close()
+                {
+                    IsClosed = true;
+                    return Reply.Done;
+                }
+            }
+            """).Load(), "SavingsAccount");
         object account = probe.Create();
         account.GetType().GetMethod("Own")!.Invoke(account, ["jo"]);
 

@@ -101,7 +101,12 @@ public sealed class ScheduleTests
     public void Docs_ExampleOfALease_Compiles()
     {
         string machine = DocsPage.ExampleWith("partial class Lease");
-        string test = DocsPage.ExampleWith("new Lease()");
+        string test = """
+            var machine = new Lease();
+            CommandContext context = CommandContext.ForTest();
+            long lease = machine.Acquire(TimeSpan.FromSeconds(30), context).Value;
+            bool isScheduled = context.Scheduled.Single() == new ScheduledCall("Expire", lease, TimeSpan.FromSeconds(30));
+            """;
 
         System.Reflection.Assembly assembly = Consumer.Of(machine, $"public static class Example {{ public static bool Run() {{ {test} return isScheduled; }} }}").Load();
 

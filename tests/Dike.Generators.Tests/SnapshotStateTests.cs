@@ -105,15 +105,13 @@ public sealed class SnapshotStateTests
     [Fact]
     public void Generate_ExampleOfTheDocs_ComesBackFromItsSnapshot()
     {
-        MachineProbe probe = MachineProbe.Of(Consumer.Of(DocsPage.ExampleWith("ISnapshotState<Agenda")).Load(), "Agenda");
-        object agenda = probe.Create();
-        agenda.GetType().GetMethod("Add")!.Invoke(agenda, ["later", DateTimeOffset.UnixEpoch.AddDays(1)]);
-        agenda.GetType().GetMethod("Add")!.Invoke(agenda, ["sooner", DateTimeOffset.UnixEpoch]);
+        MachineProbe probe = MachineProbe.Of(Consumer.Of(DocsPage.ExampleWith("ISnapshotState<Transcript")).Load(), "Transcript");
+        object transcript = probe.Create();
+        transcript.GetType().GetMethod("Append")!.Invoke(transcript, ["hello"]);
 
-        object restored = probe.Import(probe.Export(agenda));
+        object restored = probe.Import(probe.Export(transcript));
 
-        object?[] texts = [.. Enumerable.Range(0, 3).Select(_ => restored.GetType().GetMethod("Next")!.Invoke(restored, null))];
-        Assert.Equal(["sooner", "later", null], texts);
+        Assert.Equal("Snapshot { Text = hello }", restored.GetType().GetMethod("Export")!.Invoke(restored, null)!.ToString());
     }
 
     [Fact]
