@@ -7,7 +7,7 @@ namespace Dike.AspNetCore.Dashboard;
 internal sealed record ClusterReading(IReadOnlyList<NodeStatus> Nodes, PartitionPlacement[] Placements, ClusterStatus? Layout, Exception? Error)
 {
     /// <summary>A stopped node delays every poll until the deadline, and the client's own may be long.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
 
     public static async Task<ClusterReading> TakeAsync(IDikeClient client)
     {

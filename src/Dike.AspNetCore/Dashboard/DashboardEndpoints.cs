@@ -6,13 +6,17 @@ using Microsoft.Extensions.Logging;
 namespace Dike.AspNetCore.Dashboard;
 
 /// <summary>Serves the page and its data, unless they would be public outside Development.</summary>
-internal sealed class DashboardEndpoints(StatusSampler sampler, IHostEnvironment environment, ILogger logger)
+internal sealed class DashboardEndpoints(StatusSampler sampler, KeyBrowser browser, IHostEnvironment environment, ILogger logger)
 {
     private bool _hasLogged;
 
     public Task PageAsync(HttpContext http) => ServeAsync(http, "text/html; charset=utf-8", () => Task.FromResult(DashboardPage.Html));
 
-    public Task StatusAsync(HttpContext http) => ServeAsync(http, "application/json", sampler.GetAsync);
+    public Task StatusAsync(HttpContext http) => ServeAsync(http, "application/json", () => sampler.GetAsync().WaitAsync(http.RequestAborted));
+
+    public Task KeysAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.KeysAsync(http));
+
+    public Task StateAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.StateAsync(http));
 
     /// <summary>ASP.NET Core runs such an endpoint only after the policy has passed. AllowAnonymous would override the policy.</summary>
     private static bool IsProtected(Endpoint? endpoint) =>
@@ -33,7 +37,7 @@ internal sealed class DashboardEndpoints(StatusSampler sampler, IHostEnvironment
             return;
         }
 
-        byte[] body = await read().WaitAsync(http.RequestAborted).ConfigureAwait(false);
+        byte[] body = await read().ConfigureAwait(false);
         http.Response.Headers.ContentSecurityPolicy = DashboardPage.SecurityPolicy;
         http.Response.ContentType = contentType;
         await http.Response.Body.WriteAsync(body, http.RequestAborted).ConfigureAwait(false);

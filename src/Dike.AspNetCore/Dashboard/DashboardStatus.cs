@@ -1,10 +1,32 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Dike.Inspection;
 
 namespace Dike.AspNetCore.Dashboard;
 
 /// <summary>The JSON that the page polls. Only the page of the same build reads it.</summary>
-internal sealed record DashboardStatus(ClusterView Cluster, Problem[] Problems, Sample[] History);
+internal sealed record DashboardStatus(ClusterView Cluster, ApplicationView Application, Problem[] Problems, Sample[] History);
+
+internal sealed record RingView(
+    string Name,
+    string Machine,
+    UsageView? Usage,
+    OutboxView Outbox,
+    MethodView[] Methods,
+    BusyKey[] BusyKeys,
+    ThrownReport[] Exceptions,
+    ConsumerView[] Consumers);
+
+internal sealed record UsageView(long Keys, long Timers, long MemoryBytes, long DiskBytes);
+
+internal sealed record OutboxView(long Messages, long Effects, long DeadLetters, double OldestSeconds, bool IsPaused);
+
+internal sealed record MethodView(string Name, HandlerKind Kind, long Calls, long Rejected, long Failed, long Recent, double? P50, double? P99);
+
+internal sealed record ConsumerView(string Name, string State, int Partitions, long Lag, double OldestSeconds);
+
+/// <summary>The answer to a request for keys or for a state. The state is a string, because JavaScript would round large numbers.</summary>
+internal sealed record Browsed(List<string>? Keys = null, bool HasMore = false, KeyState? State = null, string? Error = null);
 
 internal sealed record NodeView(string Name, string Address, string Zone, NodeState State, string? Error, string? Shortage);
 
@@ -72,4 +94,5 @@ internal enum Severity
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(DashboardStatus))]
+[JsonSerializable(typeof(Browsed))]
 internal sealed partial class DashboardJson : JsonSerializerContext;

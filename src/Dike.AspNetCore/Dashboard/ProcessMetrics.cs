@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Dike.Inspection;
 
 namespace Dike.AspNetCore.Dashboard;
 
@@ -6,9 +7,9 @@ namespace Dike.AspNetCore.Dashboard;
 internal sealed class ProcessMetrics : IDisposable
 {
     private readonly MeterListener _listener = new();
-    private readonly DurationBuckets _calls = new();
     private readonly DurationBuckets _commits = new();
     private readonly DurationBuckets _syncs = new();
+    private long _calls;
     private long _errors;
 
     public ProcessMetrics()
@@ -19,43 +20,44 @@ internal sealed class ProcessMetrics : IDisposable
     }
 
     /// <summary>Adds what was measured since the last call, which was <paramref name="seconds"/> ago.</summary>
-    public Sample DrainInto(Sample sample, double seconds)
+    public Sample DrainInto(Sample sample, double seconds) => sample with
     {
-        (long count, double? p50, double? p99) = _calls.Drain();
-        return sample with
-        {
-            Calls = count / seconds,
-            Errors = Interlocked.Exchange(ref _errors, 0) / seconds,
-            CallP50 = p50,
-            CallP99 = p99,
-            CommitP99 = _commits.Drain().P99,
-            FsyncP99 = _syncs.Drain().P99,
-        };
-    }
+        Calls = Interlocked.Exchange(ref _calls, 0) / seconds,
+        Errors = Interlocked.Exchange(ref _errors, 0) / seconds,
+        CommitP99 = _commits.Drain().Percentile(99),
+        FsyncP99 = _syncs.Drain().Percentile(99),
+    };
 
     public void Dispose() => _listener.Dispose();
 
     private void Subscribe(Instrument instrument, MeterListener listener)
     {
-        DurationBuckets? buckets = (instrument.Meter.Name, instrument.Name) switch
+        DurationBuckets? buckets = instrument.Name switch
         {
-            ("Dike", "dike.client.call.duration") => _calls,
-            ("Dike", "dike.commit.duration") => _commits,
-            ("Dike", "dike.journal.fsync.duration") => _syncs,
+            "dike.commit.duration" => _commits,
+            "dike.journal.fsync.duration" => _syncs,
             _ => null,
         };
-        if (buckets is not null)
+
+        // A client's calls are only counted, because their durations include the waits for deferred replies.
+        if (instrument.Meter.Name == "Dike" && (buckets is not null || instrument.Name == "dike.client.call.duration"))
         {
             listener.EnableMeasurementEvents(instrument, buckets);
         }
     }
 
-    private void Record(Instrument instrument, double seconds, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? buckets)
+    private void Record(Instrument instrument, double seconds, ReadOnlySpan<KeyValuePair<string, object?>> tags, object? state)
     {
-        ((DurationBuckets)buckets!).Add(seconds);
+        if (state is DurationBuckets buckets)
+        {
+            buckets.Add(seconds);
+            return;
+        }
+
+        Interlocked.Increment(ref _calls);
         foreach (KeyValuePair<string, object?> tag in tags)
         {
-            if (buckets == _calls && tag is { Key: "error.type", Value: not null })
+            if (tag is { Key: "error.type", Value: not null })
             {
                 Interlocked.Increment(ref _errors);
             }

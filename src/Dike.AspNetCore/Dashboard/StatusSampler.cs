@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Dike.Inspection;
 
 namespace Dike.AspNetCore.Dashboard;
 
@@ -6,7 +7,7 @@ namespace Dike.AspNetCore.Dashboard;
 /// Polls the cluster on demand, at most once a second however many pages are open, and keeps the charts' history.
 /// When no page asks any more it stops listening to metrics, so that calls are not timed for nothing.
 /// </summary>
-internal sealed class StatusSampler(IDikeClient client, TimeProvider time) : IDisposable
+internal sealed class StatusSampler(IDikeClient client, TimeProvider time, bool showsData) : IDisposable
 {
     private const int HistorySeconds = 300;
 
@@ -52,11 +53,16 @@ internal sealed class StatusSampler(IDikeClient client, TimeProvider time) : IDi
         _idleTimer = time.CreateTimer(_ => StopListening(), null, IdleAfter, Timeout.InfiniteTimeSpan);
 
         // The lock ends here. Only one poll runs at a time, and the rest touches nothing that the timer does.
+        Task<ActivityReading> asked = ActivityReading.TakeAsync(client, showsData);
         ClusterReading reading = await ClusterReading.TakeAsync(client).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        ActivityReading activity = await asked.ConfigureAwait(false);
+        DurationBuckets latency = ApplicationView.LatencyOf(activity);
+        sample = sample with { CallP50 = latency.Percentile(50), CallP99 = latency.Percentile(99) };
+        var application = ApplicationView.Of(activity, reading.Nodes, showsData);
         _view = ClusterView.Of(reading, previous);
         _history.RemoveAll(old => old.Time <= sample.Time - HistorySeconds || old.Time >= sample.Time);
         _history.Add(sample with { Entries = _view.EntriesSince(previous) / seconds });
-        var status = new DashboardStatus(_view, Diagnosis.Of(reading, _view, previous), [.. _history]);
+        var status = new DashboardStatus(_view, application, Diagnosis.Of(reading, _view, previous, application.Hidden is null), [.. _history]);
         return JsonSerializer.SerializeToUtf8Bytes(status, DashboardJson.Default.DashboardStatus);
     }
 

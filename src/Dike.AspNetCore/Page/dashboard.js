@@ -1,6 +1,5 @@
 // Polls the status that DashboardStatus.cs describes, and draws it.
 
-const statusUrl = location.origin + location.pathname.replace(/\/?$/, "/status") + location.search;
 const shownMoves = 5;
 
 let latest = null;
@@ -46,16 +45,16 @@ function nodeBadge(node) {
     return node.state === "Active" ? badge("Good", "Up") : badge("Info", node.state);
 }
 
-function drawNodes({ nodes, groups }) {
+function drawNodes({ nodes, groups }, heaps) {
     const byNode = Map.groupBy(groups.filter(group => group.group !== 0).flatMap(group => group.replicas), replica => replica.node);
     const rows = nodes.map(node => {
         const replicas = byNode.get(node.name) ?? [];
         const leaders = replicas.filter(replica => replica.state === "Leader").length;
         const lag = replicas.reduce((most, replica) => Math.max(most, replica.lag ?? 0), 0);
         const counts = node.error ? [replicas.length, null, null] : [replicas.length, leaders, lag];
-        return [node.name, nodeBadge(node), node.address, node.zone || "–", ...counts.map(formatCount)];
+        return [node.name, nodeBadge(node), node.address, node.zone || "–", ...counts.map(formatCount), formatBytes(heaps[node.name] || null)];
     });
-    show("nodes", table(["Node", "State", "Address", "Zone", "Replicas", "Leaders", "Max lag"], rows));
+    show("nodes", table(["Node", "State", "Address", "Zone", "Replicas", "Leaders", "Max lag", "Heap"], rows));
 }
 
 function drawMoves({ groups, waitsFor }) {
@@ -70,7 +69,7 @@ function drawMoves({ groups, waitsFor }) {
         waitsFor && running === 0 ? note(`Not balanced: ${waitsFor}.`) : []);
 }
 
-function draw({ cluster, problems, history }) {
+function draw({ cluster, application, problems, history }) {
     const health = { Critical: ["Critical", "Critical"], Warning: ["Warning", "Degraded"] };
     drawHealth(...health[problems[0]?.severity] ?? ["Good", "Healthy"]);
     show("updated", `Updated ${formatTime(history.at(-1).time)}`);
@@ -78,29 +77,15 @@ function draw({ cluster, problems, history }) {
     show("problems", problems.map(problemOf));
     drawThroughput(history);
     drawLatency(history);
-    drawNodes(cluster);
+    drawApplication(application);
+    drawNodes(cluster, application.heaps);
     drawMoves(cluster);
     drawMap(cluster);
 }
 
-async function fetchStatus() {
-    const response = await fetch(statusUrl, { redirect: "manual", signal: AbortSignal.timeout(15000) }).catch(() => {
-        throw new Error("The app does not answer. Retrying.");
-    });
-    if (response.type === "opaqueredirect" || response.status === 401 || response.status === 403) {
-        throw new Error("Access denied. Reload the page to sign in.");
-    }
-
-    if (!response.ok) {
-        throw new Error(`The app answered with status ${response.status}. Retrying.`);
-    }
-
-    return response.json();
-}
-
 async function poll() {
     try {
-        const status = await fetchStatus();
+        const status = await request("/status");
         if (!byId("pause").checked) {
             latest = status;
             draw(status);

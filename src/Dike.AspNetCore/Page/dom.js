@@ -14,13 +14,25 @@ function element(tag, className, ...children) {
     return made;
 }
 
-// Leaves unchanged content alone, so that selected text survives a poll.
+// Leaves unchanged content alone, so that selected text, the focus and a click survive a poll.
 function show(id, ...children) {
     const current = byId(id);
     const next = current.cloneNode(false);
     next.append(...children.flat());
-    if (!next.isEqualNode(current)) {
+    update(current, next);
+}
+
+function update(current, next) {
+    if (next.isEqualNode(current)) {
+        return;
+    }
+
+    if (!next.cloneNode(false).isEqualNode(current.cloneNode(false))) {
+        current.replaceWith(next);
+    } else if (next.childNodes.length !== current.childNodes.length) {
         current.replaceChildren(...next.childNodes);
+    } else {
+        [...next.childNodes].forEach((child, index) => update(current.childNodes[index], child));
     }
 }
 
@@ -31,6 +43,7 @@ function table(headings, rows) {
 
 const badge = (tone, text) => element("span", `badge ${tone}`, text);
 const note = text => element("p", "muted", text);
+const textBlock = text => element("pre", "scroll", new Text(text.split("\n").map(plainText).join("\n")));
 
 const exact = new Intl.NumberFormat("en");
 const rounded = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
@@ -43,6 +56,16 @@ function formatDuration(seconds) {
     }
 
     return seconds < 1 ? `${rounded.format(seconds * 1000)} ms` : `${rounded.format(seconds)} s`;
+}
+
+function formatAge(seconds) {
+    const [unit, size] = [["d", 86400], ["h", 3600], ["min", 60]].find(([, size]) => seconds >= 2 * size) ?? [];
+    return unit ? `${Math.floor(seconds / size)} ${unit}` : formatDuration(seconds || null);
+}
+
+function formatBytes(bytes) {
+    const power = Math.floor(Math.log2(Math.max(bytes, 1)) / 10);
+    return bytes == null ? "–" : `${Number((bytes / 1024 ** power).toFixed(1))} ${["B", "KiB", "MiB", "GiB", "TiB", "PiB"][power]}`;
 }
 
 const formatTime = seconds => new Date(seconds * 1000).toLocaleTimeString("en-GB");

@@ -96,6 +96,7 @@ internal sealed class GroupCore
         _turn = new LeaderTurn(_proposer, _transactions, Outbox, _progress, _referrals, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
+        _applier.Activity = _telemetry?.Activity;
     }
 
     public GroupDescription Description => _applier.Description;

@@ -27,7 +27,11 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["Client"] = client => ReadClient(client, options.Client),
             ["Limits"] = limits => ReadLimits(limits, options.Limits),
             ["Tls"] = tls => ReadTls(tls, options.Tls),
-            ["Access"] = access => ReadSettings(access, new() { ["Tokens"] = ReadTokens }),
+            ["Access"] = access => ReadSettings(access, new()
+            {
+                ["Tokens"] = ReadTokens,
+                ["ShowData"] = Switch(value => options.Access.ShowData = value),
+            }),
             ["StateMachines"] = machines => ReadMachines(machines, options.StateMachines),
             ["BufferedInterval"] = Time(value => options.BufferedInterval = value),
             ["CollectionPause"] = Time(value => options.CollectionPause = value),

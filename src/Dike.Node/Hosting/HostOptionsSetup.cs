@@ -28,7 +28,7 @@ internal sealed class HostOptionsSetup(IServiceProvider services) : IConfigureOp
         options.Services = services;
         options.LoggerFactory = services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         options.Rehearse = services.GetService<IHostEnvironment>()?.IsProduction() == false;
-        options.StateMachines.AcceptsAnyReplay = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
+        options.StateMachines.AcceptsAnyReplay = options.Access.ShowData = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
         if (services.GetService<IConfiguration>() is { } configuration)
         {
             ConfigurationReader.Read(configuration.GetSection("Dike"), options);

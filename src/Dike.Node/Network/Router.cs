@@ -48,6 +48,9 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
             case ListTransactions list:
                 queue.Post(new TransactionsAsked(sink, list));
                 break;
+            case GetActivity ask:
+                queue.Post(new ActivityAsked(sink, ask));
+                break;
             case ListOutbox list:
                 queue.Post(new OutboxAsked(sink, list));
                 break;

@@ -11,4 +11,10 @@ public sealed class AccessOptions
     /// It runs on the threads that read connections, so it must be quick and thread-safe. Default: all are allowed.
     /// </summary>
     public Func<AccessRequest, bool>? Authorize { get; set; }
+
+    /// <summary>
+    /// Whether admins get keys, state and exception texts in the dashboard and from <c>dike keys</c> and <c>dike state</c>.
+    /// It also applies without TLS, where every caller is an admin. Default: true only in a host's Development environment.
+    /// </summary>
+    public bool ShowData { get; set; }
 }

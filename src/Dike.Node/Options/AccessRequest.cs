@@ -6,6 +6,9 @@ public readonly record struct AccessRequest
     /// <summary>The <see cref="Method"/> of a call that reads the events of a key or of a ring.</summary>
     public const string Events = "$events";
 
+    /// <summary>The <see cref="Method"/> of a call by which an admin reads a key's whole state.</summary>
+    public const string State = "$state";
+
     /// <summary>The name of the caller's token, or else the name in its certificate.</summary>
     public required string Caller { get; init; }
 

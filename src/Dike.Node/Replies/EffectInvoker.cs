@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Dike.Client;
+using Dike.Inspection;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
+using Dike.Wire;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -25,7 +27,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
     private readonly ConcurrentDictionary<EffectPolicy, int> _abandoned = new();
 
     /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
-    public async Task<AttemptOutcome?> TryAsync(EffectAttempt attempt, Task cancelled)
+    public async Task<AttemptOutcome?> TryAsync(EffectAttempt attempt, RingActivity? activity, Task cancelled)
     {
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
@@ -58,8 +60,11 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         {
             Instrumentation.SetError(span, error.GetType().FullName);
             tags.Add(Instrumentation.ErrorTag, error.GetType().FullName);
+            activity?.Exceptions.Add(attempt.Policy.Handler.Method.Name, attempt.Effect.Key, error);
         }
 
+        HandlerKind kind = attempt.Consume is null ? HandlerKind.Effect : HandlerKind.Consumer;
+        activity?.Count(attempt.Policy.Handler.Method, kind, null, error is null ? CallStatus.Done : CallStatus.Failed, start);
         Duration.Record(_platform.Time.GetElapsedTime(start).TotalSeconds, tags);
         return error is not null ? Fail(attempt, error) : End(attempt, done, null);
     }

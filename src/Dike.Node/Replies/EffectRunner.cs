@@ -1,3 +1,4 @@
+using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
@@ -6,7 +7,7 @@ using Dike.Storage;
 namespace Dike.Node.Replies;
 
 /// <summary>Bounds how many attempts of each effect a node runs at once, across its groups. Thread-safe.</summary>
-internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform, ShardQueue queue) : IEffectRunner
+internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform, ShardQueue queue, NodeTelemetry telemetry) : IEffectRunner
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<EffectPolicy, Gate> _gates = [];
@@ -53,7 +54,7 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
         AttemptOutcome? outcome = new("the node could not run it", IsFinal: false);
         try
         {
-            outcome = await invoker.TryAsync(attempt, cancelled).ConfigureAwait(false);
+            outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value)?.Activity, cancelled).ConfigureAwait(false);
         }
         finally
         {

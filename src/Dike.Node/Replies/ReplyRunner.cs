@@ -81,6 +81,7 @@ internal sealed class ReplyRunner(
 #pragma warning restore CA1031
         {
             Instrumentation.SetError(span, error.GetType().FullName);
+            Telemetry.Find(group.Value)?.Activity.Exceptions.Add("(reply delegate)", work.Key, error);
             NodeLog.ReplyFailed(logger, node, work.CommandId, work.Machine, error);
             if (!isReported)
             {

@@ -67,7 +67,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
-            Effects = new EffectRunner(new EffectInvoker(options, host.Loggers, logger, host.Stopping), options.Platform, host.Queue),
+            Effects = new EffectRunner(new EffectInvoker(options, host.Loggers, logger, host.Stopping), options.Platform, host.Queue, telemetry),
             CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,

@@ -14,6 +14,7 @@ internal static class AccessRules
 
         FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus or FrameKind.ListOutbox => DikeRole.Admin,
         FrameKind.BackupCall or FrameKind.ListTransactions or FrameKind.ClusterOrder or FrameKind.ReadEvidence => DikeRole.Admin,
+        FrameKind.GetActivity => DikeRole.Admin,
 
         // Answers.
         FrameKind.Welcome or FrameKind.Refused or FrameKind.AccessDenied or FrameKind.CallResult or FrameKind.Routes => DikeRole.Node,
@@ -38,6 +39,8 @@ internal static class AccessRules
     public static bool IsRoutine(Frame request) => request is GetStatus
         or ListTransactions
         or ListOutbox
+        or GetActivity
+        or Call { Scan.Kind: ScanKind.InspectKeys }
         or ReadEvidence { Offset: not 0 }
         or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect }
         or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };

@@ -1,3 +1,4 @@
+using Dike.Inspection;
 using Dike.Node.Directory;
 using Dike.Node.Replicated;
 using Dike.Transport;
@@ -10,10 +11,12 @@ namespace Dike.Node.Security;
 internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<RoutingTable> routes)
 {
     private static readonly MethodContract EventRead = new(0, AccessRequest.Events, IsQuery: true, Consistency.Linearizable, "");
+    private static readonly MethodContract StateRead = new(0, AccessRequest.State, IsQuery: true, Consistency.Linearizable, "");
 
     private readonly string _node = options.Node.Name;
     private readonly StateMachineCollection _machines = options.StateMachines;
     private readonly Func<AccessRequest, bool>? _rule = options.Access.Authorize;
+    private readonly bool _showsData = options.Access.ShowData;
     private readonly LogThrottle _denials = new(options.Platform);
     private readonly LogThrottle _ruleFailures = new(options.Platform);
 
@@ -39,6 +42,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         string? refusal = request switch
         {
             null => $"{kind} needs the role {needed}",
+            Call { Scan.Inspects: true } when caller.Role < DikeRole.Admin => "inspecting keys and state needs the role Admin",
+            Call { Scan.Inspects: true } when !_showsData => $"keys and state are hidden until {Inspector.Setting} is true on the nodes",
             Call call when caller.Role != DikeRole.Node => Refuse(caller, call, ring),
             _ => null,
         };
@@ -52,12 +57,12 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
             return null;
         }
 
-        if (needed == DikeRole.Admin || request is Call { Purpose: CallPurpose.OutboxOrder })
+        if (needed == DikeRole.Admin || request is Call { Purpose: CallPurpose.OutboxOrder } or Call { Scan.Inspects: true })
         {
             Audit(caller, connection, request!);
         }
 
-        return request;
+        return request is GetActivity activity && !_showsData ? activity with { WantsData = false } : request;
     }
 
     private static void Answer(IConnection connection, Frame answer)
@@ -77,8 +82,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         SecurityLog.AdminAction(logger, isRoutine ? LogLevel.Debug : LogLevel.Information, _node, caller, connection.RemoteAddress, action);
     }
 
-    private static object OrderOf(Call call) => call.Arguments.Span[0] == (byte)TransactionMessageKind.ConsumerOrder
-        ? Payloads.Decode(call.Arguments[1..], ConsumerOrder.Read)
+    private static object OrderOf(Call call) => call.Scan is { } scan ? $"{scan.Kind} of '{ErrorText.ShortKey(call.Key)}'"
+        : call.Arguments.Span[0] == (byte)TransactionMessageKind.ConsumerOrder ? Payloads.Decode(call.Arguments[1..], ConsumerOrder.Read)
         : Payloads.Decode(call.Arguments[1..], OutboxOrder.Read);
 
     // The groups of a ring have consecutive numbers, which are never reused.
@@ -109,6 +114,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             // It begins a query to all replicas. Rules written for 0.2 allow it as a count.
             { AsksOnlyForSlot: true } => Ask(null, "") is null ? null : Ask(call.Key, null),
+            { Kind: ScanKind.InspectState } => AskRule(caller, ring, call.Machine, StateRead, call.Key, null),
             { Kind: ScanKind.KeyEvents } => AskRule(caller, ring, call.Machine, EventRead, call.Key, null),
             { Kind: ScanKind.PartitionEvents } => AskRule(caller, ring, call.Machine, EventRead, null, ""),
             { IsForKey: false } scan => Ask(null, scan.Prefix),

@@ -242,6 +242,9 @@ internal sealed class Shard
             case TransactionsAsked asked:
                 asked.Reply(_groups, _setup.TargetFrameBytes);
                 break;
+            case ActivityAsked asked:
+                asked.Reply(_groups, _setup);
+                break;
             case OutboxAsked asked:
                 asked.Reply(_groups, _setup, shared.UtcTicks);
                 break;

@@ -125,7 +125,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         options.RepeatsEffect ??= RepeatsEffects ? () => _repeats.Next(2) == 0 : null;
 
         // The virtual network has no TLS, so a host's production settings must not ask for it.
-        (options.Tls, options.Access) = (new(), new());
+        (options.Tls, options.Access) = (new(), new() { ShowData = options.Access.ShowData });
         options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory", Zone = node.Zone };
         (options.LoggerFactory, options.DiskProbeInterval, options.CollectionPause) = (_problems, TimeSpan.Zero, TimeSpan.Zero);
         options.Cluster.Seeds.Clear();

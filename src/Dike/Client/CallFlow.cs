@@ -335,7 +335,8 @@ internal sealed class CallFlow(
 
         if (link.Protocol < Protocols.Polls && call.Request is { Poll: not null } or KeyedRequest { Aim.Scan.Kind: > ScanKind.Replica })
         {
-            call.Tried(link.NodeName!, "its release has no watches or events, so upgrade it");
+            string lack = call.Request is KeyedRequest { Aim.Scan.Inspects: true } ? "cannot show keys or state" : "has no watches or events";
+            call.Tried(link.NodeName!, $"its release {lack}, so upgrade it");
             call.Hint = null;
             return false;
         }

@@ -13,18 +13,26 @@ internal sealed class JsonRenderer
     /// <summary>Holds an object's bytes from a member that cannot be read, and whose end is therefore unknown.</summary>
     public const string RestProperty = "$rest";
 
+    /// <summary>Stands for each value that a cut has taken, in whole or in part.</summary>
+    public const string CutMark = "... cut off";
+
     private readonly BinaryReader _input;
     private readonly JsonScalars _scalars;
     private readonly bool _isExact;
+    private bool _hasReachedCut;
 
     private JsonRenderer(BinaryReader input, bool isExact) => (_input, _scalars, _isExact) = (input, new(input), isExact);
+
+    private bool IsCut { get; init; }
 
     private long Remaining => _input.BaseStream.Length - _input.BaseStream.Position;
 
     /// <summary>What the layout does not describe becomes Base64. An absent appended member gets its default, if the schema has that.</summary>
     /// <param name="layout">Of the build that wrote the bytes.</param>
     /// <param name="bytes">One value. For a state, what follows the format byte.</param>
-    public static JsonNode? Render(Layout layout, ReadOnlySpan<byte> bytes) => Render(layout, bytes, isExact: false, depth: 0);
+    /// <param name="isCut">Whether these are only the value's first bytes.</param>
+    public static JsonNode? Render(Layout layout, ReadOnlySpan<byte> bytes, bool isCut = false) =>
+        Render(layout, bytes, isExact: false, depth: 0, isCut);
 
     /// <summary>Only what is in the bytes, so that the JSON can be sent back as an argument.</summary>
     /// <exception cref="FormatException">The layout does not describe the value.</exception>
@@ -37,25 +45,38 @@ internal sealed class JsonRenderer
 
     public static FormatException Undescribed(string type) => new($"the contract does not describe this {type}. Use the generated client.");
 
-    private static JsonNode? Render(Layout layout, ReadOnlySpan<byte> bytes, bool isExact, int depth)
+    private static JsonNode? Render(Layout layout, ReadOnlySpan<byte> bytes, bool isExact, int depth, bool isCut = false)
     {
         using var input = new BinaryReader(new MemoryStream(bytes.ToArray()));
         try
         {
-            var renderer = new JsonRenderer(input, isExact);
+            var renderer = new JsonRenderer(input, isExact) { IsCut = isCut };
             JsonNode? value = renderer.Read(layout, depth, isTail: !isExact);
-            return isExact || renderer.Remaining == 0 ? value : Convert.ToBase64String(bytes);
+            return isExact || renderer.Remaining == 0 ? value : Convert.ToBase64String(bytes) + (isCut ? CutMark : "");
         }
         catch (Exception error) when (!isExact && error is FormatException or IOException or ArgumentException or JsonException)
         {
-            return Convert.ToBase64String(bytes);
+            return Convert.ToBase64String(bytes) + (isCut ? CutMark : "");
         }
     }
 
     /// <param name="type">The value's layout.</param>
     /// <param name="depth">How deep it is nested.</param>
     /// <param name="isTail">Whether it ends where the bytes end, so that what cannot be read of it can be given as Base64.</param>
-    private JsonNode? Read(Layout type, int depth, bool isTail = false) => (depth > WireType.MaxDepth ? LayoutForm.Opaque : type.Form) switch
+    private JsonNode? Read(Layout type, int depth, bool isTail = false)
+    {
+        try
+        {
+            return _hasReachedCut ? CutMark : ReadWhole(type, depth, isTail);
+        }
+        catch (EndOfStreamException) when (IsCut)
+        {
+            (_hasReachedCut, _input.BaseStream.Position) = (true, _input.BaseStream.Length);
+            return CutMark;
+        }
+    }
+
+    private JsonNode? ReadWhole(Layout type, int depth, bool isTail) => (depth > WireType.MaxDepth ? LayoutForm.Opaque : type.Form) switch
     {
         LayoutForm.Opaque => throw Undescribed(type.Type),
         LayoutForm.Scalar => _scalars.Scalar(type.Kind),
@@ -77,13 +98,13 @@ internal sealed class JsonRenderer
         }
 
         List<JsonNode?> items = [];
-        while (items.Count < count)
+        while (items.Count < count && !_hasReachedCut)
         {
             items.Add(type.Parts is [var item] ? Read(item, depth) : Tuple(type.Parts, depth));
         }
 
         bool hasNames = type is { Kind: "map" or "ordered", Parts: [{ Form: LayoutForm.Scalar or LayoutForm.Enum, Kind: not "JsonElement" }, _] };
-        return hasNames && items.DistinctBy(pair => $"{pair![0]}").Count() == count
+        return hasNames && items.DistinctBy(pair => $"{pair![0]}").Count() == items.Count
             ? new JsonObject(items.Select(pair => KeyValuePair.Create($"{pair![0]}", pair[1]?.DeepClone())))
             : new JsonArray([.. items]);
     }
@@ -102,7 +123,7 @@ internal sealed class JsonRenderer
 
         int tag = header == Layout.WideTag ? _input.ReadUInt16() : header;
         Layout chosen = Array.Find(type.Cases, one => one.Id == tag)?.Layout ?? throw Undescribed(type.Type);
-        JsonObject value = Read(chosen, depth, isTail) as JsonObject ?? throw Undescribed(type.Type);
+        JsonObject value = Read(chosen, depth, isTail) as JsonObject ?? throw (_hasReachedCut ? new EndOfStreamException() : Undescribed(type.Type));
         value.Insert(0, CaseProperty, NameOf(chosen.Type, type.Cases.Select(one => one.Layout.Type)));
         return value;
     }
@@ -112,7 +133,7 @@ internal sealed class JsonRenderer
         JsonObject members = [];
         foreach ((int index, LayoutMember member) in type.Members.Index())
         {
-            if (index >= count || (member.IsAppended && !type.HasHeader && Remaining == 0))
+            if (index >= count || (member.IsAppended && !type.HasHeader && Remaining == 0 && !IsCut))
             {
                 AddDefault(members, member, depth);
                 continue;
@@ -126,7 +147,7 @@ internal sealed class JsonRenderer
             catch (FormatException) when (isTail)
             {
                 _input.BaseStream.Position = start;
-                members[isLast ? member.Name : RestProperty] = Convert.ToBase64String(_scalars.Bytes(Remaining));
+                members[isLast ? member.Name : RestProperty] = Convert.ToBase64String(_scalars.Bytes(Remaining)) + (IsCut ? CutMark : "");
                 break;
             }
         }

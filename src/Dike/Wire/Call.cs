@@ -100,7 +100,7 @@ internal sealed record Call(
             return $"a bound of {MaxStalenessMs} ms belongs to stale queries only and is 0 or more";
         }
 
-        if (Scan is not null && (!IsQuery || Scan.Kind > ScanKind.ValueInFeed))
+        if (Scan is not null && (!IsQuery || Scan.Kind > ScanKind.InspectState))
         {
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }

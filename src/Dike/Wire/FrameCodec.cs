@@ -51,6 +51,7 @@ internal static class FrameCodec
         FrameKind.StatusPage => StatusPage.Read(ref reader),
         FrameKind.BackupCall => BackupCall.Read(ref reader),
         FrameKind.ReadEvidence => ReadEvidence.Read(ref reader),
+        FrameKind.GetActivity => GetActivity.Read(ref reader),
         FrameKind.ListOutbox => ListOutbox.Read(ref reader),
         FrameKind.ListTransactions => ListTransactions.Read(ref reader),
         FrameKind.ClusterOrder => ClusterOrder.Read(ref reader),

@@ -25,6 +25,7 @@ internal enum FrameKind : ushort
     ListOutbox = 21,
     CancelPoll = 22,
     AccessDenied = 24,
+    GetActivity = 25,
     PeerMessages = 64,
     Heartbeat = 65,
     FoundingProbe = 66,

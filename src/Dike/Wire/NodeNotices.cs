@@ -5,6 +5,9 @@ namespace Dike.Wire;
 /// <summary>A node's <see cref="NodeStatus.Findings"/> and <see cref="NodeStatus.Warnings"/>.</summary>
 internal sealed record NodeNotices(ImmutableArray<string> Findings, ImmutableArray<string> Warnings)
 {
+    /// <summary>The rest of a warning is an exception's text, which the dashboard may have to hide.</summary>
+    public const string BeforeError = " Last error: ";
+
     public static NodeNotices None { get; } = new([], []);
 
     /// <inheritdoc cref="NodeStatus.Outboxes"/>

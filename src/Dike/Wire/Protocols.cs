@@ -26,6 +26,9 @@ internal static class Protocols
     /// <summary>Nodes take a <see cref="Poll"/>, and scans of events.</summary>
     public const ushort Polls = 4;
 
+    /// <summary>Nodes take <see cref="GetActivity"/>, and an operator's scans of keys and state.</summary>
+    public const ushort Inspection = 4;
+
     public const ushort Newest = Findings;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

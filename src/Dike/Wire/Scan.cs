@@ -25,6 +25,12 @@ internal enum ScanKind : byte
 
     /// <summary>The <see cref="FeedPosition"/> of the last event, then the value, each after its length.</summary>
     ValueInFeed = 7,
+
+    /// <summary>As <see cref="Keys"/>, for an operator.</summary>
+    InspectKeys = 8,
+
+    /// <summary>For an operator: the schema, the state's length as Int32, and its first <see cref="Scan.Limit"/> KiB. Empty if it has none.</summary>
+    InspectState = 9,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -40,7 +46,9 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica or ScanKind.ValueInFeed;
 
     /// <summary>Whether it reads only the call's key.</summary>
-    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed;
+    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState;
+
+    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState;
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 

@@ -208,6 +208,24 @@ public sealed class HostingTests
         Assert.Equal(expected, rehearses);
     }
 
+    [Theory]
+    [InlineData("Development", null, true)]
+    [InlineData("Staging", null, false)]
+    [InlineData("Production", "true", true)]
+    [InlineData("Development", "false", false)]
+    public async Task AddDike_ShowsDataOnlyInDevelopment_UnlessItIsTold(string environment, string? setting, bool expected)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = environment });
+        builder.Configuration.AddInMemoryCollection(setting is null ? [] : [new("Dike:Access:ShowData", setting)]);
+        bool? shows = null;
+        builder.AddDike(dike => dike.Configure(options => shows = options.Access.ShowData));
+        using IHost host = builder.Build();
+
+        await Assert.ThrowsAsync<DikeConfigurationException>(() => host.StartAsync());
+
+        Assert.Equal(expected, shows);
+    }
+
     private static IHost Build(string directory, params (string Path, string Value)[] settings) => Build<Tally>(directory, null, settings);
 
     private static IHost Build<TMachine>(string directory, ILoggerFactory? loggers, params (string Path, string Value)[] settings)

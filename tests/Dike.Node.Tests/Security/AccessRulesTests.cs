@@ -16,6 +16,7 @@ public sealed class AccessRulesTests : IDisposable
     [
         FrameKind.CreateRing, FrameKind.CompareReplicas, FrameKind.OrderSlot, FrameKind.GetStatus,
         FrameKind.BackupCall, FrameKind.ListTransactions, FrameKind.ClusterOrder, FrameKind.ReadEvidence, FrameKind.ListOutbox,
+        FrameKind.GetActivity,
     ];
 
     private readonly TestAuthority _ca = new();

@@ -24,7 +24,8 @@ public sealed class DashboardAccessTests
         var cluster = new ScriptedCluster("Ring", 1);
         await using WebApplication app = await TestApp.StartAsync(environment, Register, Map);
 
-        foreach (string url in new[] { path, path + "/", path + "/status" })
+        string[] data = expected == 200 ? [] : [path + "/status/keys", path + "/status/state"];
+        foreach (string url in data.Concat([path, path + "/", path + "/status"]))
         {
             var http = await app.GetTestServer().SendAsync(request =>
             {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Dike.Testing;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using PuppeteerSharp;
@@ -51,15 +52,61 @@ public sealed class DashboardBrowserTests
 
         Task<int> CountAsync(string selector) => page.EvaluateFunctionAsync<int>("all => document.querySelectorAll(all).length", selector);
 
-        Task ShowsAsync(string selector, string text) => page.EvaluateFunctionAsync(
-            """
-            async (selector, text, timeout) => {
-                const shown = () => document.querySelector(selector).textContent;
-                for (const start = Date.now(); !shown().includes(text); await new Promise(wake => setTimeout(wake, 50))) {
-                    if (Date.now() - start > timeout) throw new Error(`${selector} lacks '${text}': ${document.title}; ${shown()}`);
-                }
-            }
-            """,
-            selector, text, Chromium.TimeoutMs / 2);
+        Task ShowsAsync(string selector, string text) => WaitForAsync(page, selector, text);
     }
+
+    [Fact]
+    public async Task Page_ShowsTheApplication_AndItsDataAsText()
+    {
+        await using IBrowser browser = await Chromium.LaunchAsync();
+        await using var cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions().AddStateMachine<Journal>().Configure(node => node.Access.ShowData = true));
+        await using WebApplication app = await TestApp.StartAsync(
+            "Development", services => services.AddSingleton(cluster.Client), web => web.MapDikeDashboard(), listens: true);
+        await Task.WhenAll(Enumerable.Range(10, 50).Select(key => cluster.Client.Journal($"k{key}").WriteAsync("line", key == 59 ? 10_000 : 1)));
+        await cluster.Client.Journal(Markup).WriteAsync(Markup + "\u202e", 1);
+        await Assert.ThrowsAsync<CommandFailedException>(() => cluster.Client.Journal(Markup).FailAsync(Markup));
+        IPage page = await browser.NewPageAsync();
+        ConcurrentQueue<string> errors = [];
+        page.DefaultTimeout = Chromium.TimeoutMs;
+        page.PageError += (_, error) => errors.Enqueue(error.Message);
+        page.Console += (_, line) => errors.Enqueue(line.Message.Text);
+
+        await page.GoToAsync(app.Urls.Single() + "/dike");
+        await WaitForAsync(page, "#machines", "Journal51");
+        await WaitForAsync(page, "#methods", "Journal.WriteCommand5100");
+        await WaitForAsync(page, "#exceptions", $"Key: {Markup}System.FormatException: {Markup}\n");
+        await ClickAsync("#exceptions summary");
+        await Assert.ThrowsAsync<CommandFailedException>(() => cluster.Client.Journal(Markup).FailAsync(Markup));
+        await WaitForAsync(page, "#exceptions [open]", "2 in all");
+        await ClickAsync("#busy .key");
+        await WaitForAsync(page, "#state", "9223372036854775807");
+        await WaitForAsync(page, "#state", $@"{Markup}\u202");
+
+        await ClickAsync("#list");
+        await WaitForAsync(page, "#keys", $"{Markup}k10k11");
+        Assert.Null(await page.QuerySelectorAsync("b"));
+        await ClickAsync("#keys .next");
+        await WaitForAsync(page, "#keys", "k59");
+        await ClickAsync("#keys .key");
+        await WaitForAsync(page, "#state", "Cut off after 64 KiB");
+        await page.TypeAsync("#prefix", "nobody");
+        await ClickAsync("#open");
+        await WaitForAsync(page, "#state", "This key has no state.");
+        Assert.Empty(errors);
+
+        // A poll can move an element between finding it and a click of the mouse.
+        Task ClickAsync(string selector) => page.EvaluateFunctionAsync("one => document.querySelector(one).click()", selector);
+    }
+
+    private static Task WaitForAsync(IPage page, string selector, string text) => page.EvaluateFunctionAsync(
+        """
+        async (selector, text, timeout) => {
+            const shown = () => document.querySelector(selector).textContent;
+            for (const start = Date.now(); !shown().includes(text); await new Promise(wake => setTimeout(wake, 50))) {
+                if (Date.now() - start > timeout) throw new Error(`${selector} lacks '${text}': ${document.title}; ${shown()}`);
+            }
+        }
+        """,
+        selector, text, Chromium.TimeoutMs / 2);
 }

@@ -164,7 +164,7 @@ public sealed class DashboardTests
         await account.BalanceAsync();
 
         JsonNode status = await PollAsync(app);
-        Assert.All(["calls", "errors", "callP99", "commitP99", "fsyncP99"], series => Assert.True(Latest(status, series) > 0));
+        Assert.All(["calls", "errors", "commitP99", "fsyncP99"], series => Assert.True(Latest(status, series) > 0));
     }
 
     [Fact]
@@ -202,22 +202,26 @@ public sealed class DashboardTests
     {
         using var meter = new Meter("Dike");
         Histogram<double> calls = meter.CreateHistogram<double>("dike.client.call.duration");
+        Histogram<double> commits = meter.CreateHistogram<double>("dike.commit.duration");
         await using WebApplication app = await StartAsync(new ScriptedCluster("R", 1));
         Assert.False(calls.Enabled);
         await PollAsync(app);
 
         calls.Record(0, KeyValuePair.Create<string, object?>("error.type", "Overloaded"));
         calls.Record(1e9);
+        commits.Record(0);
+        commits.Record(1e9);
         for (int milliseconds = 2; milliseconds < 100; milliseconds++)
         {
             calls.Record(milliseconds / 1000.0);
+            commits.Record(milliseconds / 1000.0);
         }
 
         JsonNode status = await PollAsync(app, seconds: 2);
         Assert.Equal((50, 0.5), (Latest(status, "calls"), Latest(status, "errors")));
-        Assert.InRange(Latest(status, "callP50") / 0.050 ?? 0, 0.95, 1.05);
-        Assert.InRange(Latest(status, "callP99") / 0.099 ?? 0, 0.95, 1.05);
-        Assert.Null(Latest(await PollAsync(app), "callP50"));
+        Assert.Null(Latest(status, "callP99"));
+        Assert.InRange(Latest(status, "commitP99") / 0.099 ?? 0, 0.95, 1.05);
+        Assert.Null(Latest(await PollAsync(app), "commitP99"));
 
         _time.Advance(TimeSpan.FromMinutes(2));
         Assert.False(calls.Enabled);

@@ -49,4 +49,22 @@ public sealed class JsonRendererTests
         Assert.Equal(
             """{"_count":3,"_item":null,"_later":5}""", JsonRenderer.Render(new LayoutReader(schema, schema).State(), [3, 255])!.ToJsonString());
     }
+
+    [Theory]
+    [InlineData("list<Int16>", "03000000010002", """[1,"!"]""")]
+    [InlineData("tuple<String, Byte>", "0900000041", """["!","!"]""")]
+    [InlineData("map<Byte, {Item}>", "09000000040207", """{"4":{"Old":7,"New":"!"}}""")]
+    [InlineData("map<Byte, Byte>", "090000000402", """{"4":2,"!":"!"}""")]
+    [InlineData("{Box}", "02070102", """{"A":7,"B":"AQI=!"}""")]
+    [InlineData(null, "03ff", """{"_count":3,"_item":null,"_later":"!"}""")]
+    public void CutValue_MarksAllThatIsMissing(string? type, string bytes, string json)
+    {
+        var schema = MachineSchema.Parse($"{Types}\nM query Get | 00000001 | () | {type ?? "Byte"}", "M");
+        var reader = new LayoutReader(schema, schema);
+        Layout layout = type is null ? reader.State() : reader.Result(schema.Sheet.Methods.Single());
+
+        Assert.Equal(
+            json.Replace("!", JsonRenderer.CutMark, StringComparison.Ordinal),
+            JsonRenderer.Render(layout, Convert.FromHexString(bytes), isCut: true)?.ToJsonString());
+    }
 }

@@ -33,6 +33,7 @@ internal static class SampleFrames
         new ListOutbox(13, 7, OutboxLists.Effects, "r", 50),
         new CancelPoll(14),
         new AccessDenied(5, "no"),
+        new GetActivity(13, WantsData: true),
     ];
 
     public static Frame Of(FrameKind kind) => All.Single(frame => frame.Kind == kind);

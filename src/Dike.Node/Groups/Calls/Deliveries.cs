@@ -12,6 +12,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
 {
     private readonly RunningReplies _replies = new();
     private readonly DeferredWaits _waits = new();
+    private readonly CommandLatency _latency = new(applier);
 
     /// <summary>How many commands are waited for that have deferred their replies.</summary>
     public int Waiting => _waits.Count;
@@ -50,6 +51,8 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
                 }
             }
         }
+
+        _latency.Applied(applied, pending);
     }
 
     /// <summary>Answers with the result that is kept under a command's id, or lets the ticket wait for what is still to come.</summary>
@@ -86,6 +89,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
     /// </summary>
     public void EndEpoch(string? leader, GroupOutputs outputs)
     {
+        _latency.Forget();
         foreach (CallTicket ticket in _waits.RemoveAll())
         {
             outputs.Answers.Add((ticket, Answer.LeadershipLost(ticket, leader)));
@@ -95,6 +99,7 @@ internal sealed class Deliveries(PendingCommands commands, Applier applier, Lead
     /// <summary>The state was built anew: waits whose tickets it does not hold any more end with what it holds instead.</summary>
     public void Recheck(GroupOutputs outputs)
     {
+        _latency.Forget();
         foreach (CommandId commandId in _waits.Commands.ToArray())
         {
             StoredResult? result = applier.Sessions.Find(commandId)?.Find(commandId.Sequence);

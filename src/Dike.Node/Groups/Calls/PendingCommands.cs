@@ -17,6 +17,9 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>Its place in the order of arrival.</summary>
     public long Number { get; } = number;
 
+    /// <summary>A timestamp that only telemetry reads.</summary>
+    public long ArrivedAt { get; init; }
+
     /// <summary>When it is no longer worth a slot, in monotonic milliseconds.</summary>
     public long DeadlineMs { get; set; } = deadlineMs;
 
@@ -92,7 +95,7 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
 
     public PendingCommand Gather(CallTicket ticket, Call call, long deadlineMs)
     {
-        var pending = new PendingCommand(call, ++_lastNumber, deadlineMs, ticket.Budget);
+        var pending = new PendingCommand(call, ++_lastNumber, deadlineMs, ticket.Budget) { ArrivedAt = Telemetry?.Activity.Now ?? 0 };
         pending.Tickets.Add(ticket);
         bool isNew = _byId.TryAdd(call.CommandId, pending);
         Invariant.Require(isNew);

@@ -8,7 +8,8 @@ namespace Dike.Node.Groups;
 /// <param name="Call">The query.</param>
 /// <param name="DeadlineMs">When it is no longer worth answering, in monotonic milliseconds.</param>
 /// <param name="Through">The slot it must see, once that is confirmed; until then <see cref="Slot.None"/>.</param>
-internal readonly record struct PendingQuery(CallTicket Ticket, Call Call, long DeadlineMs, Slot Through);
+/// <param name="ArrivedAt">A timestamp that only telemetry reads.</param>
+internal readonly record struct PendingQuery(CallTicket Ticket, Call Call, long DeadlineMs, Slot Through, long ArrivedAt);
 
 /// <summary>
 /// The linearizable queries that wait on this node: first for a slot through which they must see, then for that slot to be applied. Owned by the
@@ -24,9 +25,9 @@ internal sealed class PendingQueries
     public int Count => _byReadId.Count;
 
     /// <summary>Takes a query in and gives it the number under which to ask for its slot.</summary>
-    public long Add(CallTicket ticket, Call call, long deadlineMs)
+    public long Add(CallTicket ticket, Call call, long deadlineMs, long arrivedAt = 0)
     {
-        _byReadId.Add(++_lastReadId, new PendingQuery(ticket, call, deadlineMs, Slot.None));
+        _byReadId.Add(++_lastReadId, new PendingQuery(ticket, call, deadlineMs, Slot.None, arrivedAt));
         return _lastReadId;
     }
 

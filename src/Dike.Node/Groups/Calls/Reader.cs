@@ -1,3 +1,4 @@
+using Dike.Inspection;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -33,13 +34,14 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     public void Submit(CallTicket ticket, Call call, string? limit, Moment now, GroupOutputs outputs)
     {
         bool isLocal = call.Consistency == Consistency.Stale && leadership.HasCaughtUp(applier.Applied);
+        long arrivedAt = applier.Activity?.Now ?? 0;
         if (call.Scan?.ReadIndex > applier.Applied.Value)
         {
             outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, $"it has applied slot {applier.Applied}, and the read index is {call.Scan.ReadIndex}")));
         }
         else if (isLocal && call.MaxStalenessMs == 0 && !outputs.DefersUserCode && ticket.Budget?.IsCongested != true)
         {
-            Run(ticket, call, now, outputs);
+            Run(ticket, call, arrivedAt, now, outputs);
         }
         else if (!isLocal && !leadership.CanServe)
         {
@@ -59,7 +61,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
         else
         {
-            long readId = _queries.Add(ticket, call, now.MonotonicMs + call.TimeoutMs);
+            long readId = _queries.Add(ticket, call, now.MonotonicMs + call.TimeoutMs, arrivedAt);
             if (isLocal && call.MaxStalenessMs == 0)
             {
                 _queries.Confirm(readId, Slot.None);
@@ -135,7 +137,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             }
             else
             {
-                Run(query.Ticket, query.Call, now, outputs);
+                Run(query.Ticket, query.Call, query.ArrivedAt, now, outputs);
             }
 
             _queries.TryRemove(readId, out _);
@@ -189,7 +191,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     public void Abandon(object owner) => _queries.Abandon(owner);
 
-    private void Run(CallTicket ticket, Call call, Moment now, GroupOutputs outputs)
+    private void Run(CallTicket ticket, Call call, long arrivedAt, Moment now, GroupOutputs outputs)
     {
         if (applier.IsClosed && call.Purpose != CallPurpose.GroupQuestion)
         {
@@ -200,6 +202,10 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         StoredResult result = Evaluate(call, now, outputs);
         ticket.Budget?.TurnAnswerBytes += result.Value.Length;
         outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
+        if (call.Scan is null or { NamesMethod: true } && applier.Contract.Find(call.Method) is { } query)
+        {
+            applier.Activity?.Count(query, HandlerKind.Query, call.Scan is null ? call.Key : null, result.Status, arrivedAt);
+        }
     }
 
     private StoredResult Evaluate(Call call, Moment now, GroupOutputs outputs)
@@ -218,7 +224,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {
-        { Scan.Kind: >= ScanKind.KeyEvents } => Events.Run(call, utcTicks),
+        { Scan.Kind: ScanKind.KeyEvents or ScanKind.PartitionEvents or ScanKind.ValueInFeed } => Events.Run(call, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(
             applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),

@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
+using Dike.Inspection;
+using Dike.Node.Diagnostics;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -103,6 +105,9 @@ internal sealed class Applier
 
     /// <inheritdoc cref="RestoreTable.IsClosed"/>
     public bool IsClosed => _tables.Restore.IsClosed;
+
+    /// <summary>Only the holder counts a command, so neither other replicas nor a restart count it again.</summary>
+    public RingActivity? Activity { get; set; }
 
     public StateChecks Checks { get; } = new();
 
@@ -481,6 +486,11 @@ internal sealed class Applier
         if (result.TakeError() is { } thrown && isHolder)
         {
             outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
+        }
+
+        if (runsNow && isHolder && !outcome.Result.AwaitsLevel)
+        {
+            Activity?.Count(Contract.Find(entry.Method)!, HandlerKind.Command, entry.Key, result.Status);
         }
 
         _tables.Layouts.Sign(result, entry);

@@ -19,7 +19,10 @@ internal static class Scans
         StoredResult? failure = scan.Kind switch
         {
             ScanKind.Count => WriteCount(scan.AsksOnlyForSlot ? 0 : applier.States.Count, new WireWriter(output)),
-            ScanKind.Keys or ScanKind.Values => WritePage(call, scan, applier, utcTicks, output),
+            ScanKind.InspectKeys when applier.Contract.Scope == StateScope.Partition => StoredResult.Rejected(
+                applier.Applied, "no-keys", "This machine has one state per partition. Ask for the state of any key to see that of its partition"),
+            ScanKind.InspectState => WriteState(call.Key, scan.Limit << 10, applier, new WireWriter(output)),
+            ScanKind.Keys or ScanKind.Values or ScanKind.InspectKeys => WritePage(call, scan, applier, utcTicks, output),
             ScanKind.Replica => WriteWithHash(call, applier, utcTicks, new WireWriter(output)),
             _ => throw new InvalidOperationException($"a scan of kind {scan.Kind} belongs to {nameof(EventReads)}"),
         };
@@ -86,6 +89,33 @@ internal static class Scans
 
         writer.String(XxHash128.HashToUInt128(record.Bytes.Span).ToString("x32", CultureInfo.InvariantCulture));
         return WriteValue(call, applier, utcTicks, writer);
+    }
+
+    private static StoredResult? WriteState(string key, int maxBytes, Applier applier, WireWriter writer)
+    {
+        if (!applier.States.Contains(key))
+        {
+            return null;
+        }
+
+        try
+        {
+            if (!applier.States.TryExportRecord(key, out KeyRecord record, out Exception? failure))
+            {
+                return StoredResult.Failed(applier.Applied, failure);
+            }
+
+            // The caller may know the contract of another build.
+            writer.String(applier.Type.Schema.Text);
+            writer.Int32(record.Bytes.Length);
+            writer.Bytes(record.Bytes.Span[..Math.Min(record.Bytes.Length, maxBytes)]);
+            return null;
+        }
+        catch (Exception failure) when (ProcessFailure.Is(failure))
+        {
+            // Looking at a huge state must not halt one replica after another.
+            return StoredResult.Failed(applier.Applied, failure);
+        }
     }
 
     private static StoredResult? WriteValue(Call call, Applier applier, long utcTicks, WireWriter writer)

@@ -47,6 +47,10 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     /// <summary>What the snapshot's own size leaves out.</summary>
     public long DiskBytes => Disk?.Totals.Bytes ?? 0;
 
+    /// <summary>An estimate. Not replicated.</summary>
+    public long MemoryBytes =>
+        States.MemoryBytes + Timers.MemoryBytes + Outbox.Bytes + Events.Retained.Bytes + (Disk is null ? Sessions.Idempotency.Bytes : 0);
+
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
     public long ScheduledRecords =>
         Level == 0 ? 0

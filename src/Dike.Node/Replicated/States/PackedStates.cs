@@ -22,6 +22,8 @@ internal sealed class PackedStates
 
     public int Count => _disk?.Totals.States ?? _map.Count;
 
+    public long MemoryBytes => _map.Bytes;
+
     /// <returns>Where the state starts.</returns>
     public static int ReadSlot(ReadOnlySpan<byte> value, out long changed)
     {

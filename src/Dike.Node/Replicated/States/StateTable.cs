@@ -19,6 +19,9 @@ internal sealed class StateTable(MachineType type)
 
     public int Count => _packed.Count;
 
+    /// <summary>An estimate. Not replicated.</summary>
+    public long MemoryBytes => _packed.MemoryBytes + _live.Bytes;
+
     /// <summary>Not replicated.</summary>
     public MachineCache Live => _live;
 

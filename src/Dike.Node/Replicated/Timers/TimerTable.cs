@@ -26,6 +26,8 @@ internal sealed class TimerTable
 
     public int Count => _byId.Count;
 
+    public long MemoryBytes => _byId.Bytes + _byKey.Bytes;
+
     /// <summary>The bytes of the arguments of all that this table has ever had. Not replicated.</summary>
     public long BytesEverSet { get; private set; }
 

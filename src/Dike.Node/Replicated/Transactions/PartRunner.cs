@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Dike.Inspection;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -55,6 +56,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
             try
             {
                 refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) } : null;
+                Count(steps[index], refusal?.Status ?? CallStatus.Done);
                 if (refusal?.TakeError() is { } thrown && isHolder && !_isAttempt)
                 {
                     outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, steps[index].Method, steps[index].Key, at.Slot, thrown));
@@ -130,6 +132,15 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         return _values?.WrittenCount > _valueRoom
             ? TransactionValues.TooLarge(_at.Slot)
             : Keep(step.Key, machine, pending, context);
+    }
+
+    /// <summary>An attempt that fails is repeated with locks, and counts then.</summary>
+    private void Count(TransactionStep step, CallStatus status)
+    {
+        if (_isHolder && (!_isAttempt || status is CallStatus.Done or CallStatus.Rejected) && applier.Contract.Find(step.Method) is { } command)
+        {
+            applier.Activity?.Count(command, HandlerKind.Command, step.Key, status);
+        }
     }
 
     private PendingChanges? BeginChanges()

@@ -35,6 +35,9 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
 
     public long Limit { get; } = heap.Limit;
 
+    /// <inheritdoc cref="IHeap.Used"/>
+    public long Used => heap.Used;
+
     /// <summary>The live and reserved bytes, while there is pressure.</summary>
     public long Live { get; private set; }
 

@@ -105,6 +105,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         foreach (FailedHandler failed in outputs.FailedHandlers)
         {
             _failures.Write(failed, host.Description.Ring, host.Core.View.SteppedAtMs);
+            host.Core.Applier.Activity?.Exceptions.Add(failed.Machine.Find(failed.Method)?.Name ?? "(export)", failed.Key, failed.Error);
         }
 
         foreach (FailedTimer timer in outputs.FailedTimers)

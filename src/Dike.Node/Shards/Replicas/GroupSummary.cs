@@ -48,6 +48,16 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
 
+    public int Keys { get; } = core.Applier.States.Count;
+
+    public int Timers { get; } = core.Applier.Timers.Count;
+
+    public long MemoryBytes { get; } = core.Applier.Tables.MemoryBytes;
+
+    public long SnapshotBytes { get; } = core.Snapshot?.Bytes ?? 0;
+
+    public long RecordBytes { get; } = core.Applier.Tables.DiskBytes;
+
     public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed;
 
     public bool UsesEvents { get; } = core.Applier.Events.IsUsed || !core.Outbox.FeedPolicy.Consumers.IsEmpty;

@@ -1,4 +1,5 @@
 using Dike.Node.Diagnostics;
+using Dike.Wire;
 using static System.FormattableString;
 
 namespace Dike.Node.Shards;
@@ -62,7 +63,7 @@ internal sealed class ConsumerWatch(ShardSetup setup)
         if (consumer.LastError is { } error && consumer.OldestAge >= OutboxWatch.WarningAge)
         {
             yield return Invariant($"It is failing, and its oldest event has waited {(long)consumer.OldestAge.TotalMinutes} min. ")
-                + $"See 'dike consumers list'. Last error: {error}";
+                + $"See 'dike consumers list'.{NodeNotices.BeforeError}{error}";
         }
     }
 }

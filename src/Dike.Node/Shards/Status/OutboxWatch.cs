@@ -1,5 +1,6 @@
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
+using Dike.Wire;
 using static System.FormattableString;
 
 namespace Dike.Node.Shards;
@@ -82,7 +83,8 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
         if (ring.LastError is { } error && ring.OldestAge >= WarningAge)
         {
-            yield return Invariant($"Work is failing, and the oldest has waited {(long)ring.OldestAge.TotalMinutes} min. Last error: {error}");
+            yield return Invariant($"Work is failing, and the oldest has waited {(long)ring.OldestAge.TotalMinutes} min.")
+                + NodeNotices.BeforeError + error;
         }
     }
 }

@@ -1,0 +1,78 @@
+// Draws what ApplicationView.cs describes: the user's machines, their methods, busy keys, consumers and exceptions.
+
+const shownKeys = 10;
+const shownExceptions = 20;
+
+const allOf = (rings, list) => rings.flatMap(ring => ring[list].map(item => ({ ...item, ring: ring.name })));
+const alarming = (count, tone) => element("span", count > 0 ? `${tone} toned` : "", formatCount(count));
+
+function drawMachines({ rings, silent }) {
+    const rows = rings.map(({ name, machine, usage, outbox }) => [
+        name === machine ? name : `${name} (${machine})`,
+        formatCount(usage?.keys),
+        formatBytes(usage?.memoryBytes),
+        formatBytes(usage?.diskBytes),
+        ...[usage?.timers, outbox.messages, outbox.effects].map(formatCount),
+        alarming(outbox.deadLetters, "Critical"),
+        outbox.isPaused ? badge("Warning", "Paused") : formatAge(outbox.oldestSeconds),
+    ]);
+    const headings = ["Ring", "Keys", "Memory", "Disk", "Timers", "Messages", "Effects", "Dead letters", "Oldest in outbox"];
+    show(
+        "machines",
+        rows.length > 0 ? table(headings, rows) : note("No rings to show."),
+        silent.length > 0 ? note(`Calls and bytes are missing for nodes that are down or run an older release: ${silent.join(", ")}.`) : []);
+}
+
+function drawMethods(methods) {
+    const rows = methods.map(method => [
+        method.kind === "Transaction" ? method.ring : `${method.ring}.${method.name}`,
+        badge("", method.kind),
+        formatCount(method.calls),
+        alarming(method.rejected, "Warning"),
+        alarming(method.failed, "Critical"),
+        formatCount(method.recent),
+        ...[method.p50, method.p99].map(formatDuration),
+    ]);
+    const headings = ["Method", "Kind", "Calls", "Rejected", "Failed", "Last minute", "p50", "p99"];
+    show("methods", rows.length > 0 ? table(headings, rows) : note("No calls yet."));
+}
+
+function drawBusyKeys(keys, hidden) {
+    const busiest = keys.sort((a, b) => b.calls - a.calls).slice(0, shownKeys);
+    const rows = busiest.map(({ ring, key, calls }) => [ring, keyLink(ring, key), formatCount(calls)]);
+    show("busy", rows.length > 0 ? table(["Ring", "Key", "Calls, at least"], rows) : note(hidden ? "Keys are hidden." : "No busy keys."));
+}
+
+function drawConsumers(consumers) {
+    const tones = { Running: "Good", Failing: "Critical" };
+    const rows = consumers.map(({ ring, name, state, partitions, lag, oldestSeconds }) =>
+        [ring, name, badge(tones[state] ?? "Warning", state), formatCount(partitions), formatCount(lag), formatAge(oldestSeconds)]);
+    byId("consumers").parentElement.hidden = rows.length === 0;
+    show("consumers", table(["Ring", "Consumer", "State", "Partitions", "Events behind", "Oldest event"], rows));
+}
+
+function drawExceptions(exceptions) {
+    const opened = new Set([...byId("exceptions").querySelectorAll("[open]")].map(one => one.dataset.title));
+    const items = exceptions.sort((a, b) => b.unixMs - a.unixMs).slice(0, shownExceptions).map(({ ring, method, type, key, text, count, unixMs }) => {
+        const when = element("small", "", `${formatCount(count)} in all, last on ${new Date(unixMs).toLocaleString("sv")}`);
+        const summary = element("summary", "", `${ring}.${method} `, element("span", "Critical toned", type), when);
+        const example = [element("p", "", key ? ["Key: ", keyLink(ring, key)] : []), text ? textBlock(text) : note("The text is hidden.")];
+        const item = element("details", "", summary, example);
+        item.dataset.title = `${ring}.${method} ${type}`;
+        item.open = opened.has(item.dataset.title);
+        return item;
+    });
+    byId("exceptions").parentElement.hidden = items.length === 0;
+
+    // In the order of time, two frequent exceptions would keep changing places.
+    show("exceptions", items.sort((a, b) => a.dataset.title.localeCompare(b.dataset.title)));
+}
+
+function drawApplication(application) {
+    drawMachines(application);
+    drawMethods(allOf(application.rings, "methods"));
+    drawBusyKeys(allOf(application.rings, "busyKeys"), application.hidden);
+    drawConsumers(allOf(application.rings, "consumers"));
+    drawExceptions(allOf(application.rings, "exceptions"));
+    drawBrowser(application);
+}
