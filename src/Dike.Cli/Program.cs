@@ -8,7 +8,7 @@ Terminal terminal = Terminal.OfProcess();
 // --help lists them in this order: everyday use, operations, repairs, simulation.
 ICliVerb[] verbs =
 [
-    new DevCommand(terminal), new CallCommand(terminal),
+    new DevCommand(terminal), new CallCommand(terminal), new KeysCommand(terminal), new StateCommand(terminal),
     new WatchCommand(terminal), new EventsCommand(terminal), new StatusCommand(terminal),
     new BackupCommand(terminal), new OutboxCommand(terminal), new ConsumersCommand(terminal), new TransactionsCommand(terminal),
     new ContractCommand(terminal), new CertsCommand(terminal),
