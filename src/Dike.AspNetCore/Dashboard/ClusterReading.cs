@@ -28,6 +28,19 @@ internal sealed record ClusterReading(IReadOnlyList<NodeStatus> Nodes, Partition
         }
     }
 
+    /// <summary>The reasons for a halt, a refused deploy or a failed snapshot can quote keys and exceptions.</summary>
+    public ClusterReading WithoutData()
+    {
+        const string Elsewhere = "'dike status' shows the reason and the remedy.";
+        IEnumerable<NodeStatus> nodes = Nodes.Select(node => node with
+        {
+            Findings = node.Findings.IsEmpty ? [] : [Elsewhere],
+            Warnings = [.. node.Warnings.Select(text => text.Split(NodeNotices.BeforeError)[0])],
+            Groups = [.. node.Groups.Select(group => group.Problem is null ? group : group with { Problem = Elsewhere })],
+        });
+        return this with { Nodes = [.. nodes] };
+    }
+
     private static async Task<ClusterStatus?> LayoutAsync(IDikeAdmin admin)
     {
         try

@@ -1,5 +1,3 @@
-using Dike.Wire;
-
 namespace Dike.AspNetCore.Dashboard;
 
 /// <summary>Lists what is wrong and what to do, worst first. A thousand groups with one fault make one problem. Pure.</summary>
@@ -7,11 +5,11 @@ internal static class Diagnosis
 {
     private const int ShownCases = 8;
 
-    public static Problem[] Of(ClusterReading reading, ClusterView view, ClusterView previous, bool showsData)
+    public static Problem[] Of(ClusterReading reading, ClusterView view, ClusterView previous)
     {
         Problem[] all = reading.Error is { } error
             ? [OfError(error)]
-            : [.. OfNodes(view), .. OfDeploys(reading, view, previous), .. OfGroups(view, previous), .. OfCluster(reading, showsData)];
+            : [.. OfNodes(view), .. OfDeploys(reading, view, previous), .. OfGroups(view, previous), .. OfCluster(reading)];
         return [.. all.Where(problem => problem.Cases.Length > 0).OrderBy(problem => problem.Severity)];
     }
 
@@ -87,7 +85,7 @@ internal static class Diagnosis
             Replicas(view, (_, replica) => replica is { IsBehind: true, State: ReplicaState.Leader or ReplicaState.Follower })),
     ];
 
-    private static Problem[] OfCluster(ClusterReading reading, bool showsData) =>
+    private static Problem[] OfCluster(ClusterReading reading) =>
     [
         Make(
             Severity.Critical,
@@ -98,8 +96,7 @@ internal static class Diagnosis
             Severity.Warning,
             "Needs attention",
             "Each case names its remedy.",
-            reading.Nodes.SelectMany(node => node.Warnings, (node, text) => $"{node.Name}: {text}")
-                .Select(text => showsData ? text : text.Split(NodeNotices.BeforeError)[0])),
+            reading.Nodes.SelectMany(node => node.Warnings, (node, text) => $"{node.Name}: {text}")),
         Make(
             Severity.Info,
             "Rebalancing paused",

@@ -59,10 +59,11 @@ internal sealed class StatusSampler(IDikeClient client, TimeProvider time, bool 
         DurationBuckets latency = ApplicationView.LatencyOf(activity);
         sample = sample with { CallP50 = latency.Percentile(50), CallP99 = latency.Percentile(99) };
         var application = ApplicationView.Of(activity, reading.Nodes, showsData);
+        reading = application.Hidden is null ? reading : reading.WithoutData();
         _view = ClusterView.Of(reading, previous);
         _history.RemoveAll(old => old.Time <= sample.Time - HistorySeconds || old.Time >= sample.Time);
         _history.Add(sample with { Entries = _view.EntriesSince(previous) / seconds });
-        var status = new DashboardStatus(_view, application, Diagnosis.Of(reading, _view, previous, application.Hidden is null), [.. _history]);
+        var status = new DashboardStatus(_view, application, Diagnosis.Of(reading, _view, previous), [.. _history]);
         return JsonSerializer.SerializeToUtf8Bytes(status, DashboardJson.Default.DashboardStatus);
     }
 

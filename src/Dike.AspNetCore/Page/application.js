@@ -9,7 +9,7 @@ const alarming = (count, tone) => element("span", count > 0 ? `${tone} toned` : 
 function drawMachines({ rings, silent }) {
     const rows = rings.map(({ name, machine, usage, outbox }) => [
         name === machine ? name : `${name} (${machine})`,
-        formatCount(usage?.keys),
+        formatCount(usage?.keys >= 0 ? usage.keys : null),
         formatBytes(usage?.memoryBytes),
         formatBytes(usage?.diskBytes),
         ...[usage?.timers, outbox.messages, outbox.effects].map(formatCount),
@@ -56,8 +56,10 @@ function drawExceptions(exceptions) {
     const items = exceptions.sort((a, b) => b.unixMs - a.unixMs).slice(0, shownExceptions).map(({ ring, method, type, key, text, count, unixMs }) => {
         const when = element("small", "", `${formatCount(count)} in all, last on ${new Date(unixMs).toLocaleString("sv")}`);
         const summary = element("summary", "", `${ring}.${method} `, element("span", "Critical toned", type), when);
-        const example = [element("p", "", key ? ["Key: ", keyLink(ring, key)] : []), text ? textBlock(text) : note("The text is hidden.")];
-        const item = element("details", "", summary, example);
+
+        // A query across keys has the key "*".
+        const where = element("p", "", key && key !== "*" ? ["Key: ", keyLink(ring, key)] : []);
+        const item = element("details", "", summary, where, text ? textBlock(text) : note("The text is hidden."));
         item.dataset.title = `${ring}.${method} ${type}`;
         item.open = opened.has(item.dataset.title);
         return item;

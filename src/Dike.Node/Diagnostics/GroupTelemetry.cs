@@ -25,7 +25,7 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
     private volatile bool _hasQuorum;
     private volatile int _lag;
 
-    public RingActivity Activity { get; } = node.ActivityOf(ring);
+    public RingActivity Activity { get; } = node.ActivityOf(ring, group - partition);
 
     /// <summary>Whether its first turn, which replays its log, is over.</summary>
     public bool HasStarted => _hasStarted;

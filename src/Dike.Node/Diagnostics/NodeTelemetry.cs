@@ -12,7 +12,7 @@ internal sealed class NodeTelemetry(string node, TimeProvider time)
     private const int MaxTraces = 16_384;
 
     private readonly ConcurrentDictionary<int, GroupTelemetry> _groups = new();
-    private readonly ConcurrentDictionary<string, RingActivity> _rings = new();
+    private readonly ConcurrentDictionary<string, (int FirstGroup, RingActivity Activity)> _rings = new();
     private readonly ConcurrentDictionary<(int Group, CommandId Command), ActivityContext> _traces = new();
     private readonly ConcurrentQueue<(int Group, CommandId Command)> _oldestFirst = new();
 
@@ -23,9 +23,11 @@ internal sealed class NodeTelemetry(string node, TimeProvider time)
     public bool HaveAllStarted => _groups.Values.All(group => group.HasStarted);
 
     /// <summary>Also those whose replicas have moved away, so that a move loses no counts.</summary>
-    public ICollection<RingActivity> Rings => _rings.Values;
+    public IEnumerable<RingActivity> Rings => _rings.Values.Select(ring => ring.Activity);
 
-    public RingActivity ActivityOf(string ring) => _rings.GetOrAdd(ring, name => new RingActivity(name, time));
+    /// <summary>A ring that takes the name of a deleted one has later groups, and counts from zero.</summary>
+    public RingActivity ActivityOf(string ring, int firstGroup) => _rings.AddOrUpdate(
+        ring, _ => (firstGroup, new(ring, time)), (_, known) => firstGroup > known.FirstGroup ? (firstGroup, new(ring, time)) : known).Activity;
 
     /// <summary>Replaces what an earlier replica of the group has published.</summary>
     public GroupTelemetry Open(int group, string ring, int partition) => _groups[group] = new GroupTelemetry(this, group, ring, partition);

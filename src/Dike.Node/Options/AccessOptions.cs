@@ -15,6 +15,7 @@ public sealed class AccessOptions
     /// <summary>
     /// Whether admins get keys, state and exception texts in the dashboard and from <c>dike keys</c> and <c>dike state</c>.
     /// It also applies without TLS, where every caller is an admin. Default: true only in a host's Development environment.
+    /// A dashboard also needs <c>Dike:Access:ShowData</c> in its own app's configuration.
     /// </summary>
     public bool ShowData { get; set; }
 }

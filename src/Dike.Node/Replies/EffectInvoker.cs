@@ -60,7 +60,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         {
             Instrumentation.SetError(span, error.GetType().FullName);
             tags.Add(Instrumentation.ErrorTag, error.GetType().FullName);
-            activity?.Exceptions.Add(attempt.Policy.Handler.Method.Name, attempt.Effect.Key, error);
+            activity?.Exceptions.Add(attempt.Policy.Handler.Method.Name, attempt.Consume is null ? attempt.Effect.Key : "", error);
         }
 
         HandlerKind kind = attempt.Consume is null ? HandlerKind.Effect : HandlerKind.Consumer;

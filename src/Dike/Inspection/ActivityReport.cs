@@ -18,7 +18,7 @@ internal sealed record ActivityReport(bool HasData, long HeapBytes, ImmutableArr
     }
 }
 
-/// <summary>What one replica holds at an applied slot. The bytes are estimates.</summary>
+/// <summary>What one replica holds at an applied slot. The bytes are estimates. Keys is -1 for the one state of a partition.</summary>
 internal readonly record struct ReplicaUsage(int Group, long Applied, long Keys, long Timers, long MemoryBytes, long DiskBytes)
 {
     public static ReplicaUsage Read(ref WireReader reader) =>

@@ -72,7 +72,7 @@ internal sealed class JsonRenderer
         catch (EndOfStreamException) when (IsCut)
         {
             (_hasReachedCut, _input.BaseStream.Position) = (true, _input.BaseStream.Length);
-            return CutMark;
+            return _scalars.Beginning + CutMark;
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class JsonRenderer
     {
         if (count < 0 || type is { Kind: "list" or "memory", Parts: [{ Type: "Byte" }] })
         {
-            return count < 0 ? null : Convert.ToBase64String(_scalars.Bytes(count));
+            return count < 0 ? null : _scalars.Decode(count, Convert.ToBase64String);
         }
 
         List<JsonNode?> items = [];

@@ -13,10 +13,20 @@ internal sealed class JsonScalars(BinaryReader input)
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
     private static readonly JsonDocumentOptions Lenient = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
+    public string Beginning { get; private set; } = "";
+
     public static bool IsUnsigned(string scalar) => scalar is "Byte" or ['U', ..];
 
     public byte[] Bytes(long count) =>
         count >= 0 && count <= input.BaseStream.Length - input.BaseStream.Position ? input.ReadBytes((int)count) : throw new EndOfStreamException();
+
+    /// <summary>Decodes a string or a byte array. If the input ends within it, <see cref="Beginning"/> keeps what was there.</summary>
+    public string Decode(int count, Func<byte[], string> decode)
+    {
+        long left = input.BaseStream.Length - input.BaseStream.Position;
+        Beginning = count > left ? decode(Bytes(left)) : "";
+        return decode(Bytes(count));
+    }
 
     public JsonNode? Enum(Layout type)
     {
@@ -54,7 +64,7 @@ internal sealed class JsonScalars(BinaryReader input)
     private string? Text() => input.ReadInt32() switch
     {
         -1 => null,
-        < 0 and int length => Encoding.Unicode.GetString(Bytes(~length * sizeof(char))),
-        int length => Encoding.UTF8.GetString(Bytes(length)),
+        < 0 and int length => Decode(~length * sizeof(char), Encoding.Unicode.GetString),
+        int length => Decode(length, Encoding.UTF8.GetString),
     };
 }

@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Dike.TestCluster.Tests.Web;
 
@@ -30,6 +33,25 @@ public sealed class DashboardDataTests
     }
 
     [Fact]
+    public async Task ReasonsOfFaults_AreHiddenWithTheData()
+    {
+        var cluster = new ScriptedCluster("R", 2)
+        {
+            Node = node => node with { Findings = ["secret"] },
+            Replica = (_, one) => one with { Problem = "secret", Deploy = one.Partition == 1 ? DeployState.Refused : DeployState.None },
+        };
+        await using WebApplication app = await TestApp.StartAsync(
+            "Production",
+            services => services.AddSingleton<IDikeClient>(cluster).AddAuthorization(),
+            web => web.MapDikeDashboard().RequireAuthorization(policy => policy.RequireAssertion(_ => true)));
+
+        string status = await app.GetTestClient().GetStringAsync("/dike/status");
+
+        Assert.Matches("Deploy refused.*Replica halted.*Action required.*dike status", status);
+        Assert.DoesNotMatch("secret", status);
+    }
+
+    [Fact]
     public async Task Keys_ComeInOrderedPages()
     {
         await using InspectedApp app = await InspectedApp.StartAsync<Account>();
@@ -56,7 +78,8 @@ public sealed class DashboardDataTests
         {
             JsonNode large = (await app.GetAsync("/state?ring=Journal&key=large"))["state"]!;
             JsonArray lines = JsonNode.Parse((string)large["json"]!)!["_lines"]!.AsArray();
-            Assert.Equal((66, "... cut off", 64 << 10), (lines.Count, (string?)lines[^1], (int)large["shownBytes"]!));
+            Assert.Equal((66, 64 << 10), (lines.Count, (int)large["shownBytes"]!));
+            Assert.Matches(@"^x+\.\.\. cut off$", (string?)lines[^1]);
             Assert.Equal("""{"_id":9223372036854775807,"_lines":["a","a"]}""", await StateAsync(app, "Journal", "small"));
             Assert.Null((await app.GetAsync("/state?ring=Journal&key=none"))["state"]);
             await app.Cluster.SnapshotAndRestoreAsync();
@@ -72,6 +95,7 @@ public sealed class DashboardDataTests
         await app.Client.Turnstile("a").PassAsync();
 
         Assert.Equal("""{"_passed":1}""", await StateAsync(app, "Turnstile", "a"));
+        Assert.True((int)(await app.RingAsync())["usage"]!["keys"]! < 0);
         Assert.Matches("one state per partition", (string?)(await app.GetAsync("/keys?ring=Turnstile", 400))["error"]);
     }
 

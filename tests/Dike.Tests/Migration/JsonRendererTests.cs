@@ -52,7 +52,8 @@ public sealed class JsonRendererTests
 
     [Theory]
     [InlineData("list<Int16>", "03000000010002", """[1,"!"]""")]
-    [InlineData("tuple<String, Byte>", "0900000041", """["!","!"]""")]
+    [InlineData("tuple<String, Byte>", "0900000041", """["A!","!"]""")]
+    [InlineData("list<Byte>", "090000000102", "\"AQI=!\"")]
     [InlineData("map<Byte, {Item}>", "09000000040207", """{"4":{"Old":7,"New":"!"}}""")]
     [InlineData("map<Byte, Byte>", "090000000402", """{"4":2,"!":"!"}""")]
     [InlineData("{Box}", "02070102", """{"A":7,"B":"AQI=!"}""")]
