@@ -38,7 +38,13 @@ public sealed class DashboardDataTests
         var cluster = new ScriptedCluster("R", 2)
         {
             Node = node => node with { Findings = ["secret"] },
-            Replica = (_, one) => one with { Problem = "secret", Deploy = one.Partition == 1 ? DeployState.Refused : DeployState.None },
+            Replica = (_, one) => one with
+            {
+                Problem = "secret",
+                Revision = "1",
+                BuildRevision = "2",
+                Deploy = one.Partition == 1 ? DeployState.Refused : DeployState.None,
+            },
         };
         await using WebApplication app = await TestApp.StartAsync(
             "Production",
