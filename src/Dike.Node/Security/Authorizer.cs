@@ -10,6 +10,8 @@ namespace Dike.Node.Security;
 /// <summary>Stands in front of the router: checks each request against its caller's role and the host's rule, and logs admin actions.</summary>
 internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<RoutingTable> routes)
 {
+    private const string DataIsHidden = $"keys and state are hidden. Set {Inspector.Setting} to true on every node";
+
     private static readonly MethodContract EventRead = new(0, AccessRequest.Events, IsQuery: true, Consistency.Linearizable, "");
     private static readonly MethodContract StateRead = new(0, AccessRequest.State, IsQuery: true, Consistency.Linearizable, "");
 
@@ -43,7 +45,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             null => $"{kind} needs the role {needed}",
             Call { Scan.Inspects: true } when caller.Role < DikeRole.Admin => "inspecting keys and state needs the role Admin",
-            Call { Scan.Inspects: true } when !_showsData => $"keys and state are hidden until {Inspector.Setting} is true on the nodes",
+            Call { Scan.Inspects: true } when !_showsData => DataIsHidden,
             Call call when caller.Role != DikeRole.Node => Refuse(caller, call, ring),
             _ => null,
         };
@@ -51,9 +53,10 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             LogLevel level = _denials.Level(LogLevel.Warning);
             SecurityLog.Denied(logger, level, _node, caller, connection.RemoteAddress, refusal);
+            string reason = refusal == DataIsHidden ? refusal : $"{refusal}, and the caller is {caller}";
 
             // Every request begins with its correlation.
-            Answer(connection, new AccessDenied(new WireReader(body).Int64(), PlainText.Escape($"{refusal}, and the caller is {caller}")));
+            Answer(connection, new AccessDenied(new WireReader(body).Int64(), PlainText.Escape(reason)));
             return null;
         }
 
