@@ -20,6 +20,8 @@ internal sealed class CopyGuard(LocalNode local, NodeFiles files, MemberAddresse
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    private bool IsOutside => !addresses.TrustsMap || !local.HasPeer;
+
     /// <exception cref="DikeConfigurationException">The original answers.</exception>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
@@ -49,14 +51,15 @@ internal sealed class CopyGuard(LocalNode local, NodeFiles files, MemberAddresse
     }
 
     /// <summary>Checks again whenever the node is outside its cluster: the original may have been restarting, or out of reach.</summary>
-    public async Task WatchAsync(CancellationToken cancellationToken)
+    /// <remarks>It makes a guard for each check, because a damaged node can come back as a new incarnation.</remarks>
+    public static async Task WatchAsync(Func<CopyGuard> makeGuard, TimeProvider time, CancellationToken cancellationToken)
     {
         while (true)
         {
-            await Task.Delay(Pause, local.Platform.Time, cancellationToken).ConfigureAwait(false);
-            if (!addresses.TrustsMap || !local.HasPeer)
+            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false);
+            if (makeGuard() is { IsOutside: true } guard)
             {
-                await CheckAsync(cancellationToken).ConfigureAwait(false);
+                await guard.CheckAsync(cancellationToken).ConfigureAwait(false);
             }
         }
     }

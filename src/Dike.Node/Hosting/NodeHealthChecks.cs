@@ -28,7 +28,7 @@ internal sealed class ReadyHealthCheck(HostedNode hosted) : IHealthCheck
         { StalledReason: { } reason } => HealthCheckResult.Unhealthy($"A replica of the Dike node serves nobody. {reason}"),
         { Isolation: { } reason } => HealthCheckResult.Unhealthy($"Most members refuse the Dike node, because {reason}."),
         { Monitor.Exclusion: { } reason } => HealthCheckResult.Unhealthy($"The Dike node is outside its cluster. {reason}"),
-        { Monitor.WaitsFor: { } reason } => HealthCheckResult.Unhealthy($"The Dike node does not belong to a cluster yet: {reason}."),
+        { Monitor.WaitsFor: { } reason } => HealthCheckResult.Unhealthy($"The Dike node does not belong to a cluster yet: {reason.TrimEnd('.')}."),
         { Ready.IsCompletedSuccessfully: true, Completion.IsCompleted: false } => node.Monitor.Replicas?.Outage is { } outage
             ? new HealthCheckResult(outage.IsTotal ? HealthStatus.Unhealthy : HealthStatus.Degraded, outage.Description)
             : HealthCheckResult.Healthy(),

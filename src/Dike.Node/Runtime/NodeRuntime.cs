@@ -36,6 +36,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private Task _creatingRings = Task.CompletedTask;
     private Task _joining = Task.CompletedTask;
     private Task _guarding = Task.CompletedTask;
+    private Task? _copyWatch;
     private Task? _ending;
     private MemberRuntime? _member;
     private Exception? _failure;
@@ -167,6 +168,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
         {
             if (TryJoin(known, cancellationToken) is { } damage)
             {
+                // A copy of a running node's files is often torn.
+                WatchForOriginal();
                 _joining = JoinLaterAsync(() => RepairAsync(known, damage));
             }
         }
@@ -268,6 +271,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private CopyGuard MakeGuard() => new(_parts.Local, _files, _parts.Addresses, _parts.Limits, Address);
 
+    private void WatchForOriginal() => _copyWatch ??= JoinLaterAsync(() => CopyGuard.WatchAsync(MakeGuard, _options.Platform.Time, _founding.Token));
+
     private void Join(ClusterMembership membership, CancellationToken cancellationToken)
     {
         string name = _files.Identity.Name;
@@ -288,8 +293,8 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _parts.Local.WaitsFor = null;
         _parts.Local.NeedOf = member.Shard.NeedOf;
         member.Start(_parts);
-        _guarding = Task.WhenAll(
-            JoinLaterAsync(() => MakeGuard().WatchAsync(_founding.Token)), JoinLaterAsync(() => _parts.Diagnosis.WatchAsync(_founding.Token)));
+        WatchForOriginal();
+        _guarding = JoinLaterAsync(() => _parts.Diagnosis.WatchAsync(_founding.Token));
         _creatingRings = Task.WhenAll(
             JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token)),
             JoinLaterAsync(() => RestoreWatch.RunAsync(member.Shard.RestoreGate, _parts, membership.ClusterId, _founding.Token)));
@@ -354,6 +359,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             await _joining.ConfigureAwait(false);
             await _creatingRings.ConfigureAwait(false);
             await _guarding.ConfigureAwait(false);
+            await (_copyWatch ?? Task.CompletedTask).ConfigureAwait(false);
             if (_member is { } member)
             {
                 await (isPlanned ? member.DisposeAsync().AsTask() : member.AbortAsync(reason)).ConfigureAwait(false);

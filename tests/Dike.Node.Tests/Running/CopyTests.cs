@@ -45,6 +45,22 @@ public sealed class CopyTests
         await AssertRefusedAsync(() => node.Completion.WaitAsync(TestCluster.Bound));
     }
 
+    [Fact]
+    public async Task TornCopy_WhileItsOriginalIsDown_StopsWhenThatReturns()
+    {
+        await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
+        await using TestCluster copy = Make(founders: 3, nodes: 3);
+        await cluster.StopNodeAsync(1);
+        Copy(cluster, copy);
+        Array.ForEach(System.IO.Directory.GetFiles(Path.Combine(copy.DirectoryOf(1), "journal"), "*.segment"), File.Delete);
+
+        DikeNode node = await copy.StartNodeAsync(1);
+
+        Assert.Contains(copy.Logs[1].Lines, line => line.Text.Contains("damaged", StringComparison.Ordinal));
+        await AssertUnharmedAsync(cluster);
+        await AssertRefusedAsync(() => node.Completion.WaitAsync(TestCluster.Bound));
+    }
+
     [Theory]
     [InlineData(3)]
     [InlineData(4)]
