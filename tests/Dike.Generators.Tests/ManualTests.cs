@@ -41,7 +41,9 @@ public sealed class ManualTests
             .Select(path => MetadataReference.CreateFromFile(path)),
     ];
 
-    public static TheoryData<string> Pages { get; } = [.. DocsPage.All.Where(page => DocsPage.Blocks(page).Length > 0)];
+    /// <summary>An AppHost's code needs Aspire, which the solution does not download.</summary>
+    public static TheoryData<string> Pages { get; } =
+        [.. DocsPage.All.Where(page => page != "docs/guides/aspire.md" && DocsPage.Blocks(page).Length > 0)];
 
     [Theory]
     [MemberData(nameof(Pages))]
