@@ -68,6 +68,7 @@ internal sealed class MemoryWatch
     private readonly SimulatedWorld _world;
     private readonly MemoryChecker _checker = new();
     private readonly long[] _nextSample;
+    private readonly Dictionary<int, (long After, long Through)> _backlogs = [];
 
     public MemoryWatch(SimulatedWorld world)
     {
@@ -126,7 +127,7 @@ internal sealed class MemoryWatch
             queries += view.Queries;
             answers += view.Answers;
             sessions += view.Sessions;
-            logSlots = Math.Max(logSlots, view.LogSlots);
+            logSlots = Math.Max(logSlots, view.LogSlots - BacklogSlots(host.Core));
             blocks = Math.Max(blocks, view.SnapshotBlocks);
             unapplied = Math.Max(unapplied, host.Core.Decided.Value - host.Core.Applied.Value);
             commandBytes += view.CommandBytes;
@@ -184,5 +185,21 @@ internal sealed class MemoryWatch
     {
         long ofConnections = _world.Clients.Sum(client => client.Sessions.Where(session => session.Node == node).Sum(session => session.Budget.Commands.Bytes));
         return Math.Abs(node.Shard.InFlight.Bytes - held) + Math.Max(0, ofConnections - held) + (commands == 0 ? held : 0);
+    }
+
+    /// <summary>
+    /// The slots of a log that had piled up at a leader without a quorum. They are decided at once, and only the first snapshot that is due
+    /// among them is taken, so they stay until the next one.
+    /// </summary>
+    private long BacklogSlots(GroupCore core)
+    {
+        (int group, long decided) = (core.Description.Group.Value, core.Decided.Value);
+        (long after, long through) = _backlogs.GetValueOrDefault(group);
+        if (core.IsLeader && core.Last.Value - decided > BatchSlots)
+        {
+            (after, through) = _backlogs[group] = (decided < through ? after : decided, core.Last.Value);
+        }
+
+        return Math.Max(0, Math.Min(through, decided) - Math.Max(after, core.Snapshot?.Slot.Value ?? 0));
     }
 }
