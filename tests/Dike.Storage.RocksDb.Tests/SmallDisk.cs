@@ -25,12 +25,25 @@ internal sealed class SmallDisk(string location)
     }
 
     /// <summary>Takes the free space, until the result is disposed.</summary>
-    public IDisposable Fill(long leftBytes) => File.OpenHandle(
-        Path.Combine(location, Path.GetRandomFileName()),
-        FileMode.CreateNew,
-        FileAccess.Write,
-        options: FileOptions.DeleteOnClose,
-        preallocationSize: new DriveInfo(location).AvailableFreeSpace - leftBytes);
+    public IDisposable Fill(long leftBytes)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return File.OpenHandle(
+                    Path.Combine(location, Path.GetRandomFileName()),
+                    FileMode.CreateNew,
+                    FileAccess.Write,
+                    options: FileOptions.DeleteOnClose,
+                    preallocationSize: new DriveInfo(location).AvailableFreeSpace - leftBytes);
+            }
+            catch (IOException) when (attempt < 50)
+            {
+                // The node has written since the free space was read.
+            }
+        }
+    }
 
     private static async Task<(int ExitCode, string Output)> MountAsync(params string[] command)
     {
