@@ -13,7 +13,8 @@ internal static class DIKE0068_HandlerWithoutMachine
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Handler outside a state machine",
-        "'{0}' is marked as a handler, but '{1}' is not a state machine, so nothing is generated or checked; add [StateMachine], or make it the abstract base of one",
+        "'{0}' is marked as a handler, but '{1}' is not a state machine, so nothing is generated or checked; "
+            + "add [StateMachine], or make it the abstract base of one",
         RuleCategory.Shape,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

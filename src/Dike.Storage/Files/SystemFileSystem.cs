@@ -79,7 +79,9 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
         }
     }
 
-    /// <summary>A name is durable on Unix only when its directory was synced; on Windows <see cref="Rename(string, string, bool)"/> syncs the file.</summary>
+    /// <summary>
+    /// A name is durable on Unix only when its directory was synced; on Windows <see cref="Rename(string, string, bool)"/> syncs the file.
+    /// </summary>
     public void SyncDirectory(string path)
     {
         if (!OperatingSystem.IsWindows())
