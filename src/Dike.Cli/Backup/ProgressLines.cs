@@ -15,7 +15,7 @@ internal sealed class ProgressLines(TextWriter output) : IProgress<BackupProgres
         {
             _sinceLine.Restart();
             output.WriteLine(
-                FormattableString.Invariant($"{value.Stage}: {value.Items:N0} of {value.TotalItems:N0} keys and timers, {value.Bytes / 1e6:N1} MB"));
+                FormattableString.Invariant($"{value.Stage}: {value.Items:N0} of {value.TotalItems:N0} items, {value.Bytes / 1e6:N1} MB"));
         }
     }
 }
