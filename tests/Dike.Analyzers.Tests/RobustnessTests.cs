@@ -83,7 +83,7 @@ public sealed class RobustnessTests
     public Task SourceWithMissingTokens_NeverFails()
     {
         SyntaxToken[] tokens = [.. CSharpSyntaxTree.ParseText(Everything, AnalyzerRun.Parse, cancellationToken: TestContext.Current.CancellationToken).GetRoot(TestContext.Current.CancellationToken).DescendantTokens()];
-        return Gen.Int[0, tokens.Length - 1].Array[1, 8].SampleAsync(
+        return Gen.Int[0, tokens.Length - 1].Array[1, 8].Seeded().SampleAsync(
             async cut =>
             {
                 string text = string.Concat(tokens.Where((_, index) => !cut.Contains(index)).Select(token => token.ToFullString()));

@@ -45,11 +45,18 @@ internal static partial class CarelessCode
         MemberAccessExpressionSyntax member when member.ToString() == "Task.Delay" && file.Path.StartsWith("tests/", StringComparison.Ordinal)
             && !(member.Parent is InvocationExpressionSyntax { ArgumentList.Arguments: [_, var clock, ..] } && clock.ToString() == "run.Time")
             => "Task.Delay in a test: wait on a condition, or use virtual time.",
+        MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Sample" or "SampleAsync" } member when IsUnseeded(member.Expression, file)
+            => "a property test with new inputs in every run: write Seeded() before Sample.",
         AttributeArgumentSyntax { NameEquals.Name.Identifier.ValueText: "Skip" } => "a skipped test.",
         CatchClauseSyntax { Block.Statements.Count: 0 } clause when !HasComment(clause) || IsCatchAll(clause) => "an empty catch.",
         CatchClauseSyntax clause when IsCatchAll(clause) && !HasComment(clause) && !Rethrows(clause) => "a catch of everything that does not say why.",
         _ => null,
     };
+
+    private static bool IsUnseeded(ExpressionSyntax sampled, SourceFile file) =>
+        file.Unit.Usings.Any(directive => directive.Name?.ToString() == "CsCheck")
+        && sampled.ToString() != "Tier"
+        && !sampled.ToString().EndsWith(".Seeded()", StringComparison.Ordinal);
 
     private static bool IsCatchAll(CatchClauseSyntax clause) =>
         clause.Filter is null && (clause.Declaration is null || clause.Declaration.Type.ToString() is "Exception" or "System.Exception");

@@ -30,6 +30,14 @@ public sealed class CarelessCodeTests
         Assert.Empty(CarelessCode.Find(SourceFile.Parse("a.cs", "#pragma warning disable CA1000 // Callers name the type anyway.\nclass C;\n")));
     }
 
+    [Theory]
+    [InlineData("Gen.Int.Sample(Check);", 1)]
+    [InlineData("Gen.Int.SampleAsync(Check);", 1)]
+    [InlineData("Gen.Int.Seeded().Sample(Check);", 0)]
+    [InlineData("Tier.Sample(cases);", 0)]
+    public void Find_PropertyTest_IsReportedUnlessSeeded(string code, int expected) =>
+        Assert.Equal(expected, CarelessCode.Find(SourceFile.Parse("tests/a.cs", $"using CsCheck;\n{code}")).Count());
+
     [Fact]
     public void Find_SkippedTest_IsReported() =>
         Assert.Single(CarelessCode.Find(SourceFile.Parse("tests/a.cs", "class C { [Fact(Skip = \"slow\")] void M() { } }")));

@@ -6,7 +6,7 @@ public sealed class LogWindowTests
 {
     [Fact]
     public void Ends_AnyBatches_AgreeWithDumbTwin() =>
-        Gen.Int[1, 4].Array[0, 12].Sample(counts =>
+        Gen.Int[1, 4].Array[0, 12].Seeded().Sample(counts =>
         {
             LogWindow log = Filled(counts);
             List<long> ends = [0];
@@ -48,7 +48,7 @@ public sealed class LogWindowTests
     /// <summary>What lies before the base is unknown: no batch ends there, none starts there, and it cannot be read.</summary>
     [Fact]
     public void StartBehind_AnyBatches_KnowsOnlyWhatFollows() =>
-        Gen.Int[1, 4].Array[1, 12].Sample(counts =>
+        Gen.Int[1, 4].Array[1, 12].Seeded().Sample(counts =>
         {
             long end = counts.Sum();
             for (int keep = 1; keep <= end + 2; keep++)
@@ -92,7 +92,7 @@ public sealed class LogWindowTests
     /// <summary>The twin is a list of the batches as they were appended, and the number of those at its front that are released.</summary>
     [Fact]
     public void Release_AmongAppendsAndCuts_AgreesWithDumbTwin() =>
-        Gen.Select(Gen.Int[0, 7], Gen.Int[0, 12], Gen.Int[0, 6]).Array[60].Sample(steps =>
+        Gen.Select(Gen.Int[0, 7], Gen.Int[0, 12], Gen.Int[0, 6]).Array[60].Seeded().Sample(steps =>
         {
             (var log, List<EntryBatch> twin, int released) = (new LogWindow(), [], 0);
             foreach ((int step, int place, int bytes) in steps)

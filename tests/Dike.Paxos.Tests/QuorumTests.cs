@@ -17,7 +17,7 @@ public sealed class QuorumTests
     /// <summary>The dumb twin sorts and counts; it shares nothing with the code.</summary>
     [Fact]
     public void Reached_AnyVotes_AgreesWithDumbTwin() =>
-        Gen.Long[0, 6].Array[1, 9].Sample(votes =>
+        Gen.Long[0, 6].Array[1, 9].Seeded().Sample(votes =>
         {
             Slot[] slots = [.. votes.Select(vote => new Slot(vote))];
             Assert.Equal(DumbTwin(votes), Quorum.Reached(slots).Value);
@@ -26,7 +26,7 @@ public sealed class QuorumTests
     /// <summary>Whole sequences of yes, with repetitions and withdrawals, against a set that is counted anew each time.</summary>
     [Fact]
     public void Votes_AnySequence_AgreesWithDumbTwin() =>
-        Gen.Select(Gen.Int[1, 7], Gen.Select(Gen.Bool, Gen.Int[0, 6]).Array[0, 30]).Sample((members, steps) =>
+        Gen.Select(Gen.Int[1, 7], Gen.Select(Gen.Bool, Gen.Int[0, 6]).Array[0, 30]).Seeded().Sample((members, steps) =>
         {
             var votes = new Votes(members);
             HashSet<int> twin = [];

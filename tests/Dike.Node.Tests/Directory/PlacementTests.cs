@@ -14,7 +14,7 @@ public sealed class PlacementTests
         select (1 + 2 * nodes, rings.Select(ring => (1 + 2 * ring.Item1, ring.Item2)).ToArray());
 
     [Fact]
-    public void Place_RingsOfOneReplicaCount_ReplicasAndPreferredLeadersDifferByAtMostOne() => Clusters.Sample(cluster =>
+    public void Place_RingsOfOneReplicaCount_ReplicasAndPreferredLeadersDifferByAtMostOne() => Clusters.Seeded().Sample(cluster =>
     {
         (int load, int leads) = SpreadOf(cluster.Nodes, [.. cluster.Rings.Select(ring => (cluster.Rings[0].Replicas, ring.Partitions))]);
 
@@ -23,7 +23,7 @@ public sealed class PlacementTests
     });
 
     [Fact]
-    public void Place_RingsOfSeveralReplicaCounts_PreferredLeadersDifferByAtMostOne() => Clusters.Sample(cluster =>
+    public void Place_RingsOfSeveralReplicaCounts_PreferredLeadersDifferByAtMostOne() => Clusters.Seeded().Sample(cluster =>
     {
         (int load, int leads) = SpreadOf(cluster.Nodes, cluster.Rings);
 

@@ -7,7 +7,7 @@ namespace Dike.Node.Tests.Groups;
 public sealed class OpenResultsTests
 {
     [Fact]
-    public void Changes_InAnyOrder_AreThoseOfASortedDictionary() => Gen.Select(Gen.Int[0, 5], Gen.ULong[1, 40]).Array[0, 200].Sample(steps =>
+    public void Changes_InAnyOrder_AreThoseOfASortedDictionary() => Gen.Select(Gen.Int[0, 5], Gen.ULong[1, 40]).Array[0, 200].Seeded().Sample(steps =>
     {
         var open = new OpenResults();
         var twin = new SortedDictionary<ulong, StoredResult>();

@@ -74,7 +74,7 @@ public sealed class NodeFormatsTests
     public void Read_AnyByteChanged_ReadOrRefusedAndNothingElse(string name)
     {
         byte[] golden = GoldenFile.Read($"Network/Golden/{name}.hex");
-        Gen.Select(Gen.Int[0, golden.Length - 1], Gen.Byte).Sample((position, value) =>
+        Gen.Select(Gen.Int[0, golden.Length - 1], Gen.Byte).Seeded().Sample((position, value) =>
         {
             byte[] changed = [.. golden];
             changed[position] = value;

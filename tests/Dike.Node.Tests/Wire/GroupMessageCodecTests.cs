@@ -94,7 +94,7 @@ public sealed class GroupMessageCodecTests
     public void Read_AnyByteChanged_RefusedOrWrittenAsItCame(string name)
     {
         byte[] bytes = Bytes(Samples[name]);
-        Gen.Select(Gen.Int[0, bytes.Length - 1], Gen.Byte).Sample((position, value) =>
+        Gen.Select(Gen.Int[0, bytes.Length - 1], Gen.Byte).Seeded().Sample((position, value) =>
         {
             byte[] changed = [.. bytes];
             changed[position] = value;

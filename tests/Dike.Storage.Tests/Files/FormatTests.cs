@@ -33,7 +33,7 @@ public sealed class FormatTests
 
     [Fact]
     public void Write_AnyRecords_ReadsBackTheSame() =>
-        Record.Array[1, 8].Sample(
+        Record.Array[1, 8].Seeded().Sample(
             records =>
             {
                 byte[] blocks = Encode(records);
@@ -44,7 +44,7 @@ public sealed class FormatTests
 
     [Fact]
     public void TryRead_AnyByteOfARecordChanged_SaysWhy() =>
-        Gen.Select(Record, Gen.Int[0, int.MaxValue], Gen.Byte[1, 255]).Sample(
+        Gen.Select(Record, Gen.Int[0, int.MaxValue], Gen.Byte[1, 255]).Seeded().Sample(
             (record, at, mask) =>
             {
                 byte[] bytes = Payload(Encode([record]));
@@ -58,7 +58,7 @@ public sealed class FormatTests
 
     [Fact]
     public void TryRead_Garbage_NeverThrows() =>
-        Gen.Byte.Array[0, 300].Sample(bytes => Assert.NotNull(RecordFormat.TryRead(bytes, 0, out _, out _)), iter: 2000);
+        Gen.Byte.Array[0, 300].Seeded().Sample(bytes => Assert.NotNull(RecordFormat.TryRead(bytes, 0, out _, out _)), iter: 2000);
 
     [Fact]
     public void SegmentHeader_KnownContent_HasTheGoldenBytes()

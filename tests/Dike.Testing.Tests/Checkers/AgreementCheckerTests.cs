@@ -95,7 +95,7 @@ public sealed class AgreementCheckerTests
 
     [Fact]
     public void LeaseServed_ManyIntervals_AgreesWithComparingAllPairs() =>
-        Gen.Select(Gen.Int[1, 3], Gen.Int[0, 60], Gen.Int[0, 4]).Array[1, 12].Sample(
+        Gen.Select(Gen.Int[1, 3], Gen.Int[0, 60], Gen.Int[0, 4]).Array[1, 12].Seeded().Sample(
             served =>
             {
                 var checker = new AgreementChecker();

@@ -45,7 +45,7 @@ public sealed class LedgerCheckerTests
     }
 
     [Fact]
-    public void Check_GeneratedRuns_Accepts() => Gen.Int.Sample(seed => Assert.Null(LedgerExecution.Run(seed, 200).Judge()), iter: 500);
+    public void Check_GeneratedRuns_Accepts() => Gen.Int.Seeded().Sample(seed => Assert.Null(LedgerExecution.Run(seed, 200).Judge()), iter: 500);
 
     [Fact]
     public void Check_GeneratedRunWithoutItsLastAcknowledgedCommand_Rejects() => RejectsAny(
@@ -63,7 +63,8 @@ public sealed class LedgerCheckerTests
         (run, victim) => run.Call(victim.Number, call => call with { Value = 0 }),
         "the key held ");
 
-    private static void RejectsAny(Func<LedgerRun, Operation> choose, Func<LedgerRun, Operation, LedgerRun> change, string reason) => Gen.Int.Sample(
+    private static void RejectsAny(
+        Func<LedgerRun, Operation> choose, Func<LedgerRun, Operation, LedgerRun> change, string reason) => Gen.Int.Seeded().Sample(
         seed =>
         {
             LedgerRun run = LedgerExecution.Run(seed, 200);

@@ -108,7 +108,7 @@ public sealed class LinearizabilityCheckerTests
     {
         int accepted = 0;
         int rejected = 0;
-        SmallHistory.Any.Sample(
+        SmallHistory.Any.Seeded().Sample(
             history =>
             {
                 bool expected = PermutationChecker.IsLinearizable(history);
@@ -125,11 +125,11 @@ public sealed class LinearizabilityCheckerTests
 
     [Fact]
     public void Check_SequentialExecutionsWithOverlappingCalls_Accepts() =>
-        Gen.Int.Sample(seed => Assert.Null(LinearizabilityChecker.Check(SequentialExecution.Run(seed, 60).Operations)), iter: 200);
+        Gen.Int.Seeded().Sample(seed => Assert.Null(LinearizabilityChecker.Check(SequentialExecution.Run(seed, 60).Operations)), iter: 200);
 
     [Fact]
     public void Check_SequentialExecutionWithAnImpossibleAnswer_Rejects() =>
-        Gen.Select(Gen.Int, Gen.Int[0, 1_000]).Sample(
+        Gen.Select(Gen.Int, Gen.Int[0, 1_000]).Seeded().Sample(
             (seed, choice) =>
             {
                 RecordedRun run = SequentialExecution.Run(seed, 60);

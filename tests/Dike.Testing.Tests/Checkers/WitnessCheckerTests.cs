@@ -48,7 +48,7 @@ public sealed class WitnessCheckerTests
 
     [Fact]
     public void Check_SequentialExecutionsWithOverlappingCalls_Accepts() =>
-        Gen.Int.Sample(seed => Assert.Null(SequentialExecution.Run(seed, 300).Judge()), iter: 300);
+        Gen.Int.Seeded().Sample(seed => Assert.Null(SequentialExecution.Run(seed, 300).Judge()), iter: 300);
 
     [Fact]
     public void Check_SequentialExecutionWithALostAcknowledgedCommand_Rejects() => RejectsAny(
@@ -67,7 +67,7 @@ public sealed class WitnessCheckerTests
         HistoryForm.IsAcknowledged, (run, victim) => run with { Operations = [.. run.Operations.Where(operation => operation != victim)] }, "nobody called");
 
     private static void RejectsAny(Func<Operation, bool> isVictim, Func<RecordedRun, Operation, RecordedRun> change, string reason) =>
-        Gen.Select(Gen.Int, Gen.Int[0, 1_000]).Sample(
+        Gen.Select(Gen.Int, Gen.Int[0, 1_000]).Seeded().Sample(
             (seed, choice) =>
             {
                 RecordedRun run = SequentialExecution.Run(seed, 100);

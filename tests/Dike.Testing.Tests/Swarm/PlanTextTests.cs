@@ -35,7 +35,7 @@ public sealed class PlanTextTests
 
     [Fact]
     public void Parse_EveryDrawnPlan_GivesItBack() =>
-        Gen.Select(Gen.Long, Gen.Enum<PlanProfile>()).Sample(
+        Gen.Select(Gen.Long, Gen.Enum<PlanProfile>()).Seeded().Sample(
             (seed, profile) =>
             {
                 FaultPlan plan = SwarmPlans.Draw(seed, PlanLimits.None with { Profile = profile });
@@ -47,7 +47,7 @@ public sealed class PlanTextTests
 
     [Fact]
     public void Parse_AnyRate_GivesItBackExactly() =>
-        Gen.Double[0, 1].Sample(rate =>
+        Gen.Double[0, 1].Seeded().Sample(rate =>
             Assert.Equal(rate, PlanText.Parse(PlanText.Write(FakeRuns.Plan(1, new PlannedFault(FaultKind.Loss, 0, 0, Rate: rate)))).Faults[0].Rate));
 
     [Theory]

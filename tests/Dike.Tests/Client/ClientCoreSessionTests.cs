@@ -159,7 +159,8 @@ public sealed class ClientCoreSessionTests
     }
 
     [Fact]
-    public void MarkAnswered_AnyOrder_CoversExactlyThePrefix() => Gen.Int[1, 60].SelectMany(count => Gen.Shuffle(Enumerable.Range(1, count).ToArray())).Sample(order =>
+    public void MarkAnswered_AnyOrder_CoversExactlyThePrefix() => Gen.Int[1, 60]
+        .SelectMany(count => Gen.Shuffle(Enumerable.Range(1, count).ToArray())).Seeded().Sample(order =>
     {
         var session = new Session(1, 2);
         foreach (int _ in order)

@@ -39,7 +39,7 @@ public sealed class KeyRingTests
 
     [Fact]
     public void PartitionOf_MorePartitions_NeverLeavesTheRange() =>
-        Gen.Select(Gen.String[Gen.Char['a', 'z'], 1, 30], Gen.Int[1, 4096]).Sample((key, partitions) =>
+        Gen.Select(Gen.String[Gen.Char['a', 'z'], 1, 30], Gen.Int[1, 4096]).Seeded().Sample((key, partitions) =>
             Assert.InRange(KeyRing.PartitionOf(key, partitions), 0, partitions - 1));
 
     // Not as InlineData: attributes are stored in UTF-8, which cannot carry a lone surrogate.

@@ -10,7 +10,7 @@ public sealed class CommandIdTests
 
     [Fact]
     public void Parse_WhatToStringWrote_GivesTheIdBack() =>
-        Gen.Select(Gen.Long, Gen.ULong, Gen.ULong).Sample((start, nonce, sequence) =>
+        Gen.Select(Gen.Long, Gen.ULong, Gen.ULong).Seeded().Sample((start, nonce, sequence) =>
         {
             var id = new CommandId(start, nonce, sequence);
             Assert.Equal(id, CommandId.Parse(id.ToString()));

@@ -47,7 +47,7 @@ public sealed class DeterministicRandomTests
 
     [Fact]
     public void Next_AnyRange_StaysInIt() =>
-        Gen.Select(Gen.ULong, Gen.Int, Gen.Int).Where((_, min, max) => min < max).Sample((seed, min, max) =>
+        Gen.Select(Gen.ULong, Gen.Int, Gen.Int).Where((_, min, max) => min < max).Seeded().Sample((seed, min, max) =>
             Assert.InRange(new DeterministicRandom(seed, 1).Next(min, max), min, max - 1));
 
     [Fact]

@@ -32,7 +32,8 @@ public sealed class HostileContractTests
     }
 
     [Fact]
-    public void Compare_DamagedTextAndAnyArguments_ConflictsAreMutual() => Gen.Select(Damaged, Gen.Int[0, 7].Select(i => new byte[] { 0, 0, 0, 0, 1, 1, 250, 255 }[i]).Array[0, 30]).Sample(
+    public void Compare_DamagedTextAndAnyArguments_ConflictsAreMutual() => Gen.Select(
+        Damaged, Gen.Int[0, 7].Select(i => new byte[] { 0, 0, 0, 0, 1, 1, 250, 255 }[i]).Array[0, 30]).Seeded().Sample(
         (text, arguments) =>
         {
             (ContractSheet whole, ContractSheet other) = (new ContractSet(Text).Find("M")!, new ContractSet(text).Find("M")!);

@@ -19,7 +19,8 @@ public sealed class SortedEntriesTests
     /// <summary>Runs of one byte give what is hard for words: long common beginnings, ends inside a word, zeros that look like the filling, and equal entries.</summary>
     [Fact]
     public void Sort_AnyEntries_AreInTheOrderOfTheirBytes() =>
-        Gen.Select(Gen.Byte.Select(bits => (byte)(bits & 0x81)), Gen.Int[0, 12], Enumerable.Repeat).Array[0, 4].Select(runs => runs.SelectMany(run => run).ToArray()).Array[0, 200].Sample(AssertSorted);
+        Gen.Select(Gen.Byte.Select(bits => (byte)(bits & 0x81)), Gen.Int[0, 12], Enumerable.Repeat).Array[0, 4]
+            .Select(runs => runs.SelectMany(run => run).ToArray()).Array[0, 200].Seeded().Sample(AssertSorted);
 
     /// <summary>Each word tells only the shortest of those that are left from the rest.</summary>
     [Fact]

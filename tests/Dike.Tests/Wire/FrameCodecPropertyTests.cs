@@ -13,8 +13,11 @@ public sealed class FrameCodecPropertyTests
     private static readonly Gen<Outcome> AnyOutcome = Gen.Int[0, 3].Select(value => (Outcome)value);
     private static readonly Gen<CallStatus> AnyStatus = Gen.Int[1, 13].Select(value => (CallStatus)value);
 
+    // Calls of the number that is reserved for transactions have rules of their own.
+    private static readonly Gen<uint> Methods = Gen.UInt.Where(method => method != TransactionPart.Tag);
+
     private static readonly Gen<Call> Commands = Gen.Select(
-        Gen.Long, Gen.Int[0, int.MaxValue], Name, Gen.UInt, Gen.Long[0, long.MaxValue], Gen.ULong[2, ulong.MaxValue], Gen.Select(Name, Bytes),
+        Gen.Long, Gen.Int[0, int.MaxValue], Name, Methods, Gen.Long[0, long.MaxValue], Gen.ULong[2, ulong.MaxValue], Gen.Select(Name, Bytes),
         (correlation, group, machine, method, start, sequence, rest) => new Call(
             correlation, group, machine, method, false, Consistency.Linearizable, new CommandId(start, 5, sequence), sequence - 1, 1, 1, rest.Item1, rest.Item2));
 
@@ -66,7 +69,17 @@ public sealed class FrameCodecPropertyTests
 
     [Fact]
     public void Read_WhatWriteWrote_GivesTheFrameBack() =>
-        Frames.Sample(frame => FrameAssert.Same(frame, FrameCodec.Read(frame.Kind, FrameCodecGoldenTests.Encode(frame))));
+        Frames.Seeded().Sample(frame => FrameAssert.Same(frame, FrameCodec.Read(frame.Kind, FrameCodecGoldenTests.Encode(frame))));
+
+    [Fact]
+    public void Read_PollOfTheTransactionMethod_IsInvalid() => Queries.Where(call => call.Poll is not null).Seeded().Sample(call =>
+    {
+        byte[] body = FrameCodecGoldenTests.Encode(call with { Method = TransactionPart.Tag, Arguments = default });
+
+        InvalidFrameException e = Assert.Throws<InvalidFrameException>(() => FrameCodec.Read(FrameKind.Call, body));
+
+        Assert.Contains("a poll must be", e.Message, StringComparison.Ordinal);
+    });
 
     [Fact]
     public void Read_FrameCutAtEveryByte_IsInvalid()
@@ -85,11 +98,11 @@ public sealed class FrameCodecPropertyTests
 
     [Fact]
     public void Read_RandomBytes_NothingButInvalidFrameExceptionAndLittleMemory() =>
-        Gen.Select(Gen.Int[0, 80], Gen.Byte.Array[0, 300]).Sample((kind, body) => ReadBounded((FrameKind)kind, body), iter: 10_000);
+        Gen.Select(Gen.Int[0, 80], Gen.Byte.Array[0, 300]).Seeded().Sample((kind, body) => ReadBounded((FrameKind)kind, body), iter: 10_000);
 
     [Fact]
     public void Read_FramesWithChangedBytes_NothingButInvalidFrameExceptionAndLittleMemory() =>
-        Gen.Select(Frames, Gen.Select(Gen.Int[0, int.MaxValue], Gen.OneOf(Gen.Byte, Gen.Const((byte)0xFF))).Array[1, 6]).Sample(
+        Gen.Select(Frames, Gen.Select(Gen.Int[0, int.MaxValue], Gen.OneOf(Gen.Byte, Gen.Const((byte)0xFF))).Array[1, 6]).Seeded().Sample(
             (frame, changes) =>
             {
                 byte[] body = FrameCodecGoldenTests.Encode(frame);
@@ -123,7 +136,7 @@ public sealed class FrameCodecPropertyTests
     }
 
     [Fact]
-    public void Shorten_AnyText_FitsAndIsAPrefix() => Gen.Select(Text, Gen.Int[3, 40]).Sample((text, max) =>
+    public void Shorten_AnyText_FitsAndIsAPrefix() => Gen.Select(Text, Gen.Int[3, 40]).Seeded().Sample((text, max) =>
     {
         string shortened = FrameLimits.Shorten(text, max);
 

@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Groups.Snapshots;
 
 /// <summary>
 /// A restored replica behaves exactly like one that never stopped: after random commands, failing, retried and scheduled ones among them, with sessions that expire, a snapshot of any
-/// slot gives a replica whose every later answer, state hash and chain are those of the first. CsCheck prints the seed of a failure.
+/// slot gives a replica whose every later answer, state hash and chain are those of the first.
 /// </summary>
 public sealed class RestoreEquivalenceTests
 {
@@ -32,7 +32,7 @@ public sealed class RestoreEquivalenceTests
     [Theory]
     [MemberData(nameof(Scopes))]
     public void Load_AnySlot_BehavesAsIfItHadNeverStopped(bool isShared) =>
-        Gen.Select(Steps.Array[1, 60], Gen.Int[0, 59], Gen.Int[0, 60]).Sample(
+        Gen.Select(Steps.Array[1, 60], Gen.Int[0, 59], Gen.Int[0, 60]).Seeded().Sample(
             (steps, cut, levelAt) =>
             {
                 var log = new Log(levelAt);
@@ -65,7 +65,7 @@ public sealed class RestoreEquivalenceTests
 
     [Fact]
     public void Continue_WithChangesInBetween_GivesTheBytesOfOneTakenAtOnce() =>
-        Gen.Select(Steps.Array[1, 40], Steps.Array[0, 30], Gen.Int[1, 60], Gen.Int[0, 50]).Sample(
+        Gen.Select(Steps.Array[1, 40], Steps.Array[0, 30], Gen.Int[1, 60], Gen.Int[0, 50]).Seeded().Sample(
             (before, during, budget, levelAt) =>
             {
                 var log = new Log(levelAt);
