@@ -91,7 +91,9 @@ internal sealed class ScaleRun(ScaleOptions options, Report report, NodeProcesse
         int before = _copied;
         return (await WaitAsync("a move", status => _copied > before && status.Partitions.Any(IsCopying))).Partitions.First(IsCopying);
 
-        static bool IsCopying(PartitionPlacement one) => one is { IsMoving: true, Leader: not null } && one.Desired.Except(one.Members).Any();
+        // A receiver can lead before the directory lists it as a member. Its copy is complete then, and it would be both victims.
+        static bool IsCopying(PartitionPlacement one) =>
+            one is { IsMoving: true, Leader: { } leader } && one.Members.Contains(leader) && one.Desired.Except(one.Members).Any();
     }
 
     private async Task MeasureAsync(LedgerCallers callers)
