@@ -13,14 +13,17 @@ internal static class MigratedLines
         bool hasSnapshot = migration.Methods.Any(method => method.Place == SchemaNote.Snapshot);
         titles.UnionWith(sheet.Lines.Where(line => hasSnapshot && line.Kind == LineKind.Snapshot).Select(line => line.Title));
         titles.UnionWith(
-            from line in sheet.Commands
-            where EventShape.IsEvent(line.Name) && migration.ValuesOf(SchemaNote.Removed, "").Contains(line.Name)
+            from line in sheet.Methods
+            where migration.ValuesOf(SchemaNote.Removed, "").Contains(EventShape.IsEvent(line.Name) ? line.Name : SchemaNote.MethodPrefix + line.Name)
+                || migration.Methods.Select(method => method.Place).Concat(Claimed(migration))
+                    .Any(place => place.StartsWith(line.Name + "(", StringComparison.Ordinal))
             select line.Title);
         return new ContractSheet(sheet.Machine, sheet.Lines.Where(line => !titles.Contains(line.Kind == LineKind.Tuples ? line.Name : line.Title)));
     }
 
     private static bool IsMigrated(ContractLine line, MigrationModel migration) =>
-        migration.Methods.Any(method => method.Place == line.Name) || migration.Notes.Any(note => note.Kind switch
+        migration.Methods.Any(method => method.Place == line.Name || method.Place == (line.Owner.Length == 0 ? SchemaNote.State : line.Owner))
+        || Claimed(migration).Contains(line.Name) || migration.Notes.Any(note => note.Kind switch
         {
             SchemaNote.Removed => SchemaNote.Names(note.Value, line.Owner, line.Member.Name),
             SchemaNote.Renamed when note.Place.EndsWith("}", StringComparison.Ordinal) =>
@@ -28,6 +31,9 @@ internal static class MigratedLines
             SchemaNote.Renamed => note.Place == line.Name || SchemaNote.MemberOf(OwnerOf(note.Place), note.Value) == line.Name,
             _ => false,
         });
+
+    private static IEnumerable<string> Claimed(MigrationModel migration) =>
+        migration.Notes.Where(note => note.Kind == SchemaNote.Claim).Select(note => note.Place);
 
     private static string OwnerOf(string place) => place.Substring(0, place.IndexOf('}') + 1);
 }

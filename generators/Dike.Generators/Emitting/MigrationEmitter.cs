@@ -11,6 +11,8 @@ internal sealed class MigrationEmitter(MachineModel machine)
 {
     public const string Method = "MigrationSteps";
 
+    private const string IsMethod = " { IsMethod = true }";
+
     private readonly Dictionary<string, CodecModel> _codecs = machine.Codecs.ToDictionary(codec => codec.Name, StringComparer.Ordinal);
 
     /// <summary>The steps for the shared class of codecs.</summary>
@@ -44,6 +46,12 @@ internal sealed class MigrationEmitter(MachineModel machine)
         {
             yield return $"{Method} = {machine.CodecClass}.{Method}";
         }
+
+        // A client touches the machine's class only if a method may convert a call.
+        if (machine.CanBeNamed && machine.Migration.Methods.Any(method => method.Place.IndexOfAny(['{', '(']) >= 0))
+        {
+            yield return $"MigrationMethods = global::Dike.MachineContract.MigrationMethodsOf<{machine.Type}>";
+        }
     }
 
     private static string PlaceOf(CodecModel codec, CodecPart part) => SchemaNote.MemberOf(ContractLines.NameOf(codec), part.Member.TrimStart('@'));
@@ -54,15 +62,44 @@ internal sealed class MigrationEmitter(MachineModel machine)
     private static string Step(string place, bool isInitial, string body, string properties = "") =>
         $"new({Text(place)}, {(isInitial ? "true" : "false")}, static (ref {Reader} reader, ref {Writer} writer) =>\n    {body}){properties},";
 
+    private static IEnumerable<SchemaNote> NotesOf(HandlerModel handler)
+    {
+        if (handler.IsInternal || handler.Effect is not null)
+        {
+            yield return new(SchemaNote.Internal, handler.WireName, "true");
+        }
+
+        if (string.Join(",", handler.WireParameters.Where(one => one.Default is not null).Select(one => one.Name.TrimStart('@'))) is { Length: > 0 } names)
+        {
+            yield return new(SchemaNote.Defaults, handler.WireName, names);
+        }
+    }
+
+    /// <summary>The pairs of scalars that stand at one place of two types, and differ.</summary>
+    private static IEnumerable<string> Retypes(string was, string now) => (WireType.Parse(was), WireType.Parse(now)) switch
+    {
+        ({ Name: "nullable" } old, _) => Retypes(old.Arguments[0], now),
+        (_, { Name: "nullable" } current) => Retypes(was, current.Arguments[0]),
+        _ when was != now && WireType.SizeOf(was) is not null && WireType.SizeOf(now) is not null => [$"{was}>{now}"],
+        var (old, current) => old.Arguments.Zip(current.Arguments, Retypes).SelectMany(changes => changes),
+    };
+
     private IEnumerable<SchemaNote> Notes() =>
     [
         new(SchemaNote.Order, "", machine.Migration.IsRecorded ? SchemaNote.ByFile : SchemaNote.ByName),
+        new(SchemaNote.Format, "", SchemaNote.NewestFormat),
         .. machine.Migration.Notes,
+        .. machine.Handlers.Where(handler => handler.IsValid).SelectMany(NotesOf),
         .. from method in machine.Migration.Methods
            where method.ParameterCodec is not null
-           from note in method.Tuples.Select(note => note with { Place = ParameterOf(method) + note.Place })
-               .Prepend(new(SchemaNote.Migrate, method.Place, SignatureOf(method)))
+           let kind = method.IsForObject ? SchemaNote.Reshape : method.IsReverse ? SchemaNote.Reverse : SchemaNote.Migrate
+           from note in method.Notes.Select(note => note with { Place = ParameterOf(method) + note.Place })
+               .Prepend(new(kind, method.Place, SignatureOf(method)))
            select note,
+        .. from method in machine.Migration.Methods
+           where method is { ParameterCodec: not null, IsReverse: false, IsForObject: false }
+           from change in Retypes(TypeOf(method.ParameterCodec!), TypeOf(method.ResultCodec)).Distinct()
+           select new SchemaNote(SchemaNote.Retypes, "", $"{change} {method.Place}"),
         .. from codec in machine.Codecs
            from part in codec.Parts
            let code = InitialOf(codec, part)?.Code
@@ -87,10 +124,14 @@ internal sealed class MigrationEmitter(MachineModel machine)
         initial.IsChecked ? "" : " { IsUnchecked = true }");
 
     private string StepOf(MigrationMethodModel method) => method.ParameterCodec is { } old
-        ? Step(ParameterOf(method), isInitial: false, Write(method.ResultCodec, $"{method.Class}.{method.Name}({Read(old)})"))
-        : Initial(method.Place, method.ResultCodec, $"{method.Class}.{method.Name}()");
+        ? Step(ParameterOf(method), isInitial: false, Write(method.ResultCodec, $"{method.Class}.{method.Name}({Read(old)})"), IsMethod)
+        : Step(method.Place, isInitial: true, Write(method.ResultCodec, $"{method.Class}.{method.Name}()"), IsMethod);
 
-    private string SignatureOf(MigrationMethodModel method) => $"{method.Name} {ContractLines.TypeOf(method.ParameterCodec!, machine)}";
+    private string SignatureOf(MigrationMethodModel method) => (method.IsReverse ? "~" : "") + method.Name + " " + (
+        method.IsForObject ? TypeOf(method.ParameterCodec!) + SchemaNote.Arrow + TypeOf(method.ResultCodec)
+        : TypeOf(method.IsReverse ? method.ResultCodec : method.ParameterCodec!));
+
+    private string TypeOf(string codec) => ContractLines.TypeOf(codec, machine);
 
     private string ParameterOf(MigrationMethodModel method) => SchemaNote.ParameterOf(method.Place, SignatureOf(method));
 

@@ -26,9 +26,15 @@ internal sealed record MigrationModel(EquatableArray<SchemaNote> Notes, Equatabl
 /// <param name="Name">Its name, escaped where it is a keyword.</param>
 /// <param name="ParameterCodec">Null if it has no parameter.</param>
 /// <param name="ResultCodec">The codec of what it returns.</param>
-/// <param name="Tuples">The notes about its parameter, with places relative to that.</param>
+/// <param name="Notes">The notes about it, with places relative to that of its parameter.</param>
 internal sealed record MigrationMethodModel(
-    string Place, string Class, string Name, string? ParameterCodec, string ResultCodec, EquatableArray<SchemaNote> Tuples);
+    string Place, string Class, string Name, string? ParameterCodec, string ResultCodec, EquatableArray<SchemaNote> Notes)
+{
+    /// <summary>Whether its place is a type or the state, and no member.</summary>
+    public bool IsForObject { get; init; }
+
+    public bool IsReverse { get; init; }
+}
 
 /// <summary>The value of a member in data from before it was added.</summary>
 /// <param name="Code">An expression, <c>default</c>, <see cref="SchemaNote.Empty"/> or <see cref="SchemaNote.Unknown"/>.</param>

@@ -6,33 +6,28 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>Reads and checks <c>[RenamedFrom]</c>, <c>[Migrate]</c> and <c>Removed</c> of a valid machine.</summary>
+/// <summary>Reads and checks <c>[RenamedFrom]</c>, <c>[SameUnitAs]</c>, <c>[Migrate]</c> and <c>Removed</c> of a valid machine.</summary>
 internal sealed class MigrationParser
 {
     private readonly MachineShape _machine;
     private readonly StoredPlaces _places;
     private readonly List<SchemaNote> _notes = [];
-    private readonly List<(string Place, IMethodSymbol Method)> _methods = [];
+    private readonly MigrationMethodParser _methods;
 
     public MigrationParser(MachineShape machine)
     {
         (_machine, _places) = (machine, new StoredPlaces(machine));
         AddRemoved();
         AddRenames();
-        foreach (IMethodSymbol method in MachineLevels.MembersOf(machine.Type).OfType<IMethodSymbol>())
-        {
-            foreach (AttributeData attribute in AttributesOf(method, KnownNames.MigrateAttribute).Where(one => one.ConstructorArguments.Length > 0))
-            {
-                AddMethod(method, attribute);
-            }
-        }
+        AddClaims();
+        _methods = new MigrationMethodParser(machine, _places, Faults);
     }
 
     public List<(ISymbol Symbol, string Problem)> Faults { get; } = [];
 
     public void AddCodecs(CodecBook book)
     {
-        foreach (ITypeSymbol type in _methods.SelectMany(one => one.Method.Parameters.Select(old => old.Type).Append(one.Method.ReturnType)))
+        foreach (ITypeSymbol type in _methods.Types)
         {
             book.Add(type);
             _places.AddType(type);
@@ -46,43 +41,38 @@ internal sealed class MigrationParser
             from type in _places.Types
             where SymbolNames.HasAttribute(type, "System.FlagsAttribute")
             select new SchemaNote(SchemaNote.Flags, ContractLines.NameOf(type), "true"));
-        IEnumerable<MigrationMethodModel> methods =
-            from one in _methods
-            let old = one.Method.Parameters.FirstOrDefault()?.Type
-            select new MigrationMethodModel(
-                one.Place,
-                TypeNames.ForCodec(one.Method.ContainingType),
-                TypeNames.Identifier(one.Method.Name),
-                old is null ? null : book.NameOf(old),
-                book.NameOf(one.Method.ReturnType),
-                new(old is null ? [] : TupleNotes.Of(old, "", _machine.Types)));
+        IEnumerable<MigrationMethodModel> methods = _methods.ToModels(book);
         return new MigrationModel(
             new(notes.Distinct().OrderBy(note => note.ToLine(""), StringComparer.Ordinal)),
             new(methods.OrderBy(method => $"{method.Place} {method.Name} {method.ParameterCodec}", StringComparer.Ordinal)),
             Faults.Select(fault => $"the migration of '{fault.Symbol.Name}' is invalid: {fault.Problem}").FirstOrDefault());
     }
 
-    private static IEnumerable<AttributeData> AttributesOf(ISymbol symbol, string name) =>
+    public static IEnumerable<AttributeData> AttributesOf(ISymbol symbol, string name) =>
         !SymbolNames.HasAttribute(symbol, name) ? [] : symbol.GetAttributes().Where(attribute => attribute.AttributeClass?.ToDisplayString() == name);
 
     private static bool IsName(string name) => name.Split('.').All(SyntaxFacts.IsValidIdentifier);
 
+    public static IEnumerable<string> OldNamesOf(StoredPlace place) =>
+        place.Symbol is IMethodSymbol ? [] : OldNamesIn(AttributesOf(place, KnownNames.RenamedFromAttribute)).Distinct();
+
     /// <summary>The attribute of a member may also be on its backing field, or on the constructor parameter that declares it.</summary>
-    private static IEnumerable<string> OldNamesOf(StoredPlace place) => place.Symbol switch
+    private static IEnumerable<AttributeData> AttributesOf(StoredPlace place, string name) => place.Symbol switch
     {
         ITypeSymbol => [],
         IFieldSymbol or IPropertySymbol when place.Symbol.ContainingType is { } type => type.InstanceConstructors
             .SelectMany(constructor => constructor.Parameters).Where(parameter => parameter.Name == place.Name)
-            .Concat(type.GetMembers($"<{place.Name}>k__BackingField")).Append(place.Symbol).SelectMany(OldNamesOf).Distinct(),
-        _ => OldNamesOf(place.Symbol),
+            .Concat(type.GetMembers($"<{place.Name}>k__BackingField")).Append(place.Symbol).SelectMany(symbol => AttributesOf(symbol, name)),
+        _ => AttributesOf(place.Symbol, name),
     };
 
-    private static IEnumerable<string> OldNamesOf(ISymbol symbol) =>
-        AttributesOf(symbol, KnownNames.RenamedFromAttribute)
-            .Select(attribute => attribute.ConstructorArguments.FirstOrDefault().Value as string ?? "");
+    private static IEnumerable<string> OldNamesOf(ISymbol symbol) => OldNamesIn(AttributesOf(symbol, KnownNames.RenamedFromAttribute));
 
-    private static bool Derives(ITypeSymbol? type, ITypeSymbol level) =>
-        type is not null && (SymbolEqualityComparer.Default.Equals(type, level) || Derives(type.BaseType, level));
+    private static IEnumerable<string> OldNamesIn(IEnumerable<AttributeData> renames) => renames.Where(one => ElementOf(one) is null).Select(NameIn);
+
+    private static string NameIn(AttributeData rename) => rename.ConstructorArguments.FirstOrDefault().Value as string ?? "";
+
+    private static string? ElementOf(AttributeData rename) => rename.NamedArguments.FirstOrDefault(one => one.Key == "Element").Value.Value as string;
 
     private void AddRemoved()
     {
@@ -91,8 +81,12 @@ internal sealed class MigrationParser
         foreach (string name in removed is { Kind: TypedConstantKind.Array, IsNull: false }
             ? removed.Values.Select(one => one.Value as string ?? "") : [])
         {
-            bool isName = EventShape.IsEvent(name) ? WireNames.IsLegal(name.Substring(EventShape.Prefix.Length)) : IsName(name);
-            string? problem = !isName ? $"Removed lists \"{name}\", which is no name. Write \"_field\", \"Type.Member\" or \"event:Name\""
+            bool isCall = EventShape.IsEvent(name) || name.StartsWith(SchemaNote.MethodPrefix, StringComparison.Ordinal);
+            bool isName = isCall ? WireNames.IsLegal(name.Substring(name.IndexOf(':') + 1)) : IsName(name);
+            string? problem = !isName
+                ? $"Removed lists \"{name}\", which is no name. Write \"_field\", \"Type.Member\", \"event:Name\" or \"method:Name\""
+                : _machine.Handlers.Any(one => SchemaNote.MethodPrefix + one.WireName == name)
+                    ? $"Removed lists \"{name}\", which is still declared. Delete that method, or take it off the list"
                 : _machine.Events.Any(one => one.WireName == name)
                     ? $"Removed lists \"{name}\", which is still declared. Delete its [Publishes], or take it off the list"
                 : _places.All.Exists(place => place.Holder is not null && SchemaNote.Names(name, place.Owner, place.Name))
@@ -122,10 +116,36 @@ internal sealed class MigrationParser
         }
 
         Faults.AddRange(
+            from method in _machine.Type.GetMembers().OfType<IMethodSymbol>()
+            from name in OldNamesOf(method)
+            select ((ISymbol)method, $"[RenamedFrom] does not rename a method. Keep its wire name, as in [Command(\"{name}\")]"));
+        Faults.AddRange(
             from member in _machine.Type.GetMembers()
             where member is IFieldSymbol { IsImplicitlyDeclared: false } or IPropertySymbol && OldNamesOf(member).Any()
             where !_machine.State.Any(stored => stored.Name == member.Name)
             select (member, "it is not stored, so [RenamedFrom] has no effect. Move the attribute to the stored member"));
+    }
+
+    private void AddClaims()
+    {
+        foreach (StoredPlace place in _places.All)
+        {
+            foreach (AttributeData rename in AttributesOf(place, KnownNames.RenamedFromAttribute).Where(one => ElementOf(one) is not null))
+            {
+                (string was, string now) = (NameIn(rename), ElementOf(rename)!);
+                string[] elements = [.. TupleNotes.NamesIn(place.Type)];
+                string? problem = IsName(was) && elements.Contains(now) && !elements.Contains(was) ? null
+                    : $"its type must have a tuple element \"{now}\", and none that is still named \"{was}\"";
+                Add(new(SchemaNote.Claim, place.Place, $"{was}>{now}"), place.Symbol, problem);
+            }
+
+            foreach (AttributeData unit in AttributesOf(place, KnownNames.SameUnitAsAttribute))
+            {
+                string earlier = (unit.ConstructorArguments.FirstOrDefault().Value as ITypeSymbol)?.Name ?? "";
+                string? problem = WireType.SizeOf(earlier) is null ? "[SameUnitAs] takes the number's earlier type alone, as in typeof(int)" : null;
+                Add(new(SchemaNote.Claim, place.Place, earlier + ">"), place.Symbol, problem);
+            }
+        }
     }
 
     private string? FindProblem(StoredPlace place, string name)
@@ -149,71 +169,5 @@ internal sealed class MigrationParser
         {
             Faults.Add((symbol, problem));
         }
-    }
-
-    private void AddMethod(IMethodSymbol method, AttributeData attribute)
-    {
-        ITypeSymbol holder = attribute.ConstructorArguments[0].Value as ITypeSymbol ?? _machine.Type;
-        string? name = attribute.ConstructorArguments.Last().Value as string;
-        StoredPlace[] targets = [.. _places.All.Where(place => place.Name == name && Derives(place.Holder, holder))];
-        string? problem = targets.Length == 0
-            ? $"the machine stores no member {holder.Name}.{name}. Write [Migrate(nameof(_field))] or [Migrate(typeof(Item), nameof(Item.Member))]"
-            : FindProblem(method) ?? targets.Select(target => FindProblem(method, target)).FirstOrDefault(found => found is not null);
-        if (problem is not null)
-        {
-            Faults.Add((method, problem));
-            return;
-        }
-
-        _methods.AddRange(targets.Select(target => (target.Place, method)));
-        if (method.Parameters.IsEmpty && _machine.Snapshots.Any(snapshot => Derives(snapshot.Type, holder)))
-        {
-            // Otherwise the export of a new machine would decide.
-            _methods.Add((SchemaNote.MemberOf(SchemaNote.Snapshot, name!), method));
-        }
-    }
-
-    private string? FindProblem(IMethodSymbol method) =>
-        method is not { IsStatic: true, Arity: 0, ReturnsVoid: false, MethodKind: MethodKind.Ordinary, Parameters.Length: <= 1 }
-        || method.Parameters.Any(parameter => parameter.RefKind != RefKind.None)
-            ? "a migration method is static and not generic, takes the old value or nothing, and returns the new value"
-            : !_machine.Types.Compilation.IsSymbolAccessibleWithin(method, _machine.Type) ? "the machine cannot call it. Make it protected"
-            : method.Parameters.Select(parameter => parameter.Type).Append(method.ReturnType)
-                .Select(FindProblem).FirstOrDefault(one => one is not null);
-
-    private string? FindProblem(ITypeSymbol type) => StateCollectionRules.Is(type)
-        ? $"it uses {type.Name}. Use a Dictionary, HashSet, List or Queue, which is stored alike"
-        : _machine.Types.FindProblem(type, inState: true);
-
-    private string? FindProblem(IMethodSymbol method, StoredPlace target)
-    {
-        ITypeSymbol? old = method.Parameters.FirstOrDefault()?.Type;
-        if (!AreAlike(method.ReturnType, target.Type))
-        {
-            return $"it must return {target.Type.ToDisplayString()}, the type of {target.Name}";
-        }
-
-        if (AreAlike(old, target.Type) && !OldNamesOf(target).Any())
-        {
-            return "the type stays the same, so old values cannot be told from converted ones. "
-                + $"Also rename {target.Name}, and add [RenamedFrom(\"{target.Name}\")] to it";
-        }
-
-        return _methods.Find(one => one.Place == target.Place && AreAlike(one.Method.Parameters.FirstOrDefault()?.Type, old)).Method is { } twin
-            ? $"{twin.Name} already converts {target.Name} from that type. Keep one of them"
-            : null;
-    }
-
-    /// <summary>Whether two types are equal, or are collections with equal bytes, such as an array and a list.</summary>
-    private bool AreAlike(ITypeSymbol? one, ITypeSymbol? other)
-    {
-        if (SymbolEqualityComparer.Default.Equals(one, other) || one is null || other is null)
-        {
-            return one is null == other is null;
-        }
-
-        (TypeShape first, TypeShape second) = (_machine.Types.Classify(one), _machine.Types.Classify(other));
-        return ContractLines.CollectionOf(first.Form) is { } kind && kind == ContractLines.CollectionOf(second.Form)
-            && first.Arguments.Zip(second.Arguments, AreAlike).All(isAlike => isAlike);
     }
 }

@@ -36,7 +36,7 @@ internal static class TupleNotes
             : inner;
     }
 
-    private static IEnumerable<string> NamesIn(ITypeSymbol type) => type switch
+    public static IEnumerable<string> NamesIn(ITypeSymbol type) => type switch
     {
         IArrayTypeSymbol array => NamesIn(array.ElementType),
         INamedTypeSymbol { IsTupleType: true } tuple =>

@@ -16,10 +16,16 @@ internal sealed class ContractCommand : ICliVerb
         var older = new Argument<string>("OLD") { Description = Sources };
         var newer = new Argument<string?>("NEW") { Description = "The same. Without it OLD is a directory, whose unshipped changes are shown.", Arity = ArgumentArity.ZeroOrOne };
         var json = new Option<bool>("--json") { Description = "Writes everything as one JSON document." };
+        var deploy = new Option<bool>("--deploy") { Description = "Exits with 1 only if nodes may refuse the deploy. Needs two assemblies." };
         var show = new Command("show", "Prints the contracts of all machines, as lines of a contract file.") { path, json };
-        var diff = new Command("diff", "Prints every change with its verdict. Exit code 0: none is incompatible; 1: some are; 2: wrong usage.") { older, newer, json };
+        var diff = new Command(
+            "diff", "Prints every change, and for assemblies what a deploy does. Exit code 0: none is incompatible; 1: some are; 2: wrong usage.")
+        {
+            older, newer, json, deploy,
+        };
         show.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json)).Show(parsed.GetRequiredValue(path)));
-        diff.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json)).Diff(parsed.GetRequiredValue(older), parsed.GetValue(newer)));
+        diff.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json))
+            .Diff(parsed.GetRequiredValue(older), parsed.GetValue(newer), parsed.GetValue(deploy)));
         Command = new Command("contract", "Shows and compares what machines write and read.") { show, diff };
     }
 

@@ -21,7 +21,7 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
         return ExitCode.Done;
     }
 
-    public int Diff(string olderPath, string? newerPath)
+    public int Diff(string olderPath, string? newerPath, bool judgesDeploy = false)
     {
         if (newerPath is null && !Directory.Exists(olderPath))
         {
@@ -38,17 +38,33 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
                select (machine, change),
         ];
         ChangeDocument[] documents = [.. changes.Select(one => new ChangeDocument(one.Change.Verdict.ToString().ToLowerInvariant(), one.Machine, one.Change.Text))];
+        (string Machine, BuiltMachine Was, BuiltMachine Now)[] builds =
+        [
+            .. from was in BuiltMachine.AllIn(olderPath, older)
+               join now in BuiltMachine.AllIn(newerPath ?? olderPath, newer) on was.Key equals now.Key
+               select (was.Key, was.Value, now.Value),
+        ];
+        if (judgesDeploy && builds.Length == 0)
+        {
+            throw new UsageException("--deploy needs two assemblies with a machine in common, built with Dike 0.3 or later. Name their .dll files.");
+        }
+
+        documents = [.. documents, .. builds.SelectMany(one => BuildDiff.Of(one.Machine, one.Was, one.Now))];
+        (string Machine, DeployForecast Deploy)[] forecasts = [.. builds.Select(one => (one.Machine, new DeployForecast(one.Was, one.Now)))];
         documents =
         [
             .. documents,
-            .. from was in BuiltMachine.AllIn(olderPath, older)
-               join now in BuiltMachine.AllIn(newerPath ?? olderPath, newer) on was.Key equals now.Key
-               from document in BuildDiff.Of(was.Key, was.Value, now.Value)
-               select document,
+            .. from forecast in forecasts
+               where forecast.Deploy.Refusals.Length > 0 || documents.Any(one => one.Machine == forecast.Machine)
+               from line in forecast.Deploy.Lines
+               select new ChangeDocument("deploy", forecast.Machine, line),
         ];
         terminal.Output.WriteLine(isJson
             ? JsonSerializer.Serialize(documents, ReportJson.Readable.ChangeDocumentArray)
             : string.Join('\n', documents.Select(one => $"{one.Verdict}: {one.Machine}: {one.Change}").DefaultIfEmpty("No changes.")));
-        return changes.Any(one => one.Change.Verdict == ChangeVerdict.Incompatible) ? ExitCode.Failed : ExitCode.Done;
+        bool fails = judgesDeploy
+            ? forecasts.Any(one => one.Deploy.Refusals.Length > 0)
+            : changes.Any(one => one.Change.Verdict == ChangeVerdict.Incompatible);
+        return fails ? ExitCode.Failed : ExitCode.Done;
     }
 }

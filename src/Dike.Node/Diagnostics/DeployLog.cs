@@ -15,4 +15,7 @@ internal static partial class DeployLog
 
     [LoggerMessage(2902, LogLevel.Error, "Node {Node}: the replica of ring {Ring}, partition {Partition} serves no calls. {Reason}")]
     public static partial void Refused(ILogger logger, string node, string ring, int partition, string reason);
+
+    [LoggerMessage(2903, LogLevel.Warning, "Node {Node}: {Guess}")]
+    public static partial void Guesses(ILogger logger, string node, string guess);
 }

@@ -1,4 +1,5 @@
 using Dike.Compatibility;
+using Dike.Migration;
 using Dike.Node.Identity;
 using Dike.Wire;
 
@@ -77,10 +78,14 @@ internal static class HandshakeRule
     /// <summary>Two builds that read the same bytes differently would each apply the log in its own way, unless it names its revision.</summary>
     public static string? RefuseContracts(Hello hello, LocalNode local)
     {
-        if (hello.Role != ConnectionRole.Peer || hello.Contracts == local.Contracts
-            || (hello.Extensions.FeatureLevel >= FeatureLevels.Revisions && !local.Features.IsBelow(FeatureLevels.Revisions)))
+        if (hello.Role != ConnectionRole.Peer || hello.Contracts == local.Contracts)
         {
             return null;
+        }
+
+        if (hello.Extensions.FeatureLevel >= FeatureLevels.Revisions && !local.Features.IsBelow(FeatureLevels.Revisions))
+        {
+            return RefuseCalls(hello, local);
         }
 
         var theirs = new ContractSet(hello.Contracts);
@@ -94,6 +99,24 @@ internal static class HandshakeRule
         }
 
         return null;
+    }
+
+    /// <summary>
+    /// Keeps a build out whose calls would fail while both builds run, so that a rollout stops at its first node. The verdict is mutual.
+    /// Only the advice needs to know which build is new: a node that has no peer yet takes that to be its own.
+    /// </summary>
+    private static string? RefuseCalls(Hello hello, LocalNode local)
+    {
+        bool isNew = !local.HasPeer;
+        IEnumerable<string> refusals =
+            from machine in local.Machines.Names
+            let own = MachineSchema.Parse(local.Contracts, machine)
+            let other = MachineSchema.Parse(hello.Contracts, machine)
+            where own.IsStrict && other.IsStrict && own.Text != other.Text
+            from conflict in new BuildComparison(isNew ? other : own, isNew ? own : other).Conflicts
+            select $"calls of {machine} would fail between the builds of nodes '{local.Identity.Name}' and '{hello.NodeName}'. Stop all nodes "
+                + $"before you start the new build, or change the build of '{(isNew ? local.Identity.Name : hello.NodeName)}': {conflict.TrimEnd('.')}";
+        return refusals.FirstOrDefault();
     }
 
     /// <summary>What became of a member that was not there when another one had to go on alone: its log and that one's have parted for good.</summary>

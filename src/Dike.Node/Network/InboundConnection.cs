@@ -24,6 +24,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     private PeerStart? _asking;
     private RunningPeers.Sender? _sender;
     private RosterLink? _admitted;
+    private volatile CallerConversions? _conversions;
     private long _link;
     private bool _hasSentFrame;
     private volatile bool _isHandshaken;
@@ -60,6 +61,11 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     /// <inheritdoc/>
     public void Answer(Frame answer)
     {
+        if (_conversions is { } conversions && answer is CallResult result)
+        {
+            answer = conversions.Give(result).Within(acceptor.Local.MaxFrameBytes - FrameHeader.Size);
+        }
+
         if (answer is CallResult { Value.Length: > SmallResultBytes } large && connection.IsBehind)
         {
             // Queries wait for room, but a decided command cannot. Its session keeps the result for the client's retry.
@@ -90,7 +96,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
                 if (acceptor.Gate.Authorizer.Admit(_caller!, connection, kind, body) is { } request)
                 {
-                    acceptor.Router.OnFrame(this, request);
+                    OnRequest(request);
                 }
 
                 break;
@@ -145,6 +151,22 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
         acceptor.Readers.Release(ref _lease);
         acceptor.OnClosed(connection, reason, _hasSentFrame);
+    }
+
+    private void OnRequest(Frame request)
+    {
+        if (request is Call { Extras.CallerSchema: { } schema } call)
+        {
+            _conversions ??= new CallerConversions(acceptor.Local.Machines, acceptor.Local.Identity.Name);
+            request = _conversions.Take(call, schema);
+            if (request is CallResult refusal)
+            {
+                Answer(refusal);
+                return;
+            }
+        }
+
+        acceptor.Router.OnFrame(this, request);
     }
 
     private void Refuse(string reason)

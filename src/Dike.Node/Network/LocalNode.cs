@@ -45,7 +45,9 @@ internal sealed class LocalNode(
 
     public int MaxFrameBytes => maxFrameBytes;
 
-    /// <summary>The contracts of its machines.</summary>
+    public StateMachineCollection Machines { get; init; } = new();
+
+    /// <summary>The contracts of its machines, with their notes if a Hello has room for those.</summary>
     public string Contracts { get; set; } = "";
 
     /// <summary>Called with the handshake of a member that is let in, before its frames are read. It may write to the disk.</summary>

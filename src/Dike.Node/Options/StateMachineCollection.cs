@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 using Dike.Node.Replicated;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
@@ -80,6 +81,12 @@ public sealed class StateMachineCollection
 
     /// <summary>The contracts of all, as they are named in handshakes.</summary>
     internal string Contracts => string.Concat(Names.Select(name => _byName[name].Contract.Text));
+
+    /// <summary>The same with the notes by which a peer tells whether calls would convert, unless a frame may have no room for those.</summary>
+    internal string ForPeers(int maxFrameBytes) =>
+        string.Concat(Names.Select(name => _byName[name].Contract.Schema.Text)) is var schemas && 2 * Encoding.UTF8.GetByteCount(schemas) <= maxFrameBytes
+            ? schemas
+            : Contracts;
 
     /// <summary>The revisions of all, as they are named to peers.</summary>
     internal string Revisions =>

@@ -44,6 +44,10 @@ internal sealed class BuildAdmission(NodeParts parts)
         }
 
         _stops.Write(revisions.Lasting(Stops));
+        foreach (string guess in revisions.Guesses)
+        {
+            DeployLog.Guesses(parts.Logger, node, guess);
+        }
     }
 
     /// <summary>Call it once no group runs any more, and the journal is closed.</summary>

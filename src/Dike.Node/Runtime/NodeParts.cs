@@ -43,7 +43,8 @@ internal sealed class NodeParts
         Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)
         {
             Features = new(options.Cluster.MaxFeatureLevel),
-            Contracts = options.StateMachines.Contracts + options.StateMachines.Revisions,
+            Machines = options.StateMachines,
+            Contracts = options.StateMachines.ForPeers(options.Limits.MaxFrameBytes) + options.StateMachines.Revisions,
             Schemas = string.Concat(options.StateMachines.Names.Select(name => options.StateMachines.Find(name)!.Contract.Published)),
             Platform = options.Platform,
         };

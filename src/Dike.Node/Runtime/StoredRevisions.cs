@@ -1,3 +1,4 @@
+using Dike.Migration;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
@@ -47,6 +48,12 @@ internal sealed class StoredRevisions
 
     /// <summary>The groups whose logs this build will not apply.</summary>
     public IEnumerable<GroupId> Foreign => _groups.Where(stored => stored.IsForeign).Select(stored => stored.Group);
+
+    /// <inheritdoc cref="BuildComparison.Guesses"/>
+    public IEnumerable<string> Guesses =>
+        from stored in _groups.Where(one => !one.Revision.IsStrict).DistinctBy(one => one.Revision)
+        from guess in new BuildComparison(MachineSchema.Parse(stored.Revision.Schema, stored.Type.Contract.Name), stored.Type.Schema).Guesses
+        select guess;
 
     /// <summary>Whether revisions keep a build from misreading any of a machine's data.</summary>
     public bool Guards(MachineType type) =>

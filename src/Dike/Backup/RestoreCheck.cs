@@ -15,13 +15,12 @@ internal static class RestoreCheck
     {
         IEnumerable<string> conflicts =
             from target in targets.DistinctBy(build => build.Contracts)
-            let readers = new ContractSet(target.Contracts)
             from source in manifest.Builds
             let writers = new ContractSet(source.Contracts)
             from ring in manifest.Rings
             let partitions = ring.Partitions.Where(partition => partition.Node == source.Node).ToArray()
             where partitions.Length > 0
-            let conflict = FindConflict(writers.Find(ring.Machine), readers.Find(ring.Machine), partitions)
+            let conflict = FindConflict(writers.Find(ring.Machine), MachineSchema.Parse(target.Contracts, ring.Machine), partitions)
             where conflict is not null
             select $"Node '{target.Node}' cannot read the backup of {ring.Machine}: {conflict}.";
         if (conflicts.FirstOrDefault() is { } first)
@@ -47,6 +46,13 @@ internal static class RestoreCheck
         return converted.Length == 0 ? manifest.Id : XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(converted), (long)manifest.Id) | 1;
     }
 
+    /// <summary>What the restore of an earlier release's backup converts by a guess.</summary>
+    public static IEnumerable<string> Guesses(BackupManifest manifest, NodeBuild target) =>
+        from machine in manifest.Rings.Select(ring => ring.Machine).Distinct()
+        from source in manifest.Builds.Select(build => build.Contracts).Distinct()
+        from guess in new BuildComparison(MachineSchema.Parse(source, machine), MachineSchema.Parse(target.Contracts, machine)).Guesses
+        select guess;
+
     public static void RequireLayout(ManifestRing ring, RingRoute existing)
     {
         if (existing.Machine != ring.Machine || existing.Partitions.Length != ring.Partitions.Length)
@@ -60,7 +66,7 @@ internal static class RestoreCheck
     private static bool NeedsConversion(MachineSchema writer, MachineSchema reader, PartitionSummary[] partitions)
     {
         IEnumerable<string> answered = partitions.Any(one => one.IdempotencyKeys > 0)
-            ? writer.Sheet.Commands.Select(line => line.Name).Intersect(reader.Sheet.Commands.Select(line => line.Name))
+            ? writer.Sheet.Commands.Select(line => line.Name)
             : [];
         return writer.Sheet.Head is not null && (ValueConverter.ForState(writer, reader) is not null
             || answered.Any(name => ValueConverter.ForResult(writer, reader, name) is not null)
@@ -68,7 +74,7 @@ internal static class RestoreCheck
                 .Any(name => ValueConverter.ForArguments(writer, reader, name) is not null));
     }
 
-    private static string? FindConflict(ContractSheet? writer, ContractSheet? reader, PartitionSummary[] partitions)
+    private static string? FindConflict(ContractSheet? writer, MachineSchema reader, PartitionSummary[] partitions)
     {
         if (writer?.Head is null)
         {
@@ -76,7 +82,7 @@ internal static class RestoreCheck
             return null;
         }
 
-        if (reader?.Head is not { } head)
+        if (reader.Sheet.Head is not { } head)
         {
             return "the machine is not registered there";
         }
@@ -92,10 +98,10 @@ internal static class RestoreCheck
         }
 
         return PendingMethods.Of(writer.Machine, partitions).All
-            .Where(name => reader.Find(LineKind.Command, name)?.Kind != LineKind.Command)
-            .Select(name => partitions.Any(one => one.TimerCommands.Contains(name))
-                ? $"a timer runs the command {name}, which is missing"
-                : $"a pending message, effect or dead letter runs {name}, which is missing")
+            .Where(name => reader.Sheet.Find(LineKind.Command, name)?.Kind != LineKind.Command && !reader.Drops(name))
+            .Select(name => (partitions.Any(one => one.TimerCommands.Contains(name))
+                ? $"a timer runs the command {name}, which is missing. "
+                : $"a pending message, effect or dead letter runs {name}, which is missing. ") + reader.AdviceOnMissing(name).TrimEnd('.'))
             .FirstOrDefault();
     }
 }

@@ -45,7 +45,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         string[] others = await run.PauseOthersAsync(table).ConfigureAwait(false);
         await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
         IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
-        return BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused, .. others]);
+        BackupInfo info = BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused, .. others]);
+        return info with { Notices = info.Notices.AddRange(RestoreCheck.Guesses(reader.Manifest, run._builds[0])) };
     }
 
     private async Task<RoutingTable> CheckAsync(int level)

@@ -374,12 +374,7 @@ internal sealed class CallFlow(
         }
         catch (Exception error) when (error is MigrationException or InvalidFrameException)
         {
-            return done with
-            {
-                Status = CallStatus.ContractMismatch,
-                Outcome = call.IsCommand ? Outcome.Applied : Outcome.NotApplied,
-                Message = $"its result cannot be converted for this caller: {CallFit.CauseOf(error)}",
-            };
+            return CallTranslation.Unreadable(done, call.IsCommand, error);
         }
     }
 
@@ -408,7 +403,7 @@ internal sealed class CallFlow(
         }
 
         call.Sent(link, correlation, placement.Group, now);
-        call.IsTranslated = !ReferenceEquals(request, call.Request);
+        call.IsTranslated = !ReferenceEquals(request, call.Request) && request is not KeyedRequest { Extras.CallerSchema: not null };
         shell.Attempted(call.Id, link);
         _inFlight.Add(correlation, call);
         alarm.Set(LinkTable.DueOf(link));

@@ -10,7 +10,8 @@ internal static class CallTranslation
     /// <summary>The request as the node reads it. It is the same object if neither arguments nor values need a conversion.</summary>
     /// <exception cref="MigrationException">The node cannot take the call.</exception>
     public static KeyedRequest ToNode(KeyedRequest request, BuildContracts node) =>
-        request.Plan is { } plan ? ToNode(request, plan, node)
+        SchemaForNode(request, node) is { } schema ? request with { Extras = (request.Extras ?? CallExtras.Empty) with { CallerSchema = schema } }
+        : request.Plan is { } plan ? ToNode(request, plan, node)
         : request.WantsLayout ? request with { Arguments = FitOf(request, node)?.Arguments?.Convert(request.Arguments.Span) ?? request.Arguments }
         : FitOf(request, node) is { } fit ? request with { Arguments = fit.ToNode(request.Arguments) }
         : request;
@@ -21,9 +22,20 @@ internal static class CallTranslation
     public static ReadOnlyMemory<byte> ToCaller(KeyedRequest request, BuildContracts node, ReadOnlyMemory<byte> value) =>
         request.Plan is { } plan ? ConvertValues(value.Span, plan.Commands.Select(command => FitOf(command, node)?.Result))
         : request.WantsLayout ? WithLayout(node.SchemaOf(request.Machine), value)
-        : FitOf(request, node)?.Result is not { } converter ? value
-        : request.Aim?.Scan is { } scan ? ConvertScan(value.Span, scan.Kind == ScanKind.Values, converter)
+        : ConvertValue(value, request.Aim?.Scan, FitOf(request, node)?.Result);
+
+    /// <summary>Converts the value of a command or query, or the values of a scan.</summary>
+    public static ReadOnlyMemory<byte> ConvertValue(ReadOnlyMemory<byte> value, Scan? scan, ValueConverter? converter) => converter is null ? value
+        : scan is not null ? ConvertScan(value.Span, scan.Kind == ScanKind.Values, converter)
         : converter.Convert(value.Span);
+
+    /// <summary>What becomes of a successful answer whose value cannot be converted.</summary>
+    public static CallResult Unreadable(CallResult done, bool isCommand, Exception error) => done with
+    {
+        Status = CallStatus.ContractMismatch,
+        Outcome = isCommand ? Outcome.Applied : Outcome.NotApplied,
+        Message = $"its result cannot be converted for this caller: {CallFit.CauseOf(error)}",
+    };
 
     /// <summary>Converts the values of a transaction, which has one for each command or none at all.</summary>
     public static ReadOnlyMemory<byte> ConvertValues(ReadOnlySpan<byte> values, IEnumerable<ValueConverter?> converters)
@@ -45,7 +57,35 @@ internal static class CallTranslation
         writer.Bytes(value.Span);
     });
 
-    private static CallFit? FitOf(KeyedRequest request, BuildContracts node) => request.Schema is { } own ? node.FitOf(own, request.Method) : null;
+    private static CallFit? FitOf(KeyedRequest request, BuildContracts node) =>
+        request.Schema is { } own && request.Aim?.Scan?.ReadsEvents != true ? node.FitOf(own, request.Method) : null;
+
+    /// <summary>The caller's layout of the call, if only the node has the methods that convert it. Otherwise null.</summary>
+    /// <exception cref="MigrationException">Not even the node can convert it.</exception>
+    private static string? SchemaForNode(KeyedRequest request, BuildContracts node)
+    {
+        if (request is { Schema: { } reader, Aim.Scan.ReadsEvents: true })
+        {
+            return node.SchemaForEvents(reader);
+        }
+
+        if (request.WantsLayout || !(request.Commands?.Any(NeedsNode(node)) ?? FitOf(request, node) is { NeedsNode: true }))
+        {
+            return null;
+        }
+
+        return ExcerptOf(request.Commands ?? [request], node);
+    }
+
+    private static string ExcerptOf(IReadOnlyList<KeyedRequest> commands, BuildContracts node)
+    {
+        return commands.Select(command => FitOf(command, node)?.Refusal).FirstOrDefault(refusal => refusal is not null) is { } first
+            ? throw new MigrationException(first)
+            : string.Concat(commands.Select(command => command.Schema?.Excerpt(command.Method.Name)).Distinct());
+    }
+
+    // A separate method, or every call would allocate the closure.
+    private static Func<KeyedRequest, bool> NeedsNode(BuildContracts node) => command => FitOf(command, node) is { NeedsNode: true };
 
     private static KeyedRequest ToNode(KeyedRequest request, TransactionPlan plan, BuildContracts node)
     {

@@ -11,17 +11,53 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     public const string ByFile = "file";
     public const string ByName = "name";
 
+    /// <summary>
+    /// The number of the schema's format, from 2 on. Conversion between two such schemas makes no guess. Schemas without it are of release 0.3 or
+    /// earlier.
+    /// </summary>
+    public const string Format = "format";
+    public const string NewestFormat = "2";
+
     /// <summary>The contract files lack a member, so its id comes from its name.</summary>
     public const string Unrecorded = "unrecorded";
 
     /// <summary>An earlier name.</summary>
     public const string Renamed = "renamed";
 
-    /// <summary>A member whose data may be dropped. It has no place.</summary>
+    /// <summary>A member, event or method whose data may be dropped. It has no place.</summary>
     public const string Removed = "removed";
+    public const string MethodPrefix = "method:";
+
+    /// <summary>That a number keeps its unit, as <c>Int32&gt;</c>, or that a tuple element was renamed, as <c>Was&gt;Now</c>.</summary>
+    public const string Claim = "claim";
+
+    /// <summary>A method that clients cannot call.</summary>
+    public const string Internal = "internal";
+
+    /// <summary>The parameters of a method that have default values, for tools that cannot run its steps.</summary>
+    public const string Defaults = "defaults";
 
     /// <summary>A migration method, as <c>Name type</c>. <see cref="ParameterOf"/> gives the place of its parameter.</summary>
     public const string Migrate = "migrate";
+
+    /// <summary>A method that converts back, as <c>~Name type</c>, with the earlier type.</summary>
+    public const string Reverse = "reverse";
+
+    /// <summary>A method for a whole object, as <c>Name parameter -&gt; result</c>. The name of one that converts back starts with <c>~</c>.</summary>
+    public const string Reshape = "reshape";
+    public const string Arrow = " -> ";
+
+    /// <summary>The place of those methods for the state.</summary>
+    public const string State = "this";
+
+    /// <summary>A hash of a migration method's body, by which it is recognized after a rename. It has the place of the parameter.</summary>
+    public const string Body = "body";
+
+    /// <summary>A stored name that a migration method is limited to. It has the place of the parameter.</summary>
+    public const string From = "from";
+
+    /// <summary>That a migration method converts between two types of numbers, as <c>Int32&gt;Decimal place</c>. It has no place.</summary>
+    public const string Retypes = "retypes";
 
     /// <summary>The element names of a tuple. The place ends in the indices of the type arguments that lead to it, as in <c>_items/1/0</c>.</summary>
     public const string Tuple = "tuple";
@@ -51,6 +87,9 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
 
     /// <summary>The place of a custom snapshot.</summary>
     public const string Snapshot = "Export";
+
+    /// <summary>Contracts list an event as a command whose name has a prefix.</summary>
+    public static bool IsEvent(string method) => method.StartsWith("event:", StringComparison.Ordinal);
 
     public static string ParameterOf(string place, string migration) => $"{place}@{migration}";
 

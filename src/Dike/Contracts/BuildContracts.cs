@@ -12,6 +12,7 @@ internal sealed class BuildContracts(string node, string text)
     private readonly Dictionary<MethodContract, Judgement> _judged = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<MethodContract, CallFit?> _fits = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<string, MachineSchema> _schemas = new(StringComparer.Ordinal);
+    private readonly Dictionary<MachineSchema, string?> _eventSchemas = [];
 
     public string Node => node;
 
@@ -33,6 +34,19 @@ internal sealed class BuildContracts(string node, string text)
         }
 
         return fit;
+    }
+
+    /// <summary>A reader's layout of its events, if only that node has the methods that convert them. Otherwise null.</summary>
+    public string? SchemaForEvents(MachineSchema own)
+    {
+        if (!_eventSchemas.TryGetValue(own, out string? schema))
+        {
+            string[] events = [.. own.Sheet.Commands.Select(line => line.Name).Where(SchemaNote.IsEvent)];
+            bool needsNode = events.Any(name => CallFit.Of(own, SchemaOf(own.Sheet.Machine), name, node) is { NeedsNode: true });
+            _eventSchemas[own] = schema = needsNode ? string.Concat(events.Select(own.Excerpt)) : null;
+        }
+
+        return schema;
     }
 
     /// <summary>Why that node cannot apply the call as it is, naming both sides; null if it can, or says nothing of the machine.</summary>

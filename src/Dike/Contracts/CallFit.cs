@@ -10,6 +10,9 @@ namespace Dike;
 /// <param name="Refusal">Why no call is sent, whatever its arguments are, or null.</param>
 internal sealed record CallFit(string Node, ValueConverter? Arguments, ValueConverter? Result, string? Refusal)
 {
+    /// <summary>Whether the conversions need migration methods that only the node has.</summary>
+    public bool NeedsNode { get; private init; }
+
     /// <summary>Null if the bytes mean the same to both.</summary>
     public static CallFit? Of(MachineSchema own, MachineSchema other, string method, string node)
     {
@@ -18,8 +21,11 @@ internal sealed record CallFit(string Node, ValueConverter? Arguments, ValueConv
             return new(node, null, null, $"the build of node '{node}' has no {own.Sheet.Machine}.{method}");
         }
 
-        ValueConverter? arguments = ValueConverter.ForArguments(own, other, method);
-        ValueConverter? result = ValueConverter.ForResult(other, own, method);
+        // An event is the argument of its method, and travels like a result.
+        bool isEvent = SchemaNote.IsEvent(method);
+        ValueConverter? arguments = isEvent ? null : ValueConverter.ForArguments(own, other, method);
+        ValueConverter? result =
+            isEvent ? ValueConverter.ForArguments(other, own, method, isLenient: true) : ValueConverter.ForResult(other, own, method);
 
         // A command must not be applied if it is clear beforehand that its caller cannot read the result.
         if ((result?.HasRefusal == true || line.Kind != own.Sheet.Find(LineKind.Command, method)?.Kind)
@@ -28,7 +34,12 @@ internal sealed record CallFit(string Node, ValueConverter? Arguments, ValueConv
             return new(node, null, null, $"from the build of node '{node}' to this one, {conflict}");
         }
 
-        return arguments is null && result is null ? null : new(node, arguments, result, null);
+        MachineSchema[] runners = [.. arguments?.Runners ?? [], .. result?.Runners ?? []];
+        string? refusal = runners.Contains(own) && runners.Contains(other) && own != other
+            ? $"this build and that of node '{node}' each have a migration method for {method} that the other lacks"
+            : result?.Irreversible is { } lack ? $"this caller cannot read the result of node '{node}': {CauseOf(lack)}"
+            : null;
+        return arguments is null && result is null ? null : new(node, arguments, result, refusal) { NeedsNode = runners.Contains(other) };
     }
 
     /// <exception cref="MigrationException">The node cannot take the call without a loss.</exception>
@@ -51,5 +62,7 @@ internal sealed record CallFit(string Node, ValueConverter? Arguments, ValueConv
     }
 
     /// <summary>The first sentence. The rest advises on stored data.</summary>
-    public static string CauseOf(Exception refusal) => refusal.Message.Split(". ")[0].TrimEnd('.');
+    public static string CauseOf(Exception refusal) => CauseOf(refusal.Message);
+
+    private static string CauseOf(string refusal) => refusal.Split(". ")[0].TrimEnd('.');
 }

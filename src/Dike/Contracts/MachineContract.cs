@@ -122,13 +122,24 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<MigrationStep[]>? MigrationSteps { get; init; }
 
+    /// <summary>Lists the steps that call migration methods. Null if those convert only members of the machine itself.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Func<MigrationStep[]>? MigrationMethods { get; init; }
+
     /// <summary>This build as a client knows it.</summary>
-    internal MachineSchema Schema => field ??= SchemaWith([], [], []);
+    internal MachineSchema Schema => field ??= SchemaWith(MigrationMethods?.Invoke() ?? [], [], []);
 
     /// <summary>What a node tells its clients.</summary>
     internal string Published => Schema.Text + CallNotes + (HasPackables ? Schema.HiddenDefaults() : "");
 
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
+
+    /// <summary>For <see cref="MigrationMethods"/>.</summary>
+    /// <typeparam name="TMachine">The machine's class.</typeparam>
+    /// <returns>Its steps that call migration methods.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static MigrationStep[] MigrationMethodsOf<TMachine>()
+        where TMachine : class, IStateMachine<TMachine> => Array.FindAll(TMachine.MigrationSteps(), step => step.IsMethod);
 
     /// <summary>Finds a method by its number on the wire.</summary>
     /// <param name="tag">The number.</param>

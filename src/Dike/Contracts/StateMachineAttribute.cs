@@ -32,6 +32,9 @@ public sealed class StateMachineAttribute : Attribute
     /// <summary>The name of the generated interface (without its leading <c>I</c>) and accessors; null for the class name.</summary>
     public string? ClientName { get; set; }
 
-    /// <summary>Members of earlier builds whose data is deleted: <c>"_field"</c> of the machine, or <c>"Type.Member"</c> at any depth.</summary>
+    /// <summary>
+    /// What earlier builds had, and whose data is deleted: <c>"_field"</c> of the machine, <c>"Type.Member"</c> at any depth,
+    /// <c>"event:Name"</c>, or <c>"method:Name"</c> for the timers and other pending calls of a command or effect.
+    /// </summary>
     public string[] Removed { get; set; } = [];
 }

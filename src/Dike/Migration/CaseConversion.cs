@@ -10,7 +10,7 @@ internal static class CaseConversion
     /// <param name="planner">Plans the classes.</param>
     public static Conversion Plan(Layout from, Layout to, Conversion plain, Site site, ConversionPlanner planner)
     {
-        LayoutMember?[] targets = [.. from.Cases.Select(stored => Find(stored, from, to))];
+        LayoutMember?[] targets = [.. from.Cases.Select(stored => Find(stored, from, to, planner.IsStrict))];
         byte[][] tags = [.. targets.Select(target => HeaderOf((int)((target?.Id ?? 0) % (ushort.MaxValue + 1))))];
         Conversion[] cases =
         [
@@ -18,6 +18,12 @@ internal static class CaseConversion
                 $"{site.Name} holds a {was.Layout.Label}, which is no subclass of {to.Label} in this build. "
                 + $"Keep that class, or add [RenamedFrom(\"{was.Layout.Label}\")] to its replacement.")),
         ];
+        foreach (Conversion lost in cases.Where((_, index) => targets[index] is null && !to.Cases.Except(targets).Any()))
+        {
+            // No class can be its replacement, so it is an addition of one build.
+            lost.Conflict = null;
+        }
+
         var conversion = new Conversion { Rewrite = Rewrite, Changes = from.Cases.Zip(targets).Any(pair => pair.First.Id != pair.Second?.Id) };
         conversion.Parts.AddRange([plain, .. cases]);
         return conversion;
@@ -38,7 +44,7 @@ internal static class CaseConversion
 
     private static byte[] HeaderOf(int tag) => tag < Layout.WideTag ? [(byte)tag] : [Layout.WideTag, (byte)tag, (byte)(tag >> 8)];
 
-    private static LayoutMember? Find(LayoutMember stored, Layout from, Layout to)
+    private static LayoutMember? Find(LayoutMember stored, Layout from, Layout to, bool isStrict)
     {
         LayoutMember[] added = [.. to.Cases.Where(one => !from.Cases.Any(was => was.Name == one.Name))];
         string name = stored.Layout.Label;
@@ -46,8 +52,8 @@ internal static class CaseConversion
             ?? Only(to.Cases, one => one.OldNames.Contains(name))
             ?? Only(added, one => stored.OldNames.Contains(one.Layout.Label))
 
-            // Two names have one tag where a contract file or [MemoryPackUnion] says so.
-            ?? Only(added, one => one.Id == stored.Id)
+            // Two names have one tag where a contract file or [MemoryPackUnion] says so, or where a tag was reused.
+            ?? Only(added, one => one.Id == stored.Id && !isStrict)
             ?? Only(added, one => one.Layout.Label == name && from.Cases.Count(was => was.Layout.Label == name) == 1);
     }
 

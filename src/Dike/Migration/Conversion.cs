@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace Dike.Migration;
 
 /// <summary>Converts exactly one well-formed value, and appends the result.</summary>
@@ -14,6 +16,9 @@ internal sealed class Conversion
     /// <summary>Why a node of the target build refuses any data that this meets, for tools that have no data to try; or null.</summary>
     public string? Obstacle { get; set; }
 
+    /// <summary>Why ordinary calls between the two builds would fail here, or null. A value that only one build knows is not ordinary.</summary>
+    public string? Conflict { get; set; }
+
     public List<Conversion> Parts { get; } = [];
 
     /// <summary>Why it refuses every value, or null.</summary>
@@ -23,7 +28,20 @@ internal sealed class Conversion
 
     /// <summary>It refuses only when it meets a value, so a change of a type that no data uses needs nothing.</summary>
     public static Conversion Refusing(string message) =>
-        new() { Rewrite = (_, _) => throw new MigrationException(message), Changes = true, Refusal = message, Obstacle = message };
+        new() { Rewrite = (_, _) => throw new MigrationException(message), Changes = true, Refusal = message, Obstacle = message, Conflict = message };
+
+    /// <summary>Feeds the result to another conversion.</summary>
+    public Conversion Then(Conversion next)
+    {
+        Conversion both = Of((value, output) =>
+        {
+            var between = new List<byte>(value.Length);
+            Run(value, between);
+            next.Run(CollectionsMarshal.AsSpan(between), output);
+        });
+        both.Parts.AddRange([this, next]);
+        return both;
+    }
 
     public void Run(ReadOnlySpan<byte> value, List<byte> output)
     {

@@ -3,9 +3,9 @@ using Dike.Compatibility;
 namespace Dike.Migration;
 
 /// <summary>Plans the conversion between two layouts once, so that a value costs no lookup by name and unchanged parts are copied.</summary>
-internal sealed class ConversionPlanner(MachineSchema source, MachineSchema target, bool isLenient)
+internal sealed class ConversionPlanner(MachineSchema source, MachineSchema target)
 {
-    private readonly Dictionary<(Layout, Layout), Conversion> _objects = [];
+    private readonly Dictionary<(Layout, Layout, string Claims), Conversion> _objects = [];
     private readonly HashSet<Conversion> _all = [];
     private int _depth;
 
@@ -14,16 +14,44 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     public MachineSchema To => target;
 
     /// <summary>Whether members that the target lacks are dropped.</summary>
-    public bool IsLenient => isLenient;
+    public bool IsLenient { get; init; }
 
-    /// <summary>Whether both builds may have contract files, in which a rename keeps the id.</summary>
-    public bool TrustsIds => source.IsRecorded != false && target.IsRecorded != false;
+    /// <summary>Whether it converts arguments or a result.</summary>
+    public bool IsCall { get; init; }
+
+    /// <summary>Whether it makes no guess. With a schema of an earlier release, it converts as that release did.</summary>
+    public bool IsStrict => source.IsStrict && target.IsStrict;
+
+    /// <summary>The builds whose migration methods the plan runs.</summary>
+    public HashSet<MachineSchema> Runners { get; } = [];
+
+    /// <summary>Why the plan lacks a reverse method, or null.</summary>
+    public string? Irreversible { get; set; }
+
+    /// <summary>Why the target would misread data from before the source, such as an older backup. Only the source knows of that form.</summary>
+    public List<string> Lapses { get; } = [];
+
+    /// <summary>Whether both builds may have contract files, in which a rename keeps the id. So does a file that was recorded anew.</summary>
+    public bool TrustsIds => !IsStrict && source.IsRecorded != false && target.IsRecorded != false;
 
     /// <summary>Whether some type in the completed plan has no conversion at all.</summary>
     public bool HasRefusal => _all.Any(conversion => conversion.Refusal is not null);
 
     /// <summary>Those of all conversions, after <see cref="Complete"/>.</summary>
-    public IEnumerable<string> Obstacles => _all.Select(one => one.Obstacle).OfType<string>().Distinct().Order(StringComparer.Ordinal);
+    public string[] Gather(Func<Conversion, string?> text) => [.. _all.Select(text).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>Whether a change of a number's type may be a change of its unit. Earlier releases had no way to say so of a call.</summary>
+    public bool DoubtsUnit(string from, string to, bool crossesIntegers) => (IsStrict && crossesIntegers)
+        || ((IsStrict || IsCall) && (Retypes(target, source, from, to) || Retypes(source, target, to, from)));
+
+    /// <summary>Whether a member of the target takes a value of an earlier type without a method and without a refusal.</summary>
+    public bool IsSilent(Layout earlier, LayoutMember member)
+    {
+        var trial = new ConversionPlanner(target, target);
+        trial.Plan(earlier, member.Layout, new Site("", "").WithClaims(member with { Claims = [] }, member));
+        trial.Complete();
+        return trial.Gather(one => one.Obstacle) is [];
+    }
 
     /// <summary>Writes null as <paramref name="targetNull"/>, or refuses it if that is empty.</summary>
     public static Conversion AroundNull(Layout from, byte[] targetNull, Rewrite notNull, Site site) => Conversion.Of((value, output) =>
@@ -44,9 +72,23 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     /// <summary>Whether the source declares that it has deleted a member of the target.</summary>
     public bool WasRemoved(Layout from, Layout to, LayoutMember member) => Removes(source, from, member) || Removes(source, to, member);
 
+    /// <summary>Plans what a migration method takes. Its types only copy earlier ones, so they have no history to keep.</summary>
+    public Conversion ForMethod(Func<Conversion> plan)
+    {
+        int known = Lapses.Count;
+        Conversion conversion = plan();
+        Lapses.RemoveRange(known, Lapses.Count - known);
+        return conversion;
+    }
+
     public Conversion Plan(Layout from, Layout to, Site site)
     {
-        if (_objects.TryGetValue((from, to), out Conversion? conversion))
+        if (from == to)
+        {
+            return new();
+        }
+
+        if (_objects.TryGetValue((from, to, site.Claims), out Conversion? conversion))
         {
             return conversion;
         }
@@ -55,7 +97,7 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
         conversion = new Conversion();
         if (from.HasMembers || from.HasHeader)
         {
-            _objects.Add((from, to), conversion);
+            _objects.Add((from, to, site.Claims), conversion);
         }
 
         Conversion planned = ++_depth > WireType.MaxDepth ? Retyped(from, to, site) : PlanNullable(from, to, site);
@@ -84,11 +126,15 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     private static bool Removes(MachineSchema schema, Layout owner, LayoutMember member) => schema.Notes(SchemaNote.Removed).Any(name =>
         name == SchemaNote.MemberOf(owner.Label, member.Name) || (owner.Type[0] == '{' && SchemaNote.Names(name, owner.Type, member.Name)));
 
+    /// <summary>Whether only one of two builds has a method that converts between two types of numbers.</summary>
+    private static bool Retypes(MachineSchema one, MachineSchema other, string from, string to) =>
+        one.Notes(SchemaNote.Retypes).Except(other.Notes(SchemaNote.Retypes)).Any(note => note.Split(' ')[0] == $"{from}>{to}");
+
     private static Conversion Retyped(Layout from, Layout to, Site site) =>
         Conversion.Refusing(site.Refusal($"changes from {Site.Spell(from.Type)} to {Site.Spell(to.Type)}"));
 
-    private static bool MovesGenericNames(Layout from, Layout to) => from.GenericNames.Length > 0 && to.GenericNames.Length > 0
-        && from.GenericNames.Zip(to.GenericNames).Count(pair => !pair.First.Equals(pair.Second, StringComparison.OrdinalIgnoreCase)) > 1;
+    private bool MovesGenericNames(Layout from, Layout to, Site site) => from.GenericNames.Zip(to.GenericNames).Count(pair =>
+        !pair.First.Equals(pair.Second, StringComparison.OrdinalIgnoreCase) && !site.Links(pair.First, pair.Second)) > (IsStrict ? 0 : 1);
 
     private Conversion PlanNullable(Layout from, Layout to, Site site)
     {
@@ -114,11 +160,12 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     private Conversion? PlanValue(Layout from, Layout to, Site site) => (from.Form, to.Form) switch
     {
         (LayoutForm.Opaque, LayoutForm.Opaque) or (LayoutForm.Scalar, LayoutForm.Scalar) when from.Type == to.Type => new(),
-        (LayoutForm.Scalar, LayoutForm.Scalar) => Numbers.Plan(from.Kind, to.Kind, site),
+        (LayoutForm.Scalar, LayoutForm.Scalar) => Numbers.Plan(from.Kind, to.Kind, site, this),
         (LayoutForm.Enum, LayoutForm.Enum) => EnumConversion.Plan(from, to, site, this),
         (LayoutForm.Collection, LayoutForm.Collection) => CollectionConversion.Plan(from, to, site, this),
-        _ when MovesGenericNames(from, to) => Conversion.Refusing(
-            $"{site.Name} has renamed or moved tuple elements in a type argument of {to.Label}. Keep their order, and rename one per deploy."),
+        _ when MovesGenericNames(from, to, site) => Conversion.Refusing(
+            $"{site.Name} has renamed or moved tuple elements in a type argument of {to.Label}. Keep their order, "
+            + "and declare each rename with [RenamedFrom(\"Old\", Element = \"New\")]."),
         (LayoutForm.Union, _) => to.HasHeader ? CaseConversion.Plan(from, to, new(), site, this) : null,
         _ when from.Cases.Length > 0 => CaseConversion.Plan(from, to, PlanMembers(from, to, site) ?? Retyped(from, to, site), site, this),
         _ => PlanMembers(from, to, site),

@@ -55,6 +55,8 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
 
     public LayoutMember[] Cases { get; set; } = [];
 
+    public ObjectMethod[] Methods { get; set; } = [];
+
     public bool HasMembers => form >= LayoutForm.Class;
 
     public bool HasHeader => form is LayoutForm.Class or LayoutForm.Union;
@@ -128,6 +130,12 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
 
         throw Malformed();
     }
+
+    /// <summary>Whether two types have the same members with the same types, in any order.</summary>
+    public bool Matches(Layout other) => LayoutMatch.Of(this, other, [], byTypeName: false);
+
+    /// <summary>The same, but a type of the user's with the same name may have other members.</summary>
+    public bool Resembles(Layout other) => LayoutMatch.Of(this, other, [], byTypeName: true);
 
     public MigrationException Malformed() => new($"The bytes are not a value of {type} as the contract of their build describes it.");
 

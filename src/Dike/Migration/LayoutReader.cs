@@ -18,18 +18,36 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
         Members = schema.Sheet.Find(LineKind.Snapshot, "") is { } snapshot
             ? [Snapshot(snapshot.Fields[0])]
             : [.. schema.Sheet.MembersOf("").Select(part => Member(part, part.Name, part.Name))],
+        Methods = ObjectMethodsOf(SchemaNote.State),
     };
 
     public Layout Arguments(ContractLine method) => new(LayoutForm.Arguments, $"the arguments of {method.Name}", "")
     {
         Label = method.Name,
-        Members = [.. method.Parameters.Select(part => Member(part, $"{method.Name}({part.Name})", $"{method.Name}.{part.Name}"))],
+        Members =
+        [
+            .. method.Parameters.Select(part => Member(part, $"{method.Name}({part.Name})", $"{method.Name}.{part.Name}") with
+            {
+                HasDefault = schema.Notes(SchemaNote.Defaults, method.Name).Any(names => names.Split(',').Contains(part.Name)),
+            }),
+        ],
     };
 
     public Layout Result(ContractLine method)
     {
         _isResult = true;
         return Of(method.Result, method.Name + "()", method.Name);
+    }
+
+    /// <summary>The result as a list of one parameter without a name, which has the same bytes. So it converts as a parameter does.</summary>
+    public Layout ResultAsMember(ContractLine method)
+    {
+        _isResult = true;
+        return new(LayoutForm.Arguments, $"the result of {method.Name}", "")
+        {
+            Label = method.Name,
+            Members = [Member(new ContractPart("", 1, method.Result, null), method.Name + "()", method.Name) with { TakesNull = false }],
+        };
     }
 
     public Layout UserType(string type) => OfUser(type, genericNames: null);
@@ -58,6 +76,7 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
                 Label = shared.Label,
                 GenericNames = shared.GenericNames,
                 Cases = shared.Cases,
+                Methods = shared.Methods,
                 Members = [.. shared.Members.Select(member => member with { FindInitial = () => Exported(member) ?? member.FindInitial() })],
             },
         };
@@ -77,15 +96,29 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
             TakesNull = part.TakesNull,
             OldNames = [.. schema.Notes(SchemaNote.Renamed, place)],
             FindInitial = () => schema.InitialOf(place, layout, isZeroByDefault) ?? (_isResult ? schema.UncheckedInitialOf(place) : null),
-            Migrations =
-            [
-                .. from note in schema.Notes(SchemaNote.Migrate, place)
-                   let words = note.Split(' ', 2)
-                   let parameter = SchemaNote.ParameterOf(place, note)
-                   select new MigrationMethod(words[0], Of(words[^1], parameter, label), schema.FindStep(parameter)),
-            ],
+            Claims = [.. schema.Notes(SchemaNote.Claim, place)],
+            Migrations = [.. schema.Notes(SchemaNote.Migrate, place).Select(note => Method(place, note, label))],
+            Reversals = [.. schema.Notes(SchemaNote.Reverse, place).Select(note => Method(place, note, label))],
         };
     }
+
+    private MigrationMethod Method(string place, string note, string label)
+    {
+        string[] words = note.Split(SchemaNote.Arrow)[0].Split(' ', 2);
+        string parameter = SchemaNote.ParameterOf(place, note);
+        return new MigrationMethod(words[0].TrimStart('~'), Of(words[^1], parameter, label), schema.FindStep(parameter))
+        {
+            Body = schema.Notes(SchemaNote.Body, parameter).FirstOrDefault(""),
+            From = [.. schema.Notes(SchemaNote.From, parameter)],
+        };
+    }
+
+    private ObjectMethod[] ObjectMethodsOf(string place) =>
+    [
+        .. from note in schema.Notes(SchemaNote.Reshape, place)
+           let result = Of(note.Split(SchemaNote.Arrow)[^1], SchemaNote.ParameterOf(place, note) + "()", "")
+           select new ObjectMethod(Method(place, note, ""), result, note.StartsWith('~')),
+    ];
 
     private Layout Of(string text, string place, string label)
     {
@@ -137,6 +170,7 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
         bool isUnion = layout.Form == LayoutForm.Union;
         layout.Members = isUnion ? [] : [.. schema.Sheet.MembersOf(type).Select(part => Member(part, $"{type}.{part.Name}", $"{label}.{part.Name}"))];
         layout.Cases = [.. schema.Sheet.MembersOf(isUnion ? type : WireType.SubclassesOf(type)).Select(Case)];
+        layout.Methods = ObjectMethodsOf(type);
         return layout;
     }
 

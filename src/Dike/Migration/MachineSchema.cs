@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Dike.Compatibility;
 
 namespace Dike.Migration;
@@ -9,6 +10,7 @@ internal sealed class MachineSchema
     private readonly Dictionary<string, MigrationStep> _steps = [];
     private readonly Dictionary<string, byte[]?> _initial = [];
     private readonly Dictionary<string, byte[]> _unchecked = [];
+    private readonly ConcurrentDictionary<string, string> _excerpts = [];
 
     public MachineSchema(ContractSheet sheet)
         : this(sheet, [])
@@ -20,6 +22,7 @@ internal sealed class MachineSchema
         Sheet = sheet;
         Text = sheet + string.Concat(notes.Select(note => note.ToLine(sheet.Machine)));
         _notes = notes.ToLookup(note => (note.Kind, note.Place), note => note.Value);
+        IsStrict = Notes(SchemaNote.Format).Any();
     }
 
     public ContractSheet Sheet { get; }
@@ -29,6 +32,9 @@ internal sealed class MachineSchema
 
     /// <summary>Whether contract files gave the members their ids. Null if the schema has no generated notes.</summary>
     public bool? IsRecorded => Notes(SchemaNote.Order).FirstOrDefault() is { } order ? order == SchemaNote.ByFile : null;
+
+    /// <summary>See <see cref="SchemaNote.Format"/>.</summary>
+    public bool IsStrict { get; }
 
     /// <summary>Reads the lines of one machine. The text may also have others.</summary>
     public static MachineSchema Parse(string text, string machine) =>
@@ -61,6 +67,23 @@ internal sealed class MachineSchema
     }
 
     public IEnumerable<string> Notes(string kind, string place = "") => _notes[(kind, place)];
+
+    /// <summary>This schema of an earlier release as if it had the newest format.</summary>
+    public MachineSchema AsStrict() =>
+        Parse(Text + new SchemaNote(SchemaNote.Format, "", SchemaNote.NewestFormat).ToLine(Sheet.Machine), Sheet.Machine);
+
+    /// <summary>Whether the build lacks a method, and says that its pending calls may be deleted.</summary>
+    public bool Drops(string method) =>
+        Sheet.Find(LineKind.Command, method) is null && Notes(SchemaNote.Removed).Contains(SchemaNote.MethodPrefix + method);
+
+    /// <summary>The ways out for a build that lacks a method with pending calls.</summary>
+    public string AdviceOnMissing(string method) =>
+        $"If it was renamed, keep its wire name with [Command(\"{method}\")] or [Effect(\"{method}\")]. To delete its pending calls, add "
+        + $"\"{SchemaNote.MethodPrefix}{method}\" to [StateMachine(Removed = [...])], "
+        + $"or for a rollback to Dike:StateMachines:{Sheet.Machine}:DropMembers on every node.";
+
+    /// <summary>The lines and notes of a method, and of the types that it reaches.</summary>
+    public string Excerpt(string method) => _excerpts.GetOrAdd(method, SchemaExcerpt.Of, this);
 
     public MigrationStep? FindStep(string place) => _steps.GetValueOrDefault(place);
 

@@ -12,13 +12,14 @@ internal static class MemberPairs
         ];
 
     /// <summary>For each member of the target, the index of the stored one, or -1.</summary>
-    public static int[] Of(Layout from, Layout to, ConversionPlanner planner)
+    public static int[] Of(Layout from, Layout to, Site site, ConversionPlanner planner)
     {
         int[] sources = [.. to.Members.Select(member => Array.FindIndex(from.Members, stored => stored.Name == member.Name))];
         Pair((stored, member) => Successors(stored, from.Members, to.Members).Contains(member));
         if (to.Form is LayoutForm.Tuple or LayoutForm.Arguments)
         {
             Pair((stored, member) => stored.Name.Equals(member.Name, StringComparison.OrdinalIgnoreCase));
+            Pair((stored, member) => to.Form == LayoutForm.Tuple && site.Links(stored.Name, member.Name));
         }
 
         (LayoutMember Was, LayoutMember Now)[] byId =
@@ -57,6 +58,10 @@ internal static class MemberPairs
         (bool? was, bool? now) = (planner.From.IsRecorded, planner.To.IsRecorded);
         return to.Form switch
         {
+            // An element without a name has only its position.
+            _ when planner.IsStrict => to.Form == LayoutForm.Tuple && from.Members.Length == to.Members.Length
+                && pairs.All(pair => IsUnnamed(pair.Was) || IsUnnamed(pair.Now)),
+
             // From int cents to decimal euros, the number must not stay.
             _ when pairs.Any(pair => !IsUnnamed(pair.Was) && !IsUnnamed(pair.Now) && IsRetyped(pair.Was.Layout.Type, pair.Now.Layout.Type)) => false,
             LayoutForm.Arguments => true,

@@ -14,6 +14,9 @@ public sealed class MigrationStep(string place, bool isInitial, Transcode code)
     /// <summary>Whether the initial value comes from code that may not be deterministic.</summary>
     public bool IsUnchecked { get; init; }
 
+    /// <summary>Whether it calls a method with <see cref="MigrateAttribute"/>.</summary>
+    public bool IsMethod { get; init; }
+
     internal string Place => place;
 
     internal bool IsInitial => isInitial;

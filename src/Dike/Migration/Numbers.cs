@@ -16,19 +16,11 @@ internal static class Numbers
     public delegate bool IntegerWriter(BigInteger number, List<byte> output);
 
     /// <summary>Null if the types are not numbers, or if one is decimal and the other a binary fraction.</summary>
-    public static Conversion? Plan(string from, string to, Site site)
-    {
-        string refusal = site.Refusal($"holds a value of type {Site.Spell(from)} that does not fit {Site.Spell(to)}");
-        if (IsFloat(from) && IsFloat(to))
-        {
-            int size = WireType.SizeOf(to)!.Value;
-            return Conversion.Of((value, output) => Require(TryWriteFloat(ReadFloat(value), size, output), refusal));
-        }
-
-        return (IsInteger(from) || IsInteger(to)) && ReaderOf(from) is { } read && WriterOf(to) is { } write
-            ? Conversion.Of((value, output) => Require(read(value, out BigInteger number) && write(number, output), refusal))
-            : null;
-    }
+    public static Conversion? Plan(string from, string to, Site site, ConversionPlanner planner) =>
+        Plan(from, to, site) is not { } exact ? null
+        : site.KeepsUnit(from, to) || !planner.DoubtsUnit(from, to, IsInteger(from) != IsInteger(to)) ? exact
+        : Conversion.Refusing(site.Refusal($"changes from {Site.Spell(from)} to {Site.Spell(to)}, which may change its unit. "
+            + $"If the numbers keep their meaning, add [SameUnitAs(typeof({Site.Spell(from)}))] to it"));
 
     public static IntegerReader? ReaderOf(string type)
     {
@@ -54,6 +46,20 @@ internal static class Numbers
             _ when IsInteger(type) => (number, output) => TryWriteInteger(number, size, isUnsigned, output),
             _ => null,
         };
+    }
+
+    private static Conversion? Plan(string from, string to, Site site)
+    {
+        string refusal = site.Refusal($"holds a value of type {Site.Spell(from)} that does not fit {Site.Spell(to)}");
+        if (IsFloat(from) && IsFloat(to))
+        {
+            int size = WireType.SizeOf(to)!.Value;
+            return Conversion.Of((value, output) => Require(TryWriteFloat(ReadFloat(value), size, output), refusal));
+        }
+
+        return (IsInteger(from) || IsInteger(to)) && ReaderOf(from) is { } read && WriterOf(to) is { } write
+            ? Conversion.Of((value, output) => Require(read(value, out BigInteger number) && write(number, output), refusal))
+            : null;
     }
 
     private static bool IsFloat(string type) => type is "Half" or "Single" or "Double";

@@ -1,10 +1,11 @@
+using System.Runtime.InteropServices;
 using Dike.Compatibility;
 
 namespace Dike.Migration;
 
 /// <summary>
-/// Converts a state, arguments or a result from the layout of one build to that of another, by name. Immutable.
-/// The factories never throw, and return null if the bytes mean the same to both builds.
+/// Converts a state, arguments or a result from the layout of one build to that of another, by name. Immutable. The factories never throw.
+/// Those whose names start with For return null if the bytes mean the same to both builds.
 /// </summary>
 internal sealed class ValueConverter
 {
@@ -18,7 +19,28 @@ internal sealed class ValueConverter
     /// <summary>The refusals that are certain wherever the changed part holds data. Others depend on the values.</summary>
     public string[] Obstacles { get; private init; } = [];
 
-    public static ValueConverter? ForState(MachineSchema from, MachineSchema to)
+    /// <inheritdoc cref="Conversion.Conflict"/>
+    public string[] Conflicts { get; private init; } = [];
+
+    /// <inheritdoc cref="ConversionPlanner.Irreversible"/>
+    public string? Irreversible { get; private init; }
+
+    /// <inheritdoc cref="ConversionPlanner.Lapses"/>
+    public string[] Lapses { get; private init; } = [];
+
+    /// <inheritdoc cref="ConversionPlanner.Runners"/>
+    public MachineSchema[] Runners { get; private init; } = [];
+
+    private ValueConverter? IfNeeded => _conversion.Changes ? this : null;
+
+    public static ValueConverter? ForState(MachineSchema from, MachineSchema to) => OfState(from, to).IfNeeded;
+
+    public static ValueConverter? ForArguments(MachineSchema from, MachineSchema to, string method, bool isLenient = false) =>
+        OfArguments(from, to, method, isLenient).IfNeeded;
+
+    public static ValueConverter? ForResult(MachineSchema from, MachineSchema to, string method) => OfResult(from, to, method).IfNeeded;
+
+    public static ValueConverter OfState(MachineSchema from, MachineSchema to)
     {
         if (from.Sheet.Head?.Scope != to.Sheet.Head?.Scope)
         {
@@ -30,16 +52,16 @@ internal sealed class ValueConverter
             return Refusing("Only one of the builds implements ISnapshotState. Revert that change, or give the machine a new name.");
         }
 
-        var planner = new ConversionPlanner(from, to, isLenient: false);
-        return Plan(planner, new LayoutReader(from, to).State(), new LayoutReader(to, from).State(), new Site("The state", ""), formatBytes: 1);
+        var planner = new ConversionPlanner(from, to);
+        return Plan(planner, new LayoutReader(from, to).State(), new LayoutReader(to, from).State(), "The state", formatBytes: 1);
     }
 
-    public static ValueConverter? ForArguments(MachineSchema from, MachineSchema to, string method, bool isLenient = false) =>
-        ForCall(new ConversionPlanner(from, to, isLenient), method, method, (reader, line) => reader.Arguments(line));
+    public static ValueConverter OfArguments(MachineSchema from, MachineSchema to, string method, bool isLenient = false) =>
+        OfCall(new ConversionPlanner(from, to) { IsCall = true, IsLenient = isLenient }, method, (reader, line) => reader.Arguments(line));
 
     /// <summary>It drops the members that the target lacks.</summary>
-    public static ValueConverter? ForResult(MachineSchema from, MachineSchema to, string method) =>
-        ForCall(new ConversionPlanner(from, to, isLenient: true), method, $"The result of {method}", (reader, line) => reader.Result(line));
+    public static ValueConverter OfResult(MachineSchema from, MachineSchema to, string method) =>
+        OfCall(new ConversionPlanner(from, to) { IsCall = true, IsLenient = true }, method, (reader, line) => reader.ResultAsMember(line));
 
     /// <summary>Returns the bytes that the target build would write for the value.</summary>
     /// <exception cref="MigrationException">The value is malformed, or cannot be converted without a guess or a loss.</exception>
@@ -50,21 +72,24 @@ internal sealed class ValueConverter
         return [.. output];
     }
 
-    public static ValueConverter Refusing(string message) => new(Conversion.Refusing(message)) { Obstacles = [message] };
+    public static ValueConverter Refusing(string message) => new(Conversion.Refusing(message)) { Obstacles = [message], Conflicts = [message] };
 
-    private static ValueConverter? ForCall(ConversionPlanner planner, string method, string name, Func<LayoutReader, ContractLine, Layout> read)
+    private static ValueConverter OfCall(ConversionPlanner planner, string method, Func<LayoutReader, ContractLine, Layout> read)
     {
         (MachineSchema from, MachineSchema to) = (planner.From, planner.To);
         return from.Sheet.Find(LineKind.Command, method) is { } was && to.Sheet.Find(LineKind.Command, method) is { } now
-            ? Plan(planner, read(new LayoutReader(from, to), was), read(new LayoutReader(to, from), now), Site.OfCall(name), formatBytes: 0)
+            ? Plan(planner, read(new LayoutReader(from, to), was), read(new LayoutReader(to, from), now), method, formatBytes: 0)
             : Refusing($"Only one of the builds has {to.Sheet.Machine}.{method}.");
     }
 
-    private static ValueConverter? Plan(ConversionPlanner planner, Layout from, Layout to, Site site, int formatBytes)
+    private static ValueConverter Plan(ConversionPlanner planner, Layout from, Layout to, string name, int formatBytes)
     {
-        Conversion conversion = planner.Plan(from, to, site);
+        Conversion conversion = planner.Plan(from, to, new Site(name, ""));
         planner.Complete();
-        return !conversion.Changes ? null : new(Conversion.Of((value, output) =>
+
+        // The length of a [MemoryPackable] value is known only to a build that has its type.
+        bool canMeasure = !planner.To.Sheet.Lines.Any(line => line is { Kind: LineKind.Type, Fields: ["packable"] });
+        return new(!conversion.Changes ? new() : Conversion.Of((value, output) =>
         {
             // This checks all lengths, tags and the depth, which the conversions rely on.
             if (value.Length < formatBytes || formatBytes + from.Measure(value[formatBytes..]) != value.Length)
@@ -74,10 +99,16 @@ internal sealed class ValueConverter
 
             output.AddRange(value[..formatBytes]);
             conversion.Run(value[formatBytes..], output);
+            ReadOnlySpan<byte> made = CollectionsMarshal.AsSpan(output)[formatBytes..];
+            MigrationException.Assert(!canMeasure || to.Measure(made) == made.Length, "the converted bytes do not have the target's layout");
         }))
         {
             HasRefusal = planner.HasRefusal,
-            Obstacles = [.. planner.Obstacles],
+            Obstacles = planner.Gather(one => one.Obstacle),
+            Conflicts = planner.Gather(one => one.Conflict),
+            Irreversible = planner.Irreversible,
+            Lapses = [.. planner.Lapses],
+            Runners = [.. planner.Runners],
         };
     }
 }

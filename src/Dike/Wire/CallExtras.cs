@@ -13,6 +13,7 @@ internal sealed record CallExtras
     private const byte ClaimFlag = 2;
     private const byte TraceFlag = 4;
     private const byte PollFlag = 8;
+    private const byte SchemaFlag = 16;
     private const int TraceIdBytes = 16;
     private const int IdBytes = TraceIdBytes + 8;
     private const int MaxTraceStateBytes = 512;
@@ -33,9 +34,16 @@ internal sealed record CallExtras
     /// <summary>Needs <see cref="Protocols.Polls"/>.</summary>
     public Poll? Poll { get; init; }
 
+    /// <summary>
+    /// The layout of the arguments and of the wanted answer, if only the node has the migration methods between that and its own.
+    /// Needs <see cref="Protocols.CallerSchema"/>.
+    /// </summary>
+    public string? CallerSchema { get; init; }
+
     /// <summary>The most that it adds to a call.</summary>
     public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes)
         + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
+        + (CallerSchema is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(CallerSchema))
         + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
 
     // W3C Trace Context lets a sender drop a state that is too long.
@@ -50,7 +58,7 @@ internal sealed record CallExtras
         }
 
         byte flags = reader.Byte();
-        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag | PollFlag))
+        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag | PollFlag | SchemaFlag))
         {
             throw new InvalidFrameException($"the flags {flags} at its end are unknown");
         }
@@ -62,13 +70,14 @@ internal sealed record CallExtras
             IsClaim = (flags & ClaimFlag) != 0,
             Trace = (flags & TraceFlag) == 0 ? default : ReadTrace(ref reader),
             Poll = (flags & PollFlag) == 0 ? null : Poll.Read(ref reader),
+            CallerSchema = (flags & SchemaFlag) == 0 ? null : reader.String(int.MaxValue),
         };
     }
 
     public void WriteAfterScan(WireWriter writer)
     {
         int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag)
-            | (Poll is null ? 0 : PollFlag);
+            | (Poll is null ? 0 : PollFlag) | (CallerSchema is null ? 0 : SchemaFlag);
         if (flags != 0)
         {
             writer.Byte((byte)flags);
@@ -85,6 +94,10 @@ internal sealed record CallExtras
         }
 
         Poll?.Write(writer);
+        if (CallerSchema is not null)
+        {
+            writer.String(CallerSchema);
+        }
     }
 
     public void WriteTrace(WireWriter writer)

@@ -29,7 +29,10 @@ internal static class Protocols
     /// <summary>Nodes take <see cref="GetActivity"/>, and an operator's scans of keys and state.</summary>
     public const ushort Inspection = 4;
 
-    public const ushort Newest = Findings;
+    /// <summary>A <see cref="Call"/> may end with its caller's schema, and the node then converts it.</summary>
+    public const ushort CallerSchema = 5;
+
+    public const ushort Newest = CallerSchema;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>
     public static ushort? Choose(Hello hello)

@@ -16,8 +16,13 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     /// <summary>Whether the group has a revision, or gets one with its next command.</summary>
     public bool IsOn => Active.Current is not null || (Active.Build.Own is not null && options.ClusterLevel() >= FeatureLevels.Revisions);
 
-    /// <summary>Whether the group has data from before revisions. It gets its first one even if it is idle.</summary>
-    public bool IsOverdue => Active.Current is null && applier.Version.Number > 0 && IsOn;
+    /// <summary>
+    /// Whether the group gets a revision even if it is idle: it has data from before revisions, or a schema of release 0.3, which a later deploy
+    /// would convert by that release's guesses. Nodes of that release apply the new revision too, because it has the same code.
+    /// </summary>
+    public bool IsOverdue => Active.Current is { } current
+        ? !current.IsStrict && Active.Build.Own is { IsStrict: true } own && !Active.IsForeign && own.Parts.SetEquals(current.Parts)
+        : applier.Version.Number > 0 && IsOn;
 
     /// <summary>Whether this leader's entry for its own revision is on its way.</summary>
     public bool IsExtending => _extendedAt > applier.Applied;

@@ -36,7 +36,8 @@ internal sealed class IdempotencyTable
     public static StoredResult Reused(Slot slot) => StoredResult.Rejected(
         slot,
         CallExtras.ReusedCode,
-        "The idempotency key was used before with another command or other arguments. This call was not applied. Use a new key.");
+        "The idempotency key was used before with another command or other arguments. This call was not applied. "
+        + "If it repeats that first call in another form, check whether the first took effect: another key would run it again.");
 
     /// <summary>Keeps all records on disk from now on.</summary>
     public void MoveTo(DiskRecords disk)

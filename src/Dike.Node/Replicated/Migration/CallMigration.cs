@@ -13,19 +13,22 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class CallMigration
 {
-    private const string Pending = "pending effect or message", Dead = "dead letter";
+    private const string Pending = "pending effect or message", Dead = "dead letter", Waiting = "waiting call";
 
     private static readonly ConditionalWeakTable<MachineType, ConcurrentDictionary<string, CallMigration?>> Plans = [];
 
     private readonly MachineCalls _stored;
     private readonly MachineContract _contract;
+    private readonly MachineSchema _schema;
     private readonly Dictionary<string, ValueConverter?> _arguments;
     private readonly Dictionary<string, ValueConverter?> _results;
+    private readonly ConcurrentDictionary<Signature, ValueConverter?> _messages = [];
     private readonly bool _changesResults;
 
     private CallMigration(MachineCalls stored, MachineType type)
     {
         (_stored, _contract) = (stored, type.Contract);
+        _schema = type.Schema;
         _arguments = stored.Schema.Sheet.Commands.IntersectBy(type.Schema.Sheet.Commands.Select(line => line.Name), line => line.Name)
             .ToDictionary(line => line.Name, line => ValueConverter.ForArguments(stored.Schema, type.Schema, line.Name));
         Events = new EventMigration(stored, type);
@@ -66,10 +69,13 @@ internal sealed class CallMigration
     /// <exception cref="MigrationException">A pending call cannot run on this build. The table is unchanged.</exception>
     public void Migrate(RecordTable table)
     {
-        PendingTimer[] timers = [.. table.Timers.All.Select(Convert)];
+        PendingTimer[] droppedTimers = [.. table.Timers.All.Where(timer => Drops(timer.Method))];
+        OutboxItem[] droppedItems = Array.FindAll(table.Outbox.ToArray(), item => Drops(item, table.Outbox.Head));
+        (int Timers, int Items) kept = (table.Timers.Count - droppedTimers.Length, table.Outbox.Count - droppedItems.Length);
+        PendingTimer[] timers = [.. table.Timers.All.Where(timer => !Drops(timer.Method)).Select(Convert)];
         Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
         PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
-        OutboxItem[] items = [.. table.Outbox.ToArray().Select(Convert)];
+        OutboxItem[] items = [.. table.Outbox.ToArray().Where(item => !Drops(item, table.Outbox.Head)).Select(Convert)];
         EventQueue events = Events.Convert(table.Events.Retained);
         Array.ForEach(items, item => RequireReceivable(item, table.Outbox.Head));
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
@@ -83,11 +89,14 @@ internal sealed class CallMigration
             table.Timers.Add(timer);
         }
 
+        Array.ForEach(droppedTimers, timer => table.Timers.Take(timer.Id, timer.Id.Due));
+        Array.ForEach(droppedItems, table.Outbox.Drop);
         table.Events.Retained = events;
         Array.ForEach(items, item => table.Outbox.ListOf(item).Replace(item));
         Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);
         bool allFit = waiters.All(table.Transactions.TryAdd);
         Invariant.Require(allFit, $"{waiters.Length} converted waiters do not fit the queue");
+        Invariant.Require(kept == (table.Timers.Count, table.Outbox.Count), $"{table.Timers.Count} timers and {table.Outbox.Count} items, not {kept}");
         MarkResults(table, prepared);
     }
 
@@ -125,6 +134,12 @@ internal sealed class CallMigration
 
     private static PreparedTransaction WithOutput(PreparedTransaction transaction, Func<CommandOutput, CommandOutput> change) =>
         transaction.Effects is { } effects ? transaction with { Effects = effects with { Output = change(effects.Output) } } : transaction;
+
+    /// <summary>Whether this build says that the pending calls of a stored method may go.</summary>
+    private bool Drops(uint method) => _stored.Find(method) is { } known && _schema.Drops(known.Name);
+
+    private bool Drops(OutboxItem item, OutboxHead head) =>
+        Drops(item.Method) && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name);
 
     private void MarkResults(RecordTable table, PreparedTransaction[] prepared)
     {
@@ -174,27 +189,33 @@ internal sealed class CallMigration
 
     // Not "with", which would keep the decoded message.
     private Waiter Convert(Waiter was) =>
-        new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, Convert(new(was.Method, was.Key, was.Arguments), "waiting call"));
+        new(was.Slot, was.Since, was.CommandId, was.Key, was.Method, Convert(new(was.Method, was.Key, was.Arguments), Waiting));
 
     private PreparedTransaction Convert(PreparedTransaction transaction) =>
         WithOutput(transaction, output => output with
         {
-            Timers = [.. output.Timers.Select(Convert)],
+            Timers = [.. output.Timers.Where(timer => !Drops(timer.Method)).Select(Convert)],
             Drafts = [.. output.Drafts.SelectMany(ConvertOrDrop)],
         });
 
-    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]
+    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) =>
+        Drops(draft.Item.Method) && (draft.Signature?.Machine ?? _contract.Name) == _contract.Name ? []
+        : draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]
         : Events.Convert(draft.Item.Method, draft.Item.Key, draft.Item.Arguments) is not { } data ? []
         : [draft with { Item = draft.Item with { Arguments = data } }];
 
-    /// <summary>A message to this very machine would block its lane under a build without its command.</summary>
+    /// <summary>A message to this very machine would block its lane under a build that cannot take it.</summary>
     private void RequireReceivable(OutboxItem item, OutboxHead head)
     {
-        if (item.Kind == WorkKind.Message && _contract.Find(item.Method) is null && head.Signatures[item.SignatureId].Machine == _contract.Name)
+        if (item.Kind == WorkKind.Message && head.Signatures[item.SignatureId] is var sent && sent.Machine == _contract.Name)
         {
-            ConvertStep(new(item.Method, item.PeerKey, item.Arguments), Pending);
+            ValueConverter? converter = _messages.GetOrAdd(sent, PlanMessage);
+            ConvertStep(new(item.Method, item.PeerKey, item.Arguments), Pending, converter);
         }
     }
+
+    private ValueConverter? PlanMessage(Signature sent) =>
+        MachineCalls.Of(sent.Schema, sent.Machine) is { } sender ? ValueConverter.ForArguments(sender.Schema, _schema, sent.Method) : null;
 
     /// <summary>A message that has yet to leave keeps its signature, and its receiver converts it.</summary>
     private OutboxItem Convert(OutboxItem item) => item.Kind == WorkKind.Message ? item : item with
@@ -223,14 +244,18 @@ internal sealed class CallMigration
         return call with { Arguments = (begin with { Plan = votes with { Result = result } }).Encode() };
     }
 
-    private ReadOnlyMemory<byte> ConvertStep(TransactionStep step, string kind)
+    private ReadOnlyMemory<byte> ConvertStep(TransactionStep step, string kind) =>
+        ConvertStep(step, kind, _arguments.GetValueOrDefault(_stored.Find(step.Method)?.Name ?? ""));
+
+    private ReadOnlyMemory<byte> ConvertStep(TransactionStep step, string kind, ValueConverter? converter)
     {
         string method = _stored.Find(step.Method)?.Name ?? FormattableString.Invariant($"{step.Method:x8}");
         try
         {
             return _contract.Find(step.Method) is { IsQuery: false }
-                ? _arguments.GetValueOrDefault(method)?.Convert(step.Arguments.Span) ?? step.Arguments
-                : throw new MigrationException("This build lacks that command. Keep it until no such call is pending.");
+                ? converter?.Convert(step.Arguments.Span) ?? step.Arguments
+                : throw new MigrationException("This build lacks that method. "
+                    + (kind == Waiting ? "Let the previous build finish the transaction that it waits for." : _schema.AdviceOnMissing(method)));
         }
         catch (MigrationException refusal)
         {

@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Dike.Compatibility;
-using Dike.Migration;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -12,8 +10,6 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
 {
-    private readonly Dictionary<MethodContract, string> _signatures = new(ReferenceEqualityComparer.Instance);
-
     /// <summary>Splits checked arguments into those that the caller sent, and the layout that a node has added, if any.</summary>
     public static ReadOnlySpan<byte> Strip(uint method, ReadOnlySpan<byte> arguments, out ReadOnlySpan<byte> layout)
     {
@@ -47,25 +43,6 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
         }
     }
 
-    /// <summary>The lines and notes of a method, and of the types that it reaches.</summary>
-    public static string Excerpt(MachineSchema schema, string method)
-    {
-        string machine = schema.Sheet.Machine;
-        SchemaNote[] notes = [.. SchemaNote.AllIn(schema.Text, machine)];
-        List<ContractLine> types = [.. schema.Sheet.Lines.Where(line => line.Kind == LineKind.Type)];
-        string text = $"{schema.Sheet.Find(LineKind.Command, method)}\n{NotesOf(note => note.Place.Split('(')[0] == method || note.Place == "")}";
-        while (types.Find(type => text.Contains(type.Name.Replace("+}", "}", StringComparison.Ordinal), StringComparison.Ordinal)) is { } reached)
-        {
-            types.Remove(reached);
-            text += string.Concat(schema.Sheet.Lines.Where(line => line.Owner == reached.Name).Prepend(reached).Select(line => $"{line}\n"))
-                + NotesOf(note => note.Place.StartsWith(reached.Name, StringComparison.Ordinal));
-        }
-
-        return text;
-
-        string NotesOf(Func<SchemaNote, bool> isWanted) => string.Concat(notes.Where(isWanted).Select(note => note.ToLine(machine)));
-    }
-
     /// <summary>Most are, and this decodes nothing.</summary>
     private static bool IsOfOneMachine(Call transaction)
     {
@@ -92,6 +69,6 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
 
     private string SignatureOf(string machine, uint tag) =>
         findMachine(machine)?.Contract is { Sheet: not null } contract && contract.Find(tag) is { } method
-            ? _signatures.GetValueOrDefault(method) ?? (_signatures[method] = Excerpt(contract.Schema, method.Name))
+            ? contract.Schema.Excerpt(method.Name)
             : "";
 }

@@ -21,6 +21,8 @@ internal sealed class RepeatedCall(Call call, RecordTable table)
             {
                 if (Sides(first.PrintLayout, machine, step) is not var (was, now, method))
                 {
+                    // A command that the first call's build lacked may be one of that build's under a new name.
+                    hasChanged = true;
                     return step.Arguments;
                 }
 

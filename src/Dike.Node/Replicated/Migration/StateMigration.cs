@@ -10,6 +10,7 @@ namespace Dike.Node.Replicated;
 internal sealed class StateMigration
 {
     private static readonly ConditionalWeakTable<MachineType, ConcurrentDictionary<string, StateMigration?>> Plans = [];
+    private static readonly ConditionalWeakTable<MachineType, ConcurrentDictionary<string, string?>> Lapses = [];
 
     private readonly MachineType _type;
     private readonly ValueConverter _converter;
@@ -22,6 +23,18 @@ internal sealed class StateMigration
     /// <summary>Null if this build reads the stored bytes as they are.</summary>
     public static StateMigration? From(string storedSchema, MachineType type) =>
         Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
+
+    /// <summary>Refuses a build that would misread what is older than the stored data, whatever that holds.</summary>
+    /// <exception cref="MigrationException">This build would.</exception>
+    public static void RequireHistory(string storedSchema, MachineType type)
+    {
+        string? lapse = Lapses.GetOrCreateValue(type).GetOrAdd(
+            storedSchema, text => new BuildComparison(MachineSchema.Parse(text, type.Contract.Name), type.Schema).Lapses.FirstOrDefault());
+        if (lapse is not null)
+        {
+            throw new MigrationException(lapse);
+        }
+    }
 
     /// <summary>Makes <see cref="MachineType.Schema"/>.</summary>
     public static MachineSchema Describe(MachineType type)
@@ -72,7 +85,7 @@ internal sealed class StateMigration
 
     private static bool Has(ContractSheet sheet, string member) =>
         sheet.Lines.Any(line => line is { IsMember: true, IsRetired: false } && SchemaNote.Names(member, line.Owner, line.Member.Name))
-        || (member.StartsWith(EventContract.Prefix, StringComparison.Ordinal) && sheet.Find(LineKind.Command, member) is not null);
+        || sheet.Methods.Any(line => member == (SchemaNote.IsEvent(line.Name) ? line.Name : SchemaNote.MethodPrefix + line.Name));
 
     /// <summary>Empty if the user's code throws. The initial values are unknown then.</summary>
     private static ReadOnlySpan<byte> ExportNew(MachineType type)

@@ -117,6 +117,23 @@ internal sealed class OutboxTable
         return item;
     }
 
+    /// <summary>Takes out an item of any list.</summary>
+    public void Drop(OutboxItem item)
+    {
+        if (ListOf(item) != Inbox)
+        {
+            Remove(item.Sequence);
+            return;
+        }
+
+        Unindex(Inbox.Remove(item.Sequence));
+        _inboxes[item.Key] = new(_inboxes[item.Key].Where(sequence => sequence != item.Sequence));
+        if (_inboxes[item.Key].Count == 0)
+        {
+            _inboxes.Remove(item.Key);
+        }
+    }
+
     /// <summary>The oldest item in a key's inbox, or null.</summary>
     public OutboxItem? Peek(string key) => _inboxes.TryGetValue(key, out Queue<long>? inbox) ? Inbox.Find(inbox.Peek()) : null;
 

@@ -17,7 +17,7 @@ internal sealed record Signature(string Machine, string Method, string Schema)
 
     public static Signature Of(MachineContract machine, MethodContract method) => Known.GetOrAdd(
         method,
-        static (known, owner) => new(owner.Name, known.Name, owner.Sheet is null ? "" : DescribedParts.Excerpt(owner.Schema, known.Name)),
+        static (known, owner) => new(owner.Name, known.Name, owner.Sheet is null ? "" : owner.Schema.Excerpt(known.Name)),
         machine);
 
     public static Signature Read(ref WireReader reader) => new(reader.String(int.MaxValue), reader.String(int.MaxValue), reader.String(int.MaxValue));

@@ -57,7 +57,7 @@ internal sealed class ActiveRevision(MachineType type)
 
     public void Apply(RevisionChange change, Slot slot)
     {
-        bool isOwn = change.Kind == RevisionChangeKind.Extend ? !IsForeign && Build.Applies(change.To) : change.To == Build.Own;
+        bool isOwn = change.Kind == RevisionChangeKind.Extend ? !IsForeign && Build.Applies(change.To) : Build.Own!.Continues(change.To);
         Invariant.Require(isOwn && Refusal is null, $"{change} at slot {slot}, from {Current} with the build {Build.Own}");
         Invariant.Require(change.Base < slot && Since < slot, $"{change} at slot {slot}, the last change at {Since}");
         (Current, Since, IsForeign, MigratedHash, _migration) = (change.To, slot, false, 0, null);

@@ -23,6 +23,7 @@ internal sealed class Revision
         Sheet = new ContractSet(schema).Sheets.ToArray() is [{ Head: not null } sheet]
             ? sheet
             : throw new InvalidFrameException("a revision does not have the contract of one machine");
+        IsStrict = SchemaNote.AllIn(schema, sheet.Machine).Any(note => note.Kind == SchemaNote.Format);
     }
 
     public ulong Id { get; }
@@ -35,12 +36,19 @@ internal sealed class Revision
 
     public ContractSheet Sheet { get; }
 
+    /// <summary>See <see cref="SchemaNote.Format"/>.</summary>
+    public bool IsStrict { get; }
+
     public int Version => field > 0 ? field : field = (int)Sheet.Head!.Version;
 
     public static Revision Of(string code, string schema) => Known.GetOrAdd((code, schema), static key => new Revision(key.Code, key.Schema));
 
     /// <exception cref="InvalidFrameException">The bytes are no revision.</exception>
     public static Revision Read(ref WireReader reader) => Of(reader.String(int.MaxValue), reader.String(int.MaxValue));
+
+    /// <summary>Whether this is that revision, or what its unchanged machine has become by an upgrade from release 0.3.</summary>
+    public bool Continues(Revision other) => this == other || (IsStrict && !other.IsStrict && _code == other._code
+        && Sheet.ToString() == other.Sheet.ToString() && NotesOf(other).IsSubsetOf(NotesOf(this)));
 
     public void Write(WireWriter writer)
     {
@@ -49,4 +57,6 @@ internal sealed class Revision
     }
 
     public override string ToString() => Id.ToString("x16", CultureInfo.InvariantCulture);
+
+    private static HashSet<SchemaNote> NotesOf(Revision revision) => [.. SchemaNote.AllIn(revision.Schema, revision.Sheet.Machine)];
 }

@@ -90,7 +90,8 @@ internal sealed class RevisionGate(Applier applier)
 
     private bool IsExtension(RevisionChange change) => change.Kind == RevisionChangeKind.Extend && Active.Build.Applies(change.To);
 
-    private bool CanCross(RevisionChange change) => change.Base == applier.Applied && change.To == Active.Build.Own && Active.Refusal is null;
+    private bool CanCross(RevisionChange change) =>
+        change.Base == applier.Applied && Active.Build.Own?.Continues(change.To) == true && Active.Refusal is null;
 
     /// <summary>The last switch that decides about the next slot.</summary>
     private (Slot Slot, RevisionChange Change)? FindSwitch() =>

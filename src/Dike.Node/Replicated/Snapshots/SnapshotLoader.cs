@@ -99,6 +99,7 @@ internal static class SnapshotLoader
             reader.End();
             if (tables.Revision.IsForeign)
             {
+                StateMigration.RequireHistory(tables.Revision.Current!.Schema, tables.Type);
                 CallMigration.RequireKinds(tables);
                 CallMigration.From(tables.Revision.Current!.Schema, tables.Type)?.Migrate(tables);
             }

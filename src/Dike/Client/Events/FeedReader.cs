@@ -94,7 +94,6 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
             Arguments = Payloads.Encode(range.Write),
             Aim = isForKey ? new Aim(new Scan(ScanKind.KeyEvents), null, null) : new Aim(new Scan(ScanKind.PartitionEvents), partition, null),
             Consistency = Consistency.Linearizable,
-            Schema = null,
         };
         string? seen = waits ? Poll.HashOf(Payloads.Encode(EventPage.EmptyAt(range.After).Write).Span) : null;
         CallResult answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
