@@ -28,7 +28,7 @@ internal sealed record CallFit(string Node, ValueConverter? Arguments, ValueConv
             isEvent ? ValueConverter.ForArguments(other, own, method, isLenient: true) : ValueConverter.ForResult(other, own, method);
 
         // A command must not be applied if it is clear beforehand that its caller cannot read the result.
-        if ((result?.HasRefusal == true || line.Kind != own.Sheet.Find(LineKind.Command, method)?.Kind)
+        if (!isEvent && (result?.HasRefusal == true || line.Kind != own.Sheet.Find(LineKind.Command, method)?.Kind)
             && ContractDiff.FindConflict(other.Sheet, own.Sheet, method) is { } conflict)
         {
             return new(node, null, null, $"from the build of node '{node}' to this one, {conflict}");

@@ -26,6 +26,18 @@ public sealed class DIKE0076Tests
     [InlineData("""[RenamedFrom("gone")] int b;""", "both renamed and listed")]
     [InlineData("""[RenamedFrom("c")] long B => a;""", "not stored")]
     [InlineData("int gone;", "still stored")]
+    [InlineData("""[Command] public void Put(long n) { } [Migrate("Put", "m")] static long F(int old) => old;""", "stores no member M.Put.m")]
+    [InlineData("""[Command] public void Put(long n) { } [Migrate("Put", "n")] static long F() => 1;""", "a default value instead")]
+    [InlineData("""[Query] public long Get() => a; [Migrate("Get")] static long F(long old) => old;""", "add one with a new name")]
+    [InlineData("""[Query] public long Get() => a; [Migrate("Get", Reverse = true)] static long F(int old) => old;""", "must take long")]
+    [InlineData("""[Migrate("a", Reverse = true)] static int F(long now) => 1;""", "only calls convert back")]
+    [InlineData("""[Migrate("a", From = "b")] static long F(int old) => old;""", "no earlier name of a")]
+    [InlineData("""[Migrate] static long F(int old) => old;""", "takes a record or named tuple")]
+    [InlineData("""record O(int x); record N(int a); [Migrate] static N F(O old) => new(1);""", "stores no member a of that type")]
+    [InlineData("""record O(long a); [Migrate] static O F(O old) => old;""", "no member is new")]
+    [InlineData("""[Command, RenamedFrom("Tick")] public void Beat() { }""", "[Command(\"Tick\")]")]
+    [InlineData("""[RenamedFrom("X", Element = "Z")] (int X, int Y) t;""", "must have a tuple element")]
+    [InlineData("""[SameUnitAs(typeof(int[]))] long[] l = [];""", "earlier type alone")]
     public async Task Misuse_IsExplained(string members, string words)
     {
         using var project = new UserProject($$"""[StateMachine(Removed = ["gone"])] public partial class M { long a; {{members}} }""");
@@ -44,6 +56,8 @@ public sealed class DIKE0076Tests
     [InlineData("int a;", """[RenamedFrom("a")] int z;""")]
     [InlineData("int a;", """bool a; [Migrate("a")] static bool F(int old) => old > 0;""")]
     [InlineData("] public partial class M { int a;", """(Removed = ["a"])] public partial class M {""")]
+    [InlineData("int a;", "[SameUnitAs(typeof(int))] decimal a;")]
+    [InlineData("int Read() => 1;", """long Read() => 1; [Migrate("Read")] static long F(int old) => old * 2;""")]
     [InlineData("int Amount", """[RenamedFrom("Amount")] int Cents""")]
     [InlineData("Gift", """[RenamedFrom("Gift")] Present""")]
     [InlineData("public sealed record Cash", """[RenamedFrom("Cash")] public sealed record Coins""")]

@@ -11,14 +11,15 @@ public sealed class BuildDiffTests : IDisposable
     private const string Migrates = "migration: M: the state migrates by name";
     private const string Refused = "migration: M: a node with such data refuses the deploy: ";
 
+    private const string HandsOver = "deploy: M: hand over: the old build gives its state to the new one, while each partition's commands pause";
+
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-diff-");
 
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
     [InlineData("1 /* why */", 1, "No changes.")]
-    [InlineData("2", 1, "behaviour: M: the code of command Pay has changed")]
-    [InlineData("2", 2, "compatible: M: the versions change from 1..1 to 1..2\ncompatible: M: the code of command Pay has changed")]
+    [InlineData("2", 1, "behaviour: M: the code of command Pay has changed\n" + HandsOver)]
     public void Changed_code_is_named_and_does_not_fail(string fee, int version, string output) =>
         Assert.Equal((0, output), Diff(Build(Source()), Build(Source(fee: fee, version: version))));
 
@@ -32,7 +33,23 @@ public sealed class BuildDiffTests : IDisposable
     public void A_changed_layout_keeps_its_exit_code_and_says_how_it_migrates(string member, int exitCode, string line)
     {
         (int code, string output) = Diff(Build(Source()), Build(Source(member)));
-        Assert.StartsWith(line, output.Split('\n')[^1], StringComparison.Ordinal);
+        Assert.StartsWith(line, output.Split('\n')[^2], StringComparison.Ordinal);
+        Assert.Equal(exitCode, code);
+    }
+
+    [Theory]
+    [InlineData("int _a;", "int _a; [Query] public int Read() => 1;", "nothing", 0)]
+    [InlineData("enum E { A, B } E _e;", "enum E { A, B, C } E _e;", "hand over", 0)]
+    [InlineData("enum E { A, B } E _e;", "enum E { A, C, B } E _e;", "migrate", 0)]
+    [InlineData("[Command] public void Sell(int p) { }", "[Command] public void Sell(int p, int q = 1) { }", "migrate", 0)]
+    [InlineData("int _a;", "decimal _a;", "refuse, if the state has such data: _a changes from int to decimal, which may change its unit", 1)]
+    [InlineData("[Command] public void Sell(int p) { }", "[Command] public void Sell(decimal p) { }", "refuse, unless all nodes stop first", 1)]
+    [InlineData("[Command] public void Tick() { }", "", "refuse, if such a call or event is stored: This build lacks Tick", 1)]
+    [InlineData("long _a; [Migrate(nameof(_a))] static long F(int old) => old * 2;", "long _a;", "refuse: _a no longer has a method", 1)]
+    public void The_last_line_says_what_the_deploy_does(string before, string after, string action, int exitCode)
+    {
+        (int code, string output) = Diff(Build(Source(before)), Build(Source(after)), judgesDeploy: true);
+        Assert.StartsWith($"deploy: M: {action}", output.Split('\n')[^1], StringComparison.Ordinal);
         Assert.Equal(exitCode, code);
     }
 
@@ -53,11 +70,11 @@ public sealed class BuildDiffTests : IDisposable
 
     private static Compilation Build(string source) => BuiltCode.Generate(Consumer.Compile(source));
 
-    private (int ExitCode, string Output) Diff(Compilation older, Compilation newer)
+    private (int ExitCode, string Output) Diff(Compilation older, Compilation newer, bool judgesDeploy = false)
     {
         using var output = new StringWriter { NewLine = "\n" };
         var job = new ContractJob(new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), isJson: false);
-        return (job.Diff(Save(older, "old.dll"), Save(newer, "new.dll")), output.ToString().TrimEnd());
+        return (job.Diff(Save(older, "old.dll"), Save(newer, "new.dll"), judgesDeploy), output.ToString().TrimEnd());
     }
 
     private string Save(Compilation project, string name)

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Dike.Generators.Tests.Consumers;
 using Dike.Migration;
 using Dike.Node.Replicated;
@@ -18,12 +19,16 @@ internal static class Builds
     public static MachineProbe Build(string members, string contracts = "", string beside = "") =>
         MachineProbe.Of(Consumer.Recorded(contracts, beside + Source(members)).Load(), "M");
 
-    public static byte[] Filled(this MachineProbe build)
+    public static byte[] Filled(this MachineProbe build, string method = "Fill")
     {
         object machine = build.Create();
-        machine.GetType().GetMethod("Fill", BindingFlags.Instance | BindingFlags.NonPublic)!.Invoke(machine, null);
+        machine.GetType().GetMethod(method, BindingFlags.Instance | BindingFlags.NonPublic)!.Invoke(machine, null);
         return build.Export(machine);
     }
+
+    /// <summary>The schema as release 0.3 stored it.</summary>
+    public static string Released(this MachineProbe build) =>
+        Regex.Replace(build.Type.Schema.Text, "^# M (format|body|retypes|internal|defaults) .*\n", "", RegexOptions.Multiline);
 
     /// <summary>See <see cref="MigrationCase.Forward"/>.</summary>
     public static void AssertOutcome(string expected, MachineProbe from, MachineProbe to, string? schema = null)
@@ -36,7 +41,7 @@ internal static class Builds
             return;
         }
 
-        Assert.Contains(
-            expected, Assert.Throws<MigrationException>(() => migration!.Convert("key", from.Filled())).Message, StringComparison.Ordinal);
+        string refusal = Assert.Throws<MigrationException>(() => migration!.Convert("key", from.Filled())).Message;
+        Assert.True(refusal.Contains(expected, StringComparison.Ordinal), refusal);
     }
 }

@@ -7,7 +7,14 @@ namespace Dike.Generators.Tests.Migration;
 /// <param name="Back">That of the rollback; empty if the case is not about it.</param>
 /// <param name="Removed">What the second build lists as removed.</param>
 internal sealed record MigrationCase(
-    string Old, string New, string Forward = MigrationCases.Converts, string Back = MigrationCases.Converts, string Removed = "");
+    string Old, string New, string Forward = MigrationCases.Converts, string Back = MigrationCases.Converts, string Removed = "")
+{
+    /// <summary>The outcome of the upgrade for data of release 0.3, if it differs. Dike must then warn.</summary>
+    public string? Released { get; init; }
+
+    /// <summary>Whether the guess depends on a value, so that the schemas alone give no warning.</summary>
+    public bool IsGuessUnseen { get; init; }
+}
 
 internal static class MigrationCases
 {
@@ -26,7 +33,7 @@ internal static class MigrationCases
         ["Widened"] = new(
             "int a, b, c, d, e; float f; void Fill() => (a, b, c, d, e, f) = (-1, -200, 3, 4, 128, 0.5f);",
             """
-            long a; decimal b; double c, f; long? d; System.Numerics.BigInteger e;
+            long a; [SameUnitAs(typeof(int))] decimal b; [SameUnitAs(typeof(int))] double c; double f; long? d; System.Numerics.BigInteger e;
             void Fill() => (a, b, c, d, e, f) = (-1, -200, 3, 4, 128, 0.5);
             """),
         ["TooLarge"] = new(
@@ -39,7 +46,7 @@ internal static class MigrationCases
             "does not fit", "does not fit"),
         ["Inexact"] = new(
             "long a; void Fill() => a = long.MaxValue;",
-            "double a; void Fill() => a = 0.5;",
+            "[SameUnitAs(typeof(long))] double a; void Fill() => a = 0.5;",
             "does not fit", "does not fit"),
         ["Null"] = new(
             "int? a; void Fill() { }",
@@ -121,23 +128,117 @@ internal static class MigrationCases
             "List<(int Out, int New, int In)> t = []; void Fill() => t = [(2, 0, 1)];"),
         ["TupleRenamed"] = new(
             "(int In, int Out) t; void Fill() => t = (1, 2);",
+            """[RenamedFrom("In", Element = "Got")] (int Got, int Out) t; void Fill() => t = (1, 2);""",
+            AsIs, AsIs),
+        ["TupleRenamedSilently"] = new(
+            "(int In, int Out) t; void Fill() => t = (1, 2);",
             "(int Got, int Out) t; void Fill() => t = (1, 2);",
+            "[RenamedFrom(\"In\", Element = \"Got\")]", "Element")
+        { Released = AsIs },
+        ["TupleRenamedInGeneric"] = new(
+            "record B<T>(T V); B<(int X, int Y)>? b; void Fill() => b = new((1, 2));",
+            """record B<T>(T V); [RenamedFrom("X", Element = "Z")] B<(int Z, int Y)>? b; void Fill() => b = new((1, 2));""",
             AsIs, AsIs),
         ["TupleRenamedAndRetyped"] = new(
             "(int Id, int Cents) t; void Fill() => t = (1, 200);",
             "(int Id, decimal Euros) t; void Fill() => t = (1, 2);",
-            "one per deploy", "one per deploy"),
+            "Element", "Element"),
         ["TupleAmbiguous"] = new(
             "(int In, int Out) t; void Fill() => t = (1, 2);",
             "(int Paid, int Got) t; void Fill() => t = (2, 1);",
-            "one per deploy", "one per deploy"),
+            "Element", "Element"),
         ["TupleInGeneric"] = new(
             "record B<T>(T V); B<(int X, int Y)>? b; void Fill() => b = new((1, 2));",
             "record B<T>(T V); B<(int Y, int X)>? b; void Fill() => b = new((2, 1));",
             "Keep their order", "Keep their order"),
         ["EnumRenumbered"] = new(
-            "enum E : byte { A, B } E[] e = []; void Fill() => e = [E.A, E.B, (E)9];",
-            """enum E { N, [RenamedFrom("B")] C, A } E[] e = []; void Fill() => e = [E.A, E.C, (E)9];"""),
+            "enum E : byte { A, B } E[] e = []; void Fill() => e = [E.A, E.B];",
+            """enum E { N, [RenamedFrom("B")] C, A } E[] e = []; void Fill() => e = [E.A, E.C];"""),
+        ["EnumRenumberedWithUnnamed"] = new(
+            "enum E { A, B } E e; void Fill() => e = (E)9;",
+            "enum E { B, A } E e; void Fill() => e = (E)9;",
+            "unnamed", "unnamed")
+        { Released = Converts, IsGuessUnseen = true },
+        ["EnumToFlags"] = new(
+            "enum E { Viewer, Editor, Admin, Owner } E[] e = []; void Fill() => e = [E.Viewer, E.Editor, E.Admin, E.Owner];",
+            "[Flags] enum E { Viewer = 1, Editor = 2, Admin = 4, Owner = 8 } E[] e = []; void Fill() => e = [E.Viewer, E.Editor, E.Admin, E.Owner];"),
+        ["FlagsToEnum"] = new(
+            "[Flags] enum E { Viewer = 1, Editor = 2, Admin = 4, Owner = 8 } E e; void Fill() => e = E.Editor | E.Admin;",
+            "enum E { Viewer, Editor, Admin, Owner } E e; void Fill() { }",
+            "unnamed", ""),
+        ["FlagsBecomeAValue"] = new(
+            "[Flags] enum E { A = 1, B = 2 } E e; void Fill() => e = E.A | E.B;",
+            "enum E { A = 1, B, C } E e; void Fill() { }",
+            "unnamed", ""),
+        ["FlagsByMistake"] = new(
+            "[Flags] enum E { None, Editor, Admin, Owner } E e; void Fill() => e = E.Owner;",
+            "[Flags] enum E { None, Editor, Admin, Owner = 4 } E e; void Fill() { }",
+            "no single value", ""),
+        ["Cents"] = new(
+            "int p; void Fill() => p = 1999;",
+            "decimal p; void Fill() => p = 1999;",
+            "[SameUnitAs(typeof(int))]", "may change its unit")
+        { Released = Converts },
+        ["EurosToCents"] = new(
+            "Dictionary<string, decimal?> p = []; void Fill() => p[\"a\"] = 19;",
+            "Dictionary<string, long?> p = []; void Fill() => p[\"a\"] = 19;",
+            "[SameUnitAs(typeof(decimal))]", "may change its unit")
+        { Released = Converts },
+        ["WidenedBesideAMethod"] = new(
+            "int a, b; void Fill() => (a, b) = (1, 2);",
+            """long a, b; [Migrate("a")] static long F(int old) => old * 10; void Fill() => (a, b) = (10, 2);""",
+            "b changes from int to long, which may change its unit", "")
+        { Released = Converts },
+        ["SameUnitBesideAMethod"] = new(
+            "record B<T>(T V); int a; B<int>? b; void Fill() => (a, b) = (1, new(2));",
+            """
+            record B<T>(T V); long a; [SameUnitAs(typeof(int))] B<long>? b; [Migrate("a")] static long F(int old) => old * 10;
+            void Fill() => (a, b) = (10, new(2));
+            """,
+            Converts, "cannot reverse"),
+        ["SameUnitOfAnEarlierChange"] = new(
+            "[SameUnitAs(typeof(int))] long p; void Fill() => p = 1999;",
+            "[SameUnitAs(typeof(int))] decimal p; void Fill() => p = 1999;",
+            "may change its unit", "")
+        { Released = Converts },
+        ["MergedSilently"] = new(
+            "string? _street, _city; void Fill() => (_street, _city) = (\"s\", \"c\");",
+            "record Address(string Street, string City); Address? _address; void Fill() { }",
+            "record Old(string _city, string _street); record New(Address _address); [Migrate] static New Migrate(Old old) => ...;", ""),
+        ["Merged"] = new(
+            "string _street = \"\", _city = \"\"; int n; void Fill() => (_street, _city, n) = (\"s\", \"c\", 1);",
+            """
+            record Address(string Street, string City); Address? _address; long n; void Fill() => (_address, n) = (new("s", "c"), 1);
+            record Old(string _city, string _street); record New(Address _address);
+            [Migrate] static New Migrate(Old old) => new(new(old._street, old._city));
+            """,
+            Converts, "lacks _address"),
+        ["Split"] = new(
+            "record P(string Name, int Age); List<P?> l = []; void Fill() => l = [new(\"a b\", 3), null];",
+            """
+            record P(string First, string Last, int Age); record OldP(string Name, int Age); List<P?> l = []; void Fill() => l = [new("a", "b", 4), null];
+            [Migrate(typeof(P))] static P Split(OldP old) => new(old.Name.Split(' ')[0], old.Name.Split(' ')[1], old.Age + 1);
+            """,
+            Converts, "lacks P.First"),
+        ["FilledByTuples"] = new(
+            "readonly StateList<int> l = []; int z; void Fill() { l.Add(2); l.Add(3); z = 7; }",
+            """
+            readonly StateList<int> l = []; int z, sum, most; void Fill() { l.Add(2); l.Add(3); (z, sum, most) = (7, 12, 3); }
+            [Migrate] static (int sum, int most) F((int z, int[] l) old) => (old.l.Sum() + old.z, old.l.Max());
+            """,
+            Converts, "lacks most and sum"),
+        ["RescaledByObject"] = new(
+            "int p, q; void Fill() => (p, q) = (2, 3);",
+            "long p; int q; record O(int p, int q); record N(long p); [Migrate] static N F(O o) => new(o.p * o.q); void Fill() => (p, q) = (6, 3);",
+            Converts, "cannot reverse"),
+        ["ObjectMethodLacksItsInput"] = new(
+            "int a; void Fill() => a = 1;",
+            "int a, c; record O(int b); record N(int c); [Migrate] static N F(O o) => new(o.b); void Fill() { }",
+            "lacks b", ""),
+        ["ObjectMethodReturnsNull"] = new(
+            "int a; void Fill() => a = 1;",
+            "int c; record O(int a); record N(int c); [Migrate] static N? F(O o) => null; void Fill() { }",
+            "returned null", ""),
         ["EnumGrown"] = new(
             "enum E { A, B } E e; void Fill() => e = E.B;",
             "enum E { A, B, C } E e; void Fill() => e = E.B;",

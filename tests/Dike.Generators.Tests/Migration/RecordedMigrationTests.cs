@@ -25,14 +25,15 @@ public sealed class RecordedMigrationTests
     }
 
     [Fact]
-    public void RenameInTheFile_Decides()
+    public void RenameInTheFile_DecidesOnlyForDataOfEarlierReleases()
     {
         string edited = Lines.Replace("_in", "_received", StringComparison.Ordinal).Replace("_out", "_paid", StringComparison.Ordinal);
         MachineProbe renamed = Build(Renamed, edited);
-        AssertOutcome(AsIs, Recorded, renamed);
+        AssertOutcome("RenamedFrom", Recorded, renamed);
+        AssertOutcome(AsIs, Recorded, renamed, Recorded.Released());
         AssertOutcome(AsIs, Recorded, renamed, Lines);
-        AssertOutcome(AsIs, Unrecorded, renamed);
-        AssertOutcome(AsIs, renamed, Recorded);
+        AssertOutcome(AsIs, Unrecorded, renamed, Unrecorded.Released());
+        AssertOutcome(AsIs, renamed, Recorded, renamed.Released());
         AssertOutcome("RenamedFrom", renamed, Unrecorded);
     }
 

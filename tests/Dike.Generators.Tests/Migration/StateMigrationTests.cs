@@ -31,6 +31,18 @@ public sealed class StateMigrationTests
     }
 
     [Theory]
+    [MemberData(nameof(Names))]
+    public void DataOfAnEarlierRelease_OpensAsItDid_WithAWarningForAGuess(string name)
+    {
+        (MachineProbe old, MachineProbe next) = BuildsOf(name);
+        AssertOutcome(All[name].Released ?? All[name].Forward, old, next, old.Released());
+
+        // A converted value may have needed a guess only where the strict rules refuse it.
+        bool warns = new BuildComparison(MachineSchema.Parse(old.Released(), "M"), next.Type.Schema).Guesses.Any();
+        Assert.True(All[name].Released is null ? !warns || All[name].Forward is not (Converts or AsIs) : warns != All[name].IsGuessUnseen);
+    }
+
+    [Theory]
     [InlineData("Added")]
     [InlineData("Renamed")]
     [InlineData("RenamedSilently")]

@@ -104,7 +104,7 @@ public sealed class CallMigrationTests
     public void Timer_OfADroppedCommandOrWithALoss_BlocksByName()
     {
         Apply(Command(1, Step("Expire", [])));
-        Assert.Matches("A timer of Store.Expire for key 'k'.*lacks that command", Assert.Throws<MigrationException>(() => SwitchTo(New)).Message);
+        Assert.Matches("A timer of Store.Expire for key 'k'.*lacks that method", Assert.Throws<MigrationException>(() => SwitchTo(New)).Message);
 
         _applier = Make(New);
         Apply(Command(1, Step("PutLater", [3, 7, .. Goods[2..], 9, 0, 0, 0])));
