@@ -66,7 +66,7 @@ internal sealed class MigrationEmitter(MachineModel machine)
     {
         if (handler.IsInternal || handler.Effect is not null)
         {
-            yield return new(SchemaNote.Internal, handler.WireName, "true");
+            yield return new(SchemaNote.Internal, handler.WireName, handler.Effect is null ? SchemaNote.Command : "effect");
         }
 
         if (string.Join(",", handler.WireParameters.Where(one => one.Default is not null).Select(one => one.Name.TrimStart('@'))) is { Length: > 0 } names)

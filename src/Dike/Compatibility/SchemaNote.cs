@@ -31,8 +31,9 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>That a number keeps its unit, as <c>Int32&gt;</c>, or that a tuple element was renamed, as <c>Was&gt;Now</c>.</summary>
     public const string Claim = "claim";
 
-    /// <summary>A method that clients cannot call.</summary>
+    /// <summary>A method that clients cannot call: a <see cref="Command"/> or an effect.</summary>
     public const string Internal = "internal";
+    public const string Command = "command";
 
     /// <summary>The parameters of a method that have default values, for tools that cannot run its steps.</summary>
     public const string Defaults = "defaults";

@@ -49,11 +49,12 @@ internal sealed class BuildComparison(MachineSchema older, MachineSchema newer)
             return [$"{was.Title} has become {now.Title}. Give one of them another name."];
         }
 
-        // Internal calls wait in a queue until their group has a build that takes them.
+        // A message waits until its group has switched, so it needs only the way forward. An effect never leaves its group.
         bool isEvent = SchemaNote.IsEvent(method);
         if (!isEvent && !(IsCallable(older, was) && IsCallable(newer, now)))
         {
-            return [];
+            bool isEffect = newer.Notes(SchemaNote.Internal, method).Any(kind => kind != SchemaNote.Command);
+            return isEffect ? [] : ValueConverter.OfArguments(older, newer, method).Conflicts;
         }
 
         // The way back is worth naming only once there is a way forward.

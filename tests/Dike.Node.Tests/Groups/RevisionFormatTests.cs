@@ -1,3 +1,4 @@
+using System.Text;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Node.Tests.Groups.Snapshots;
@@ -10,7 +11,7 @@ namespace Dike.Node.Tests.Groups;
 
 public sealed class RevisionFormatTests
 {
-    private const string SnapshotFile = "Groups/Snapshots/revision.hex";
+    private const string SnapshotFile = "Groups/Snapshots/revision2.hex";
 
     [Fact]
     public void Entry_HasTheGoldenBytes()
@@ -22,7 +23,20 @@ public sealed class RevisionFormatTests
         Assert.Equal(change, RevisionChange.In(new EntryBatch(new Slot(9), 1, EntryKind.Commands, payload)));
     }
 
-    /// <summary>The bytes hold the hashes of the code, so this also shows that a later generator gives the same source the same revision.</summary>
+    /// <summary>The stored snapshot is of release 0.3. It holds the hashes of the code, which a later generator must give the same source.</summary>
+    [Fact]
+    public void RevisionOfAnEarlierRelease_IsContinuedByTheUnchangedMachine()
+    {
+        var type = new MachineType<OldPurse>();
+        byte[] snapshot = GoldenFile.Read("Groups/Snapshots/revision.hex");
+        var reader = new WireReader(snapshot.AsSpan(snapshot.AsSpan().IndexOf(Encoding.UTF8.GetBytes(type.Code)) - sizeof(int)));
+        (Revision released, BuildRevision build) = (Revision.Read(ref reader), BuildRevision.Of(type));
+
+        Assert.Equal((false, true), (released.IsStrict, build.Own!.IsStrict));
+        Assert.True(build.Own.Continues(released) && build.Applies(released));
+        Assert.False(BuildRevision.Of(new MachineType<NewPurse>()).Own!.Continues(released));
+    }
+
     [Fact]
     public void Snapshot_HasTheGoldenBytes_AndAnotherBuildMigratesThem()
     {

@@ -51,6 +51,7 @@ internal sealed partial class BrokenPurse
 [StateMachine("Purse")]
 internal sealed partial class FloatingPurse
 {
+    [SameUnitAs(typeof(long))]
     private double _sum;
 
     [Command]

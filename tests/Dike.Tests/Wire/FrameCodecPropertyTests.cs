@@ -72,6 +72,18 @@ public sealed class FrameCodecPropertyTests
         Frames.Seeded().Sample(frame => FrameAssert.Same(frame, FrameCodec.Read(frame.Kind, FrameCodecGoldenTests.Encode(frame))));
 
     [Fact]
+    public void CallerSchema_EndsACall_AfterItsFlag()
+    {
+        var plain = (Call)SampleFrames.Of(FrameKind.Call) with { Extras = null };
+        Call described = plain with { Extras = new CallExtras { CallerSchema = "M" } };
+
+        byte[] body = FrameCodecGoldenTests.Encode(described);
+
+        Assert.Equal([.. FrameCodecGoldenTests.Encode(plain), 16, 1, 0, 0, 0, (byte)'M'], body);
+        Assert.Equal("M", ((Call)FrameCodec.Read(FrameKind.Call, body)).Extras!.CallerSchema);
+    }
+
+    [Fact]
     public void Read_PollOfTheTransactionMethod_IsInvalid() => Queries.Where(call => call.Poll is not null).Seeded().Sample(call =>
     {
         byte[] body = FrameCodecGoldenTests.Encode(call with { Method = TransactionPart.Tag, Arguments = default });
