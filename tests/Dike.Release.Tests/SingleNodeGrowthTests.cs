@@ -13,9 +13,10 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory]
     [InlineData("46062e8-single.zip")]
     [InlineData("502be2a-single.zip")]
+    [InlineData("ed5e1bf-single.zip")]
     public async Task Grow_ToThreeAndFiveNodes_KeepsTheDataWithoutTheFirstNode(string archive)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);

@@ -18,11 +18,15 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("46062e8-killed.zip")]
     [InlineData("502be2a-stopped.zip")]
     [InlineData("502be2a-killed.zip")]
+    [InlineData("ed5e1bf-stopped.zip")]
+    [InlineData("ed5e1bf-killed.zip")]
     public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertDataAsync);
 
-    [Theory]
+    [SampledTheory]
     [InlineData("502be2a-grown-stopped.zip")]
     [InlineData("502be2a-grown-killed.zip")]
+    [InlineData("ed5e1bf-grown-stopped.zip")]
+    [InlineData("ed5e1bf-grown-killed.zip")]
     public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertGrownAsync);
 
     public async ValueTask DisposeAsync()

@@ -22,6 +22,8 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     [InlineData("46062e8-subclass-killed.zip", BalanceIfFailed)]
     [InlineData("502be2a-subclass-stopped.zip", BalanceIfStored)]
     [InlineData("502be2a-subclass-killed.zip", BalanceIfStored)]
+    [InlineData("ed5e1bf-subclass-stopped.zip", BalanceIfStored)]
+    [InlineData("ed5e1bf-subclass-killed.zip", BalanceIfStored)]
     public async Task Start_LogOfARelease_KeepsItsResultsAndTakesNewSubclasses(string archive, int balance)
     {
         await ExtractAsync(archive);

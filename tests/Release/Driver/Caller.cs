@@ -1,7 +1,7 @@
 namespace Dike.Release;
 
 /// <summary>The only writer of its keys, so it knows every correct reply: a lost or repeated command shows at once.</summary>
-internal sealed class Caller(IDikeClient client, int id)
+internal sealed class Caller(IDikeClient client, int id) : ICaller
 {
     private readonly string _payer = $"payer-{id}";
     private readonly string _payee = $"payee-{id}";
@@ -11,6 +11,8 @@ internal sealed class Caller(IDikeClient client, int id)
     public long Rounds { get; private set; }
 
     public long Transfers => Interlocked.Read(ref _transfers);
+
+    public long Progress => Transfers;
 
     public async Task RunAsync(Func<bool> isStopped)
     {

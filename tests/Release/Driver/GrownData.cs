@@ -18,7 +18,7 @@ internal static class GrownData
 
     public static async Task WriteAsync(string directory, string archive, bool kill)
     {
-        using var cluster = new ProcessCluster(directory);
+        using var cluster = new ProcessCluster(directory) { Setup = kill ? NodeSetup.KeepsLogTail : NodeSetup.None };
         await GrowAsync(cluster);
         await cluster.StopAllAsync(kill);
         await ZipFile.CreateFromDirectoryAsync(directory, archive, CompressionLevel.SmallestSize, includeBaseDirectory: false);

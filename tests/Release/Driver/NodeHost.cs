@@ -9,12 +9,16 @@ internal static class NodeHost
 {
     public const int SnapshotEverySlots = 128;
 
+    /// <summary>A failed effect, a dead letter, a waiting message and a paused consumer, which the shops cause on purpose.</summary>
+    private static readonly int[] OutboxEvents = [2510, 2511, 2512, 2513];
+
     /// <summary>The version of Dike in this process, and the one that compiled the machine library.</summary>
     public static string Versions =>
         $"Dike {typeof(DikeClient).Assembly.GetName().Version}, " +
         $"machines compiled by {typeof(Account).Assembly.GetReferencedAssemblies().Single(name => name.Name == "Dike").Version}";
 
-    public static DikeNodeOptions Options(string directory, DikeListener listener, IEnumerable<string> seeds, ProblemLog log)
+    public static DikeNodeOptions Options(
+        string directory, DikeListener listener, IEnumerable<string> seeds, ProblemLog log, NodeSetup setup = NodeSetup.None)
     {
         var options = new DikeNodeOptions
         {
@@ -31,16 +35,28 @@ internal static class NodeHost
         }
 
         // The release has no public setting for this, and its default of 65,536 would make the stored directories large.
-        typeof(DikeNodeOptions).GetProperty(nameof(SnapshotEverySlots), BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public)!
-            .SetValue(options, SnapshotEverySlots);
+        SetInternal(options, nameof(SnapshotEverySlots), SnapshotEverySlots);
+#if SHOPS
+        // The call would load the shops, which the machine library of an earlier release lacks.
+        if (setup != NodeSetup.None)
+        {
+            ShopNodes.Configure(options, setup);
+        }
+#endif
+
         return options;
     }
 
+    public static void SetInternal(DikeNodeOptions options, string name, object value) =>
+        typeof(DikeNodeOptions).GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public)!.SetValue(options, value);
+
+    public static ProblemLog LogOf(NodeSetup setup, Action<string> report) => new(report, setup.HasFlag(NodeSetup.Shops) ? OutboxEvents : []);
+
     /// <summary>Runs until standard input closes, so that a node never outlives its parent. Problems go to standard error.</summary>
-    public static async Task RunAsync(string directory, string address, string[] seeds)
+    public static async Task RunAsync(NodeSetup setup, string directory, string address, string[] seeds)
     {
-        using var log = new ProblemLog(Console.Error.WriteLine);
-        await using DikeNode node = await DikeNode.StartAsync(Options(directory, DikeListener.Bind(address), seeds, log));
+        using ProblemLog log = LogOf(setup, Console.Error.WriteLine);
+        await using DikeNode node = await DikeNode.StartAsync(Options(directory, DikeListener.Bind(address), seeds, log, setup));
         Console.WriteLine(Versions);
         await await Task.WhenAny(node.Completion, Task.Run(() => AnswerProbes(node)));
     }

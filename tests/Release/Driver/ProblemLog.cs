@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Release;
 
 /// <summary>Reports a node's problems. A node repairs unreadable data from its peers, so correct answers alone would hide a broken format.</summary>
-internal sealed class ProblemLog(Action<string> report) : ILoggerFactory, ILogger
+internal sealed class ProblemLog(Action<string> report, params int[] expectedEvents) : ILoggerFactory, ILogger
 {
     /// <summary>
     /// What kills and a busy machine cause: clock skew, a seed that is still bootstrapping, a late snapshot, a slow handler,
@@ -13,7 +13,7 @@ internal sealed class ProblemLog(Action<string> report) : ILoggerFactory, ILogge
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel) && !HarmlessEvents.Contains(eventId.Id))
+        if (IsEnabled(logLevel) && !HarmlessEvents.Contains(eventId.Id) && !expectedEvents.Contains(eventId.Id))
         {
             report($"{logLevel} {eventId.Id}: {formatter(state, exception)} {exception}");
         }

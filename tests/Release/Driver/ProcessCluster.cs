@@ -18,6 +18,9 @@ internal sealed class ProcessCluster(string directory) : IDisposable
     /// <summary>A warning that the scenario causes on purpose.</summary>
     public int ExpectedEvent { get; init; }
 
+    /// <summary>Applies to the nodes that start from now on.</summary>
+    public NodeSetup Setup { get; set; }
+
     public static string NameOf(int node) => $"node-{node}";
 
     public async Task<DikeClient> BootstrapAsync(string build)
@@ -35,7 +38,8 @@ internal sealed class ProcessCluster(string directory) : IDisposable
     public async Task StartAsync(int node, string build, int seeds = Size)
     {
         string program = Path.Combine(build, "Dike.Release.Driver.dll");
-        var start = new ProcessStartInfo("dotnet", [program, "node", Path.Combine(directory, NameOf(node)), _seeds[node], .. _seeds[..seeds]])
+        string[] arguments = [program, "node", $"{Setup}", Path.Combine(directory, NameOf(node)), _seeds[node], .. _seeds[..seeds]];
+        var start = new ProcessStartInfo("dotnet", arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,

@@ -4,7 +4,8 @@ try
 {
     await (args switch
     {
-        ["node", string directory, string address, .. string[] seeds] => NodeHost.RunAsync(directory, address, seeds),
+        ["node", string setup, string directory, string address, .. string[] seeds] =>
+            NodeHost.RunAsync(Enum.Parse<NodeSetup>(setup), directory, address, seeds),
         ["write", "stopped" or "killed", string directory, string archive] => StoredData.WriteAsync(directory, archive, kill: args[1] == "killed"),
         ["write", "single", string directory, string archive] => SingleNodeData.WriteAsync(directory, archive),
         ["write", "subclass-stopped" or "subclass-killed", string directory, string archive] =>
@@ -15,10 +16,22 @@ try
             GrownData.WriteAsync(directory, archive, kill: args[1] == "grown-killed"),
         ["write", "backup", string directory, string file] => GrownData.WriteBackupAsync(directory, file),
 #endif
+#if SHOPS
+        ["write", "shops-disk-stopped" or "shops-disk-killed", string directory, string archive] =>
+            ShopData.WriteAsync(directory, archive, NodeSetup.RocksDb, kill: args[1] == "shops-disk-killed"),
+        ["write", "shops-memory-killed", string directory, string archive] => ShopData.WriteAsync(directory, archive, NodeSetup.None, kill: true),
+        ["write", "shops-backup", string directory, string file] => ShopData.WriteBackupAsync(directory, file),
+        ["write", "former-backup", string directory, string file] => ShopData.WriteFormerBackupAsync(directory, file),
+        ["write", "code-hashes", _, string file] => File.WriteAllTextAsync(file, BuildTexts.CodeHashes),
+        ["write", "schemas", _, string file] => File.WriteAllTextAsync(file, BuildTexts.Schemas),
+        ["write", "former-schemas", _, string file] => File.WriteAllTextAsync(file, BuildTexts.FormerSchemas),
+        ["upgrade-shops", string directory, string first, .. { Length: > 0 } later] =>
+            RollingUpgrade.RunAsync(directory, first, later, ShopCaller.CreateAsync),
+#endif
         ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
         _ => throw new ArgumentException(
-            "Usage: node DIR ADDRESS SEED... | write [grown-|subclass-](stopped|killed)|single|backup DIR FILE"
-            + " | upgrade DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
+            "Usage: node SETUP DIR ADDRESS SEED... | write KIND DIR FILE, with a kind that write-data names"
+            + " | upgrade[-shops] DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
     });
     return 0;
 }

@@ -8,15 +8,17 @@ internal static class RollingUpgrade
     /// <summary>Enough for several snapshots, so that a restarted node fetches one from a peer.</summary>
     private const int TransfersPerStep = 30;
 
-    public static async Task RunAsync(string directory, string firstBuild, string[] laterBuilds)
+    /// <summary>With <paramref name="addShops"/>, the nodes also run the shops, and use RocksDB.</summary>
+    public static async Task RunAsync(string directory, string firstBuild, string[] laterBuilds, Func<IDikeClient, Task<ICaller[]>>? addShops = null)
     {
         Console.WriteLine($"client: {NodeHost.Versions}");
-        using var cluster = new ProcessCluster(directory);
+        using var cluster = new ProcessCluster(directory) { Setup = addShops is null ? NodeSetup.None : NodeSetup.Shops | NodeSetup.RocksDb };
         await using DikeClient client = await cluster.BootstrapAsync(firstBuild);
         RingRoute ring = (await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 3)).Rings.Single();
 
         using var stop = new CancellationTokenSource();
-        Caller[] callers = [.. Enumerable.Range(0, Callers).Select(id => new Caller(client, id))];
+        Caller[] accounts = [.. Enumerable.Range(0, Callers).Select(id => new Caller(client, id))];
+        ICaller[] callers = [.. accounts, .. addShops is null ? [] : await addShops(client)];
         Task[] load = [.. callers.Select(caller => caller.RunAsync(() => stop.IsCancellationRequested))];
         await ProgressAsync(callers, load);
         foreach (string build in laterBuilds)
@@ -42,21 +44,21 @@ internal static class RollingUpgrade
         await stop.CancelAsync();
         await Task.WhenAll(load);
         await Task.WhenAll(callers.Select(caller => caller.CheckTotalsAsync()));
-        await Expect.EqualReplicasAsync(client, ring);
+        await Task.WhenAll((await client.Admin.GetRoutingTableAsync()).Rings.Select(one => Expect.EqualReplicasAsync(client, one)));
         await CheckAdminAsync(client);
         await cluster.StopAllAsync(kill: false);
-        long rounds = callers.Sum(caller => caller.Rounds);
-        Console.WriteLine($"Applied exactly once: {rounds} deposits, {rounds} timers, {callers.Sum(caller => caller.Transfers)} transactions.");
+        long rounds = accounts.Sum(caller => caller.Rounds);
+        Console.WriteLine($"Applied exactly once: {rounds} deposits, {rounds} timers, {accounts.Sum(caller => caller.Transfers)} transactions.");
     }
 
-    private static Task ProgressAsync(Caller[] callers, Task[] load)
+    private static Task ProgressAsync(ICaller[] callers, Task[] load)
     {
-        long[] goals = [.. callers.Select(caller => caller.Transfers + TransfersPerStep)];
+        long[] goals = [.. callers.Select(caller => caller.Progress + TransfersPerStep)];
         return Expect.EventuallyAsync(
             async () =>
             {
                 await Task.WhenAll(load.Where(task => task.IsCompleted));
-                return callers.Zip(goals).All(pair => pair.First.Transfers >= pair.Second);
+                return callers.Zip(goals).All(pair => pair.First.Progress >= pair.Second);
             },
             "progress of all callers");
     }

@@ -15,7 +15,8 @@ internal static class SingleNodeData
     public static async Task WriteAsync(string directory, string archive)
     {
         using var log = new ProblemLog(Console.Error.WriteLine);
-        DikeNodeOptions options = NodeHost.Options(Path.Combine(directory, ProcessCluster.NameOf(0)), DikeListener.Bind("127.0.0.1:0"), [], log);
+        DikeNodeOptions options = NodeHost.Options(
+            Path.Combine(directory, ProcessCluster.NameOf(0)), DikeListener.Bind("127.0.0.1:0"), [], log, NodeSetup.KeepsLogTail);
         await using (DikeNode node = await DikeNode.StartAsync(options))
         {
             await node.Client.Admin.CreateRingAsync("Account", Partitions, replicas: 1);

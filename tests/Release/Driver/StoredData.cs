@@ -7,7 +7,7 @@ internal static class StoredData
 {
     public static async Task WriteAsync(string directory, string archive, bool kill)
     {
-        using var cluster = new ProcessCluster(directory);
+        using var cluster = new ProcessCluster(directory) { Setup = kill ? NodeSetup.KeepsLogTail : NodeSetup.None };
         await using DikeClient client = await cluster.BootstrapAsync(AppContext.BaseDirectory);
         await client.Admin.CreateRingAsync("Account", partitions: 2, replicas: 3);
         RoutingTable table = await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 1, StoredKeys.RemoteRing);
@@ -28,7 +28,11 @@ internal static class StoredData
         await Expect.EventuallyAsync(async () => (await ReplicasAsync(cluster)).All(group => group.Snapshot >= firstStageEnd), "snapshots");
         long snapshots = (await ReplicasAsync(cluster)).Sum(group => group.Snapshot);
         Task second = await WriteStageAsync(client, new StoredKeys(table, "tail"));
-        Expect.Equal(snapshots, (await ReplicasAsync(cluster)).Sum(group => group.Snapshot), "Snapshot slots after the log tail");
+        if (kill)
+        {
+            Expect.Equal(snapshots, (await ReplicasAsync(cluster)).Sum(group => group.Snapshot), "Snapshot slots after the log tail");
+        }
+
         Expect.Equal(false, first.IsCompleted || second.IsCompleted, "A transaction has ended");
 
         await cluster.StopAllAsync(kill);

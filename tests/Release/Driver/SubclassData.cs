@@ -17,7 +17,7 @@ internal static class SubclassData
     /// <summary>Writes the directory of a single node, with all commands in its log.</summary>
     public static async Task WriteAsync(string directory, string archive, bool kill)
     {
-        using var cluster = new ProcessCluster(directory);
+        using var cluster = new ProcessCluster(directory) { Setup = kill ? NodeSetup.KeepsLogTail : NodeSetup.None };
         await cluster.StartAsync(0, AppContext.BaseDirectory, seeds: 0);
         await using (DikeClient client = await cluster.ConnectAsync(Expect.Timeout))
         {
