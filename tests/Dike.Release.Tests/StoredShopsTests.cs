@@ -26,6 +26,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
 
         var checks = new ShopChecks(await StartAsync(setup, log, outside), outside, hasTransactions: true);
         await await Task.WhenAny(problem.Task, checks.FinishPendingWorkAsync());
+        await Expect.EventuallyAsync(HaveTheirBuildsRevisionAsync, "the schemas of this release, which a later deploy converts without a guess");
         await StopAsync();
 
         // The second start reads the release's records followed by this build's.
@@ -101,6 +102,9 @@ public sealed class StoredShopsTests : IAsyncDisposable
         GroupStatus[] replicas = [.. nodes.SelectMany(node => node.Groups).Where(group => group is { Group: 0, Leader: not null, Applied: > 0 })];
         return replicas.Length == ProcessCluster.Size && replicas.All(group => group.Applied == replicas.Max(other => other.Decided));
     }
+
+    private async Task<bool> HaveTheirBuildsRevisionAsync() => (await _nodes[0].Client.Admin.GetStatusAsync(Token)).SelectMany(node => node.Groups)
+        .All(group => string.IsNullOrEmpty(group.Revision) || group.Revision == group.BuildRevision);
 
     private async Task StopAsync()
     {

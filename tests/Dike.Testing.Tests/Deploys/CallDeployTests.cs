@@ -41,7 +41,7 @@ public sealed class CallDeployTests
             await run.Client.TransactAsync(tx => (tx.CentsWallet("key").Pay(199), tx.CentsWallet("other").Pay(5)), cancellationToken: None);
 
         Assert.Equal((1200, 5, 0.05m), (one.Value, other.Value, await run.Client.EuroWallet("other").SpentAsync(None)));
-        Assert.Equal([1200, 5], await run.Client.CentsWalletPartitions().SpentAsync(cancellationToken: None).Select(pair => pair.Value).ToArrayAsync(None));
+        Assert.Equal([1200, 5], await run.Client.CentsWalletPartitions().SpentAsync(cancellationToken: None).Select(pair => pair.Result).ToArrayAsync(None));
         Assert.Equal(1200, await run.Client.CentsWallet("key").WatchSpentAsync(None).FirstAsync(None));
         Assert.Equal(new PaidCents(199), (await run.Client.CentsWalletEvents("key").ReadHistoryAsync(null, None).SingleAsync(None)).Data);
     });

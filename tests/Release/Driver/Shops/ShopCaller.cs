@@ -25,13 +25,12 @@ internal sealed class ShopCaller(IDikeClient client, string ring, string supplie
 
     public async Task RunAsync(Func<bool> isStopped)
     {
-        while (!isStopped())
+        // Unpaced, the pending work would fill the outbox.
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
+        while (await pace.WaitForNextTickAsync() && !isStopped())
         {
             // A node that is stopping may refuse a call as overloaded, which guarantees that the call was not applied.
             await Expect.EventuallyAsync(async () => await Expect.ErrorOfAsync<DikeOverloadedException>(OrderAsync()) is null, "an accepted order");
-
-            // Unpaced, the pending work would fill the outbox.
-            await Task.Delay(TimeSpan.FromMilliseconds(20));
         }
     }
 
