@@ -82,7 +82,8 @@ internal sealed class FileOutline
     /// <summary>A directive holds beyond the body that it stands in, and a method that uses a parameter of a primary constructor makes a field of it.</summary>
     /// <remarks>A model has the hash of a migration method's body.</remarks>
     private static bool IsPlainBody(SyntaxNode node) =>
-        node is BlockSyntax or ArrowExpressionClauseSyntax && node is { ContainsDirectives: false, Parent: MethodDeclarationSyntax { Parent: TypeDeclarationSyntax { ParameterList: null } } }
+        node is BlockSyntax or ArrowExpressionClauseSyntax
+        && node is { ContainsDirectives: false, Parent: MethodDeclarationSyntax { Parent: TypeDeclarationSyntax { ParameterList: null } } }
         && !((MethodDeclarationSyntax)node.Parent).AttributeLists.SelectMany(list => list.Attributes)
             .Any(attribute => NameOf(attribute.Name.GetLastToken().ValueText) == "Migrate");
 

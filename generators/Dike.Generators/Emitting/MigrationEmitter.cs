@@ -66,10 +66,11 @@ internal sealed class MigrationEmitter(MachineModel machine)
     {
         if (handler.IsInternal || handler.Effect is not null)
         {
-            yield return new(SchemaNote.Internal, handler.WireName, handler.Effect is null ? SchemaNote.Command : "effect");
+            yield return new(SchemaNote.Internal, handler.WireName, handler.Effect is null ? "command" : SchemaNote.Effect);
         }
 
-        if (string.Join(",", handler.WireParameters.Where(one => one.Default is not null).Select(one => one.Name.TrimStart('@'))) is { Length: > 0 } names)
+        string names = string.Join(",", handler.WireParameters.Where(one => one.Default is not null).Select(one => one.Name.TrimStart('@')));
+        if (names.Length > 0)
         {
             yield return new(SchemaNote.Defaults, handler.WireName, names);
         }

@@ -56,7 +56,8 @@ internal sealed class MigrationMethodParser
     /// <summary>A hash of the body's tokens that survives a rename of the method or its parameter. Empty without source.</summary>
     private static string BodyOf(IMethodSymbol method)
     {
-        var declared = (method.PartialImplementationPart ?? method).DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() as MethodDeclarationSyntax;
+        IMethodSymbol implemented = method.PartialImplementationPart ?? method;
+        var declared = implemented.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() as MethodDeclarationSyntax;
         IEnumerable<string>? words = (declared?.Body ?? (SyntaxNode?)declared?.ExpressionBody)?.DescendantTokens()
             .Select(token => token.ValueText == method.Parameters[0].Name ? "" : token.ValueText);
         return words is null ? "" : WireNames.HexHashOf(string.Join("\0", words)).Substring(0, BodyDigits);
@@ -87,7 +88,8 @@ internal sealed class MigrationMethodParser
         if (targets.Length == 0)
         {
             return $"the machine stores no member {string.Join(".", names.Prepend(holder.Name))}. Write [Migrate(nameof(_field))], "
-                + "[Migrate(typeof(Item), nameof(Item.Member))], [Migrate(nameof(Method), \"parameter\")] or, for a result, [Migrate(nameof(Method))]";
+                + "[Migrate(typeof(Item), nameof(Item.Member))], [Migrate(nameof(Method), \"parameter\")] "
+                + "or, for a result, [Migrate(nameof(Method))]";
         }
 
         return FindProblem(method)

@@ -76,7 +76,8 @@ internal sealed class CallerConversions(StateMachineCollection machines, string 
             EventPage page = Payloads.Decode(value, EventPage.Read);
             return Payloads.Encode((page with
             {
-                Layouts = [.. page.Layouts.Select(one => types.ContainsKey(one.Tag) ? one with { Schema = reader!.Schema.Excerpt(one.Method) } : one)],
+                Layouts =
+                    [.. page.Layouts.Select(one => types.ContainsKey(one.Tag) ? one with { Schema = reader!.Schema.Excerpt(one.Method) } : one)],
                 Events = [.. page.Events.Select(one => one with { Data = types.GetValueOrDefault(one.Type)?.Convert(one.Data.Span) ?? one.Data })],
             }).Write);
         });

@@ -115,7 +115,8 @@ internal static class HandshakeRule
             where own.IsStrict && other.IsStrict && own.Text != other.Text
             from conflict in new BuildComparison(isNew ? other : own, isNew ? own : other).Conflicts
             select $"calls of {machine} would fail between the builds of nodes '{local.Identity.Name}' and '{hello.NodeName}'. Stop all nodes "
-                + $"before you start the new build, or change the build of '{(isNew ? local.Identity.Name : hello.NodeName)}': {conflict.TrimEnd('.')}";
+                + $"before you start the new build, or change the build of '{(isNew ? local.Identity.Name : hello.NodeName)}': "
+                + conflict.TrimEnd('.');
         return refusals.FirstOrDefault();
     }
 

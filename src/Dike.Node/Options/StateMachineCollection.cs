@@ -83,10 +83,11 @@ public sealed class StateMachineCollection
     internal string Contracts => string.Concat(Names.Select(name => _byName[name].Contract.Text));
 
     /// <summary>The same with the notes by which a peer tells whether calls would convert, unless a frame may have no room for those.</summary>
-    internal string ForPeers(int maxFrameBytes) =>
-        string.Concat(Names.Select(name => _byName[name].Contract.Schema.Text)) is var schemas && 2 * Encoding.UTF8.GetByteCount(schemas) <= maxFrameBytes
-            ? schemas
-            : Contracts;
+    internal string ForPeers(int maxFrameBytes)
+    {
+        string schemas = string.Concat(Names.Select(name => _byName[name].Contract.Schema.Text));
+        return 2 * Encoding.UTF8.GetByteCount(schemas) <= maxFrameBytes ? schemas : Contracts;
+    }
 
     /// <summary>The revisions of all, as they are named to peers.</summary>
     internal string Revisions =>

@@ -31,9 +31,9 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>That a number keeps its unit, as <c>Int32&gt;</c>, or that a tuple element was renamed, as <c>Was&gt;Now</c>.</summary>
     public const string Claim = "claim";
 
-    /// <summary>A method that clients cannot call: a <see cref="Command"/> or an effect.</summary>
+    /// <summary>A method that clients cannot call: <c>command</c> or <see cref="Effect"/>.</summary>
     public const string Internal = "internal";
-    public const string Command = "command";
+    public const string Effect = "effect";
 
     /// <summary>The parameters of a method that have default values, for tools that cannot run its steps.</summary>
     public const string Defaults = "defaults";
@@ -44,7 +44,7 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>A method that converts back, as <c>~Name type</c>, with the earlier type.</summary>
     public const string Reverse = "reverse";
 
-    /// <summary>A method for a whole object, as <c>Name parameter -&gt; result</c>. The name of one that converts back starts with <c>~</c>.</summary>
+    /// <summary>A method for a whole object, as <c>Name parameter -&gt; result</c>, or <c>~Name</c> if it converts back.</summary>
     public const string Reshape = "reshape";
     public const string Arrow = " -> ";
 

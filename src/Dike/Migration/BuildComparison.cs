@@ -20,7 +20,7 @@ internal sealed class BuildComparison(MachineSchema older, MachineSchema newer)
           select $"Data of {newer.Sheet.Machine} from before Dike 0.4 is converted by a guess, as that release did. Check it. "
               + $"Newer data would be refused: {guess}";
 
-    /// <summary>Why calls would fail while both builds run. Using an addition too early is not among them.</summary>
+    /// <summary>Why calls would fail while both builds run, whichever is newer. Using an addition too early is not among them.</summary>
     public IEnumerable<string> Conflicts => Renames.Concat(Shared.SelectMany(ConflictsOf)).Distinct();
 
     private IEnumerable<string> Renames =>
@@ -49,12 +49,14 @@ internal sealed class BuildComparison(MachineSchema older, MachineSchema newer)
             return [$"{was.Title} has become {now.Title}. Give one of them another name."];
         }
 
-        // A message waits until its group has switched, so it needs only the way forward. An effect never leaves its group.
+        // A message waits until its group has switched, so one way is enough. An effect never leaves its group.
         bool isEvent = SchemaNote.IsEvent(method);
         if (!isEvent && !(IsCallable(older, was) && IsCallable(newer, now)))
         {
-            bool isEffect = newer.Notes(SchemaNote.Internal, method).Any(kind => kind != SchemaNote.Command);
-            return isEffect ? [] : ValueConverter.OfArguments(older, newer, method).Conflicts;
+            bool isEffect = newer.Notes(SchemaNote.Internal, method).Concat(older.Notes(SchemaNote.Internal, method)).Contains(SchemaNote.Effect);
+            return isEffect || ValueConverter.OfArguments(newer, older, method).Conflicts is []
+                ? []
+                : ValueConverter.OfArguments(older, newer, method).Conflicts;
         }
 
         // The way back is worth naming only once there is a way forward.

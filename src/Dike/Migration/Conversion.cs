@@ -27,8 +27,14 @@ internal sealed class Conversion
     public static Conversion Of(Rewrite rewrite) => new() { Rewrite = rewrite, Changes = true };
 
     /// <summary>It refuses only when it meets a value, so a change of a type that no data uses needs nothing.</summary>
-    public static Conversion Refusing(string message) =>
-        new() { Rewrite = (_, _) => throw new MigrationException(message), Changes = true, Refusal = message, Obstacle = message, Conflict = message };
+    public static Conversion Refusing(string message) => new()
+    {
+        Rewrite = (_, _) => throw new MigrationException(message),
+        Changes = true,
+        Refusal = message,
+        Obstacle = message,
+        Conflict = message,
+    };
 
     /// <summary>Feeds the result to another conversion.</summary>
     public Conversion Then(Conversion next)

@@ -36,9 +36,9 @@ internal sealed class EnumConversion
 
         // A name for several flags, such as All, changes its number when a flag is added. The stored flags are what counts.
         BigInteger bits = _numbers.Keys.Where(IsFlag).Aggregate(BigInteger.Zero, (all, bit) => all | bit);
-        foreach ((BigInteger combined, BigInteger? now) in _numbers.Where(pair => _isFlags && !IsFlag(pair.Key) && (pair.Key & ~bits).IsZero).ToArray())
+        foreach (BigInteger combined in _numbers.Keys.Where(number => _isFlags && !IsFlag(number) && (number & ~bits).IsZero).ToArray())
         {
-            if (now is not { IsPowerOfTwo: true })
+            if (_numbers[combined] is not { IsPowerOfTwo: true })
             {
                 _numbers.Remove(combined);
             }

@@ -267,11 +267,13 @@ internal sealed class MemberConversion
     {
         string added = string.Join(" or ", Added.Select(member => member.Name));
         string element = _to.Form == LayoutForm.Tuple ? $", Element = \"{Added.FirstOrDefault()?.Name}\"" : "";
-        string rename = added.Length == 0 ? "" : $"For a rename, add {string.Join(" or ", lost.Select(one => $"[RenamedFrom(\"{one.Name}\"{element})]"))} "
-            + $"to {(_to.Form == LayoutForm.Tuple ? "what holds the tuple" : added)}. ";
+        string attributes = string.Join(" or ", lost.Select(one => $"[RenamedFrom(\"{one.Name}\"{element})]"));
+        string holder = _to.Form == LayoutForm.Tuple ? "what holds the tuple" : added;
+        string rename = added.Length == 0 ? "" : $"For a rename, add {attributes} to {holder}. ";
         if (_to.Form == LayoutForm.Arguments)
         {
-            return $"{_site.Name} no longer has the parameter {lost[0].Name}. {rename}To drop it, first give it a default value, and stop passing it.";
+            return $"{_site.Name} no longer has the parameter {lost[0].Name}. {rename}"
+                + "To drop it, first give it a default value, and stop passing it.";
         }
 
         string[] full = [.. lost.Select(one => SchemaNote.MemberOf(_from.Label, one.Name))];

@@ -18,58 +18,133 @@ public sealed class ConflictTests
     /// <summary>The running build, the refused one, the advice, and the build that follows it.</summary>
     private static readonly Dictionary<string, string[]> Cases = new()
     {
-        ["Unit"] = ["[Command] public void Sell(int price) { }", Sell, "[SameUnitAs(typeof(int))]", "[Command] public void Sell([SameUnitAs(typeof(int))] decimal price) { }"],
+        ["Unit"] =
+        [
+            "[Command] public void Sell(int price) { }",
+            Sell,
+            "[SameUnitAs(typeof(int))]",
+            "[Command] public void Sell([SameUnitAs(typeof(int))] decimal price) { }",
+        ],
         ["Parameter"] =
         [
-            "[Command] public void Sell(int price) { }", Sell + FromCents, """[Migrate("Sell", "price", Reverse = true)] static int RevertSellPrice(decimal value)""",
+            "[Command] public void Sell(int price) { }",
+            Sell + FromCents,
+            """[Migrate("Sell", "price", Reverse = true)] static int RevertSellPrice(decimal value)""",
             Sell + FromCents + """[Migrate("Sell", "price", Reverse = true)] static int RevertSellPrice(decimal value) => (int)(value * 100);""",
         ],
-        ["ResultUnit"] = ["[Query] public int Total() => 0;", "[Query] public double Total() => 0;", "[SameUnitAs(typeof(int))]", "[Query][SameUnitAs(typeof(int))] public double Total() => 0;"],
+        ["ResultUnit"] =
+        [
+            "[Query] public int Total() => 0;",
+            "[Query] public double Total() => 0;",
+            "[SameUnitAs(typeof(int))]",
+            "[Query][SameUnitAs(typeof(int))] public double Total() => 0;",
+        ],
         ["Result"] =
         [
-            "[Query] public int Total() => 0;", Total, """[Migrate("Total", Reverse = true)] static int RevertTotal(decimal value)""",
+            "[Query] public int Total() => 0;",
+            Total,
+            """[Migrate("Total", Reverse = true)] static int RevertTotal(decimal value)""",
             Total + """[Migrate("Total", Reverse = true)] static int RevertTotal(decimal value) => (int)(value * 100);""",
         ],
         ["Swapped"] =
         [
-            "[Command] public void Move(string from, string to) { }", "[Command] public void Move(string payee, string payer) { }", """[RenamedFrom("to")]""",
+            "[Command] public void Move(string from, string to) { }",
+            "[Command] public void Move(string payee, string payer) { }",
+            """[RenamedFrom("to")]""",
             """[Command] public void Move([RenamedFrom("to")] string payee, [RenamedFrom("from")] string payer) { }""",
         ],
-        ["Required"] = ["[Command] public void A() { }", "[Command] public void A(int n) { }", "Give it a default value", "[Command] public void A(int n = 1) { }"],
-        ["Dropped"] = ["[Command] public void A(int n) { }", "[Command] public void A() { }", "first give it a default value", "[Command] public void A(int n = 0) { }"],
+        ["Required"] =
+        [
+            "[Command] public void A() { }",
+            "[Command] public void A(int n) { }",
+            "Give it a default value",
+            "[Command] public void A(int n = 1) { }",
+        ],
+        ["Dropped"] =
+        [
+            "[Command] public void A(int n) { }",
+            "[Command] public void A() { }",
+            "first give it a default value",
+            "[Command] public void A(int n = 0) { }",
+        ],
         ["Split"] =
         [
-            "public record P(string Name); [Query] public P? Get() => null;", Names + Split, "[Migrate(typeof(P), Reverse = true)] static OldP RevertP(NewP value)",
+            "public record P(string Name); [Query] public P? Get() => null;",
+            Names + Split,
+            "[Migrate(typeof(P), Reverse = true)] static OldP RevertP(NewP value)",
             Names + Split + """[Migrate(typeof(P), Reverse = true)] static OldP RevertP(NewP value) => new(value.First + value.Last);""",
         ],
-        ["Command"] = ["[Command] public void Tick() { }", "[Command] public void Beat() { }", """[Command("Tick")]""", """[Command("Tick")] public void Beat() { }"""],
-        ["Query"] = ["[Query] public int A() => 0;", "[Query] public int B() => 0;", """[Query("A")]""", """[Query("A")] public int B() => 0;"""],
-        ["Kind"] = ["[Query] public int A() => 0;", "[Command] public int A() => 0;", "another name", "[Query] public int A() => 0; [Command] public int B() => 0;"],
+        ["Command"] =
+        [
+            "[Command] public void Tick() { }",
+            "[Command] public void Beat() { }",
+            """[Command("Tick")]""",
+            """[Command("Tick")] public void Beat() { }""",
+        ],
+        ["Query"] =
+        [
+            "[Query] public int A() => 0;",
+            "[Query] public int B() => 0;",
+            """[Query("A")]""",
+            """[Query("A")] public int B() => 0;""",
+        ],
+        ["Kind"] =
+        [
+            "[Query] public int A() => 0;",
+            "[Command] public int A() => 0;",
+            "another name",
+            "[Query] public int A() => 0; [Command] public int B() => 0;",
+        ],
         ["EnumValue"] =
         [
-            "public enum E { A, B } [Query] public E Get() => 0;", "public enum E { A, C } [Query] public E Get() => 0;", """[RenamedFrom("B")]""",
+            "public enum E { A, B } [Query] public E Get() => 0;",
+            "public enum E { A, C } [Query] public E Get() => 0;",
+            """[RenamedFrom("B")]""",
             """public enum E { A, [RenamedFrom("B")] C, D } [Query] public E Get() => 0;""",
         ],
         ["Element"] =
         [
-            "[Query] public (int N, int Sum) Get() => default;", "[Query] public (int N, int Total) Get() => default;", """[RenamedFrom("Sum", Element = "Total")]""",
+            "[Query] public (int N, int Sum) Get() => default;",
+            "[Query] public (int N, int Total) Get() => default;",
+            """[RenamedFrom("Sum", Element = "Total")]""",
             """[Query][RenamedFrom("Sum", Element = "Total")] public (int N, int Total) Get() => default;""",
         ],
         ["Subclass"] =
         [
             "public abstract record B; public record Cash : B; [Command] public void Pay(B how) { }",
-            "public abstract record B; public record Coin : B; [Command] public void Pay(B how) { }", """[RenamedFrom("Cash")]""",
-            """public abstract record B; [RenamedFrom("Cash")] public record Coin : B; public record Card : B; [Command] public void Pay(B how) { }""",
+            "public abstract record B; public record Coin : B; [Command] public void Pay(B how) { }",
+            """[RenamedFrom("Cash")]""",
+            """public abstract record B; [RenamedFrom("Cash")] public record Coin : B; public record Card : B;"""
+                + "[Command] public void Pay(B how) { }",
         ],
         ["Member"] =
         [
-            "public record I(int A); [Command] public void Put(I i) { }", "public record I(int B = 0); [Command] public void Put(I i) { }", """[RenamedFrom("A")]""",
+            "public record I(int A); [Command] public void Put(I i) { }",
+            "public record I(int B = 0); [Command] public void Put(I i) { }",
+            """[RenamedFrom("A")]""",
             """public record I([RenamedFrom("A")] int B, int C = 2); [Command] public void Put(I i) { }""",
+        ],
+        ["Message"] =
+        [
+            "[Command(Internal = true)] internal void Sell(int price) { }",
+            "[Command(Internal = true)] internal void Sell(decimal price) { }",
+            """[Migrate("Sell", "price")] static decimal MigrateSellPrice(int old)""",
+            "[Command(Internal = true)] internal void Sell(decimal price) { }" + FromCents,
+        ],
+        ["EffectResult"] =
+        [
+            "[Command(Internal = true)] internal void Paid(EffectResult<int> r) { }",
+            "[Command(Internal = true)] internal void Paid(EffectResult<decimal> r) { }",
+            """[Migrate(typeof(Dike.EffectResult<decimal>), "Value")]""",
+            """
+            [Command(Internal = true)] internal void Paid(EffectResult<decimal> r) { }
+            [Migrate(typeof(Dike.EffectResult<decimal>), "Value")] static decimal F(int old) => old / 100m;
+            """,
         ],
     };
 
-    private static readonly Lazy<Assembly[]> Compiled = new(() =>
-        Array.ConvertAll([0, 1, 3], index => Consumer.Of([.. Cases.Select(one => $"namespace Case{one.Key};{Builds.Source(one.Value[index])}")]).Load()));
+    private static readonly Lazy<Assembly[]> Compiled = new(() => Array.ConvertAll(
+        [0, 1, 3], index => Consumer.Of([.. Cases.Select(one => $"namespace Case{one.Key};{Builds.Source(one.Value[index])}")]).Load()));
 
     public static TheoryData<string> CaseNames => [.. Cases.Keys];
 
@@ -93,7 +168,8 @@ public sealed class ConflictTests
     [Fact]
     public void CallsOfAnEarlierRelease_ConvertAsTheyDid_UnlessAMethodShowsThatToBeWrong()
     {
-        var old = MachineSchema.Parse(Builds.Build("int t; [Command] public void Sell(int price) { } [Command] public void Put(byte a) { }").Released(), "M");
+        var old = MachineSchema.Parse(
+            Builds.Build("int t; [Command] public void Sell(int price) { } [Command] public void Put(byte a) { }").Released(), "M");
         MachineSchema guessing = Builds.Build("int t; [Command] public void Put(byte b) { }" + Sell).Type.Schema;
         MachineSchema converting = Builds.Build("""decimal t; [Migrate("t")] static decimal F(int old) => old / 100m;""" + Sell).Type.Schema;
 

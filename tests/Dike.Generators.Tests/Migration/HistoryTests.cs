@@ -48,7 +48,8 @@ public sealed class HistoryTests
         ["MergedAlone"] = "int sum; void Fill() => sum = 3;",
     };
 
-    private static readonly Lazy<Assembly> Compiled = new(() => Consumer.Of([.. Sources.Select(one => $"namespace {one.Key};{Source(one.Value)}")]).Load());
+    private static readonly Lazy<Assembly> Compiled =
+        new(() => Consumer.Of([.. Sources.Select(one => $"namespace {one.Key};{Source(one.Value)}")]).Load());
 
     [Theory]
     [InlineData("Ms", "Renamed", AsIs)]
@@ -97,7 +98,8 @@ public sealed class HistoryTests
     {
         Exception? refusal = Record.Exception(() => StateMigration.RequireHistory(Of(from).Type.Schema.Text, Of(to).Type));
 
-        Assert.True(advice is null ? refusal is null : refusal is MigrationException && refusal.Message.Contains(advice, StringComparison.Ordinal), refusal?.Message);
+        Assert.Equal(advice is not null, refusal is MigrationException);
+        Assert.Contains(advice ?? "", refusal?.Message ?? "", StringComparison.Ordinal);
     }
 
     private static MachineProbe Of(string name) => MachineProbe.Of(Compiled.Value, $"{name}.M");

@@ -216,7 +216,8 @@ internal static class MigrationCases
         ["Split"] = new(
             "record P(string Name, int Age); List<P?> l = []; void Fill() => l = [new(\"a b\", 3), null];",
             """
-            record P(string First, string Last, int Age); record OldP(string Name, int Age); List<P?> l = []; void Fill() => l = [new("a", "b", 4), null];
+            record P(string First, string Last, int Age); record OldP(string Name, int Age); List<P?> l = [];
+            void Fill() => l = [new("a", "b", 4), null];
             [Migrate(typeof(P))] static P Split(OldP old) => new(old.Name.Split(' ')[0], old.Name.Split(' ')[1], old.Age + 1);
             """,
             Converts, "lacks P.First"),

@@ -41,7 +41,8 @@ public sealed class CallDeployTests
             await run.Client.TransactAsync(tx => (tx.CentsWallet("key").Pay(199), tx.CentsWallet("other").Pay(5)), cancellationToken: None);
 
         Assert.Equal((1200, 5, 0.05m), (one.Value, other.Value, await run.Client.EuroWallet("other").SpentAsync(None)));
-        Assert.Equal([1200, 5], await run.Client.CentsWalletPartitions().SpentAsync(cancellationToken: None).Select(pair => pair.Result).ToArrayAsync(None));
+        List<(string, long)> all = await run.Client.CentsWalletPartitions().SpentAsync(cancellationToken: None).ToListAsync(None);
+        Assert.Equal([("key", 1200), ("other", 5)], all);
         Assert.Equal(1200, await run.Client.CentsWallet("key").WatchSpentAsync(None).FirstAsync(None));
         Assert.Equal(new PaidCents(199), (await run.Client.CentsWalletEvents("key").ReadHistoryAsync(null, None).SingleAsync(None)).Data);
     });
@@ -65,7 +66,8 @@ public sealed class CallDeployTests
         await run.StartAsync<HastyWallet>(run.Nodes[0]);
         await run.WaitAsync(5);
 
-        Assert.Contains(run.Log, line => line.Contains($"change the build of '{run.Nodes[0].Name}': The parameter amount of Pay", StringComparison.Ordinal));
+        string advice = $"change the build of '{run.Nodes[0].Name}': The parameter amount of Pay";
+        Assert.Contains(run.Log, line => line.Contains(advice, StringComparison.Ordinal));
         Assert.NotNull(run.Nodes[0].Shard!.Health.Lag);
         Assert.Equal(1012, await run.PayAsync(10));
 

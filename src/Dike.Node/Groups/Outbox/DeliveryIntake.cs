@@ -41,7 +41,8 @@ internal static class DeliveryIntake
         catch (Exception error) when (error is InvalidFrameException or MigrationException)
         {
             return $"This build of {applier.Contract.Name} cannot take a message: {CallFit.CauseOf(error)}. "
-                + "Deploy a build that can, or discard it with 'dike outbox discard'." + error.Message[CallFit.CauseOf(error).Length..].TrimStart('.');
+                + "Deploy a build that can, or discard it with 'dike outbox discard'."
+                + error.Message[CallFit.CauseOf(error).Length..].TrimStart('.');
         }
     }
 

@@ -96,7 +96,7 @@ internal sealed class CallMigration
         Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);
         bool allFit = waiters.All(table.Transactions.TryAdd);
         Invariant.Require(allFit, $"{waiters.Length} converted waiters do not fit the queue");
-        Invariant.Require(kept == (table.Timers.Count, table.Outbox.Count), $"{table.Timers.Count} timers and {table.Outbox.Count} items, not {kept}");
+        Invariant.Require(kept == (table.Timers.Count, table.Outbox.Count), $"{table.Timers.Count} timers, {table.Outbox.Count} items: {kept}");
         MarkResults(table, prepared);
     }
 

@@ -31,10 +31,12 @@ public sealed class EditSequenceTests
                 from source in Enumerable.Range(0, BuildCount)
                 from target in Enumerable.Range(0, BuildCount).Except([source])
                 from fault in Check(builds, probes, types, source, target).Take(1)
-                select $"Seed {seed} ({string.Join(", ", builds.Select(one => one.Edit))}), build {source} to {target}: {fault}\n{texts[source]}\n{texts[target]}");
+                select $"Seed {seed} ({string.Join(", ", builds.Select(one => one.Edit))}), build {source} to {target}: {fault}\n"
+                    + $"{texts[source]}\n{texts[target]}");
         }
 
-        Assert.True(faults.Count == 0, $"{faults.Count} faults. {string.Join('\n', faults.Select(fault => fault.Split('\n')[0]).Take(20))}\n{faults.FirstOrDefault()}");
+        string heads = string.Join('\n', faults.Select(fault => fault.Split('\n')[0]).Take(20));
+        Assert.True(faults.Count == 0, $"{faults.Count} faults. {heads}\n{faults.FirstOrDefault()}");
     }
 
     private static string SourceOf(Build[] builds, int index, int seed) => $$"""

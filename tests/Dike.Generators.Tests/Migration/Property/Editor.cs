@@ -37,7 +37,8 @@ internal sealed class Editor(int seed)
     {
         var member = new Member(++_ids, shape, [new Form(DrawName(), "int")], []);
         IEnumerable<Member> parts = shape == Shape.Enum ? Enumerable.Range(0, 4).Select(_ => DrawMember(Shape.Text, depth))
-            : member.HasMembers ? Enumerable.Range(0, _random.Next(3, 5)).Select(index => DrawMember(index < 2 ? Shape.Number : DrawShape(depth), depth + 1))
+            : member.HasMembers
+                ? Enumerable.Range(0, _random.Next(3, 5)).Select(index => DrawMember(index < 2 ? Shape.Number : DrawShape(depth), depth + 1))
             : [];
         return member with { Parts = [.. parts] };
     }
@@ -58,7 +59,8 @@ internal sealed class Editor(int seed)
             5 or 6 when isWhole => Change(build, "rescale", member, one => With(one, one.Now with { Name = DrawName(), Scale = one.Now.Scale * 10 })),
             7 => Change(build, "add", owner, one => one with { Parts = one.Parts.Add(DrawMember(Pick([Shape.Number, Shape.Text]), 0)) }),
             8 when owner.Parts.Count > 3 => Remove(build, owner, owner.Parts[^1]),
-            9 when member.Shape == Shape.Enum => Change(build, "renumber", member, one => one with { Parts = one.Parts.Reverse(), IsFlags = _random.Next(2) == 0 }),
+            9 when member.Shape == Shape.Enum =>
+                Change(build, "renumber", member, one => one with { Parts = one.Parts.Reverse(), IsFlags = _random.Next(2) == 0 }),
             10 when member.Shape == Shape.Enum => Change(build, "rename value", Pick(member.Parts), one => With(one, new Form(DrawName(), ""))),
             _ => null,
         };
@@ -67,7 +69,8 @@ internal sealed class Editor(int seed)
     private static Build Remove(Build build, Member owner, Member member)
     {
         string[] prefixes = owner == build.Root ? ["", "Put.", "Mail.", $"T{owner.Id}."] : [$"T{owner.Id}."];
-        ImmutableList<string> removed = build.Removed.AddRange(member.Forms.Select(form => form.Name).Distinct().SelectMany(_ => prefixes, (name, prefix) => prefix + name));
+        ImmutableList<string> removed =
+            build.Removed.AddRange(member.Forms.Select(form => form.Name).Distinct().SelectMany(_ => prefixes, (name, prefix) => prefix + name));
         return Change(build, "remove", owner, one => one with { Parts = one.Parts.Remove(member) }) with { Removed = removed };
     }
 

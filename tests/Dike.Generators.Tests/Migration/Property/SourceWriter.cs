@@ -39,7 +39,8 @@ internal sealed class SourceWriter(Build[] builds, int index, int seed)
     private static string DeclarationOf(Member member) => member switch
     {
         { Shape: Shape.Enum } => $"{(member.IsFlags ? "[Flags]" : "")} public enum T{member.Id} {{ "
-            + string.Concat(member.Parts.Select((value, at) => $"{AttributesOf(value)} {value.Now.Name} = {(member.IsFlags ? 1 << at : at)}, ")) + "}",
+            + string.Concat(member.Parts.Select((value, at) => $"{AttributesOf(value)} {value.Now.Name} = {(member.IsFlags ? 1 << at : at)}, "))
+            + "}",
         { HasMembers: true } =>
             $"public record T{member.Id}({string.Join(", ", member.Parts.Select(one => $"{AttributesOf(one)} {TypeOf(one)} {one.Now.Name}"))});",
         _ => "",
@@ -55,7 +56,8 @@ internal sealed class SourceWriter(Build[] builds, int index, int seed)
         foreach (IGrouping<(string Type, int Scale), Form> forms in earlier)
         {
             ((string type, int scale), string name) = (forms.Key, $"{now.Name}_{forms.Key.Type}{forms.Key.Scale}");
-            bool needsFrom = earlier.Count(other => other.Key.Type == type) > 1 || member.Forms.Any(form => form.Type == type && form.HasUnitOf(now) && type != now.Type);
+            bool needsFrom = earlier.Count(other => other.Key.Type == type) > 1
+                || member.Forms.Any(form => form.Type == type && form.HasUnitOf(now) && type != now.Type);
             string[] froms = needsFrom ? [.. forms.Select(form => $", From = \"{form.Name}\"").Distinct()] : [""];
             string Attributes(IEnumerable<string> places, string rest) =>
                 string.Concat(places.SelectMany(_ => froms, (place, from) => $"[Migrate({place}\"{now.Name}\"{from}{rest})]"));

@@ -21,9 +21,12 @@ internal sealed class WaitingPlaces(MachineType from, MachineType to, (int From,
         ("inbox", value => ThroughOutbox(Item(WorkKind.Received, "Put", value))),
         ("waiter", value => Switch(table => table.Transactions.TryAdd(new Waiter(Slot.First, 0, default, "k", TagOf("Put"), value)))
             .Transactions.Waiters.Single().Arguments.ToArray()),
-        ("prepared", value => Switch(table => table.Transactions.Add(Prepared(value))).Transactions.Prepared.Single().Effects!.Output.Timers[0].Arguments.ToArray()),
-        ("event", value => Bare(Switch(table => table.Events.Retained.Add(new StoredEvent(1, 0, 0, "k", TagOf("event:E"), Boxed(value)))).Events.Retained[0].Data.ToArray())),
-        ("message", value => Run(ValueConverter.ForArguments(MachineSchema.Parse(from.Contract.Schema.Excerpt("Put"), "M"), to.Schema, "Put"), value)),
+        ("prepared", value => Switch(table => table.Transactions.Add(Prepared(value)))
+            .Transactions.Prepared.Single().Effects!.Output.Timers[0].Arguments.ToArray()),
+        ("event", value => Bare(Switch(table => table.Events.Retained.Add(new StoredEvent(1, 0, 0, "k", TagOf("event:E"), Boxed(value))))
+            .Events.Retained[0].Data.ToArray())),
+        ("message", value =>
+            Run(ValueConverter.ForArguments(MachineSchema.Parse(from.Contract.Schema.Excerpt("Put"), "M"), to.Schema, "Put"), value)),
         ("stored result", value => Bare(Run(ValueConverter.ForResult(MachineSchema.Parse(from.Schema.Text, "M"), to.Schema, "Put"), Boxed(value)))),
     ];
 
@@ -55,7 +58,7 @@ internal sealed class WaitingPlaces(MachineType from, MachineType to, (int From,
     private OutboxItem Item(WorkKind kind, string method, byte[] value) => new(kind, "k", TagOf(method), value);
 
     private PreparedTransaction Prepared(byte[] value) =>
-        new(new TransactionId(2, 1, 1), Slot.First, default, new GroupAddress("M", "M", "k"), [], new TransactionEffects([], new CommandOutput([], [Timer(value)], [])));
+        new(new(2, 1, 1), Slot.First, default, new("M", "M", "k"), [], new TransactionEffects([], new CommandOutput([], [Timer(value)], [])));
 
     private byte[] ThroughOutbox(OutboxItem item) => Switch(table => table.Outbox.Append(item)).Outbox.ToArray().Single().Arguments.ToArray();
 
