@@ -41,7 +41,7 @@ public sealed class IdentityGenerator : IIncrementalGenerator
                let machine = MachineShape.Of(type, attribute, compilation)
                where machine.Problem == MachineProblem.None
                let parts = new MachineParts(machine, sources, libraries).All()
-               select isEditor ? CodePart.Format(machine.WireName, parts) : Emit(machine, parts),
+               select isEditor ? CodePart.Format(machine.WireName, parts) : Emit(machine, parts, new PartGuards(machine, sources, libraries)),
         ];
         if (classes.Length > 0)
         {
@@ -59,7 +59,7 @@ public sealed class IdentityGenerator : IIncrementalGenerator
         .SelectMany(tree => FileOutline.Of(tree).Marked.Select(type => compilation.GetSemanticModel(tree).GetDeclaredSymbol(type.Declaration)))
         .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
 
-    private static string Emit(MachineShape machine, CodePart[] parts)
+    private static string Emit(MachineShape machine, CodePart[] parts, PartGuards guards)
     {
         var writer = new CodeWriter();
         List<string> scopes = [.. MachineParser.ContainersOf(machine.Type), MachineParser.HeaderOf(machine.Type)];
@@ -73,6 +73,15 @@ public sealed class IdentityGenerator : IIncrementalGenerator
         writer.Open($"static string global::Dike.IStateMachine<{TypeNames.ForCodec(machine.Type)}>.CodeHashes").Open("get");
         EmitRoots(writer, [.. parts.SelectMany(part => part.Libraries).Select(library => library.Name).Distinct()]);
         writer.Line($"return {GeneratedNames.Text(CodePart.Format(machine.WireName, parts))};").Close().Close();
+
+        // Other builds run no older version. They get no member, because it changes the hash of a library that holds them.
+        if (machine.Version > machine.MinVersion)
+        {
+            string text = GeneratedNames.Text(VersionGuards.Format(machine.WireName, guards.All()));
+            writer.Line(GeneratedNames.GeneratedCode);
+            writer.Line($"static string global::Dike.IStateMachine<{TypeNames.ForCodec(machine.Type)}>.VersionGuards => {text};");
+        }
+
         scopes.ForEach(_ => writer.Close());
         return writer.End();
     }

@@ -8,7 +8,7 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Generators.Identity;
 
 /// <summary>A referenced assembly. If its file cannot be read, it has no hash and no module id, and the node uses the id that it loads.</summary>
-internal sealed record Library(string Name, Guid Module, string Hash, string[] Dependencies);
+internal sealed record Library(string Name, Guid Module, string Hash, string[] Dependencies, bool ReadsVersion = false);
 
 /// <summary>Finds the files of a compilation's libraries and hashes each one once. Thread-safe.</summary>
 /// <param name="compilation">Its references are used for libraries that no list has.</param>
@@ -71,7 +71,10 @@ internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<Addit
                 from reference in metadata.AssemblyReferences.Select(metadata.GetAssemblyReference)
                 where !CodePart.IsPlatform(metadata.GetString(reference.Name), metadata.GetBlobBytes(reference.PublicKeyOrToken))
                 select metadata.GetString(reference.Name);
-            return new(name, metadata.GetGuid(metadata.GetModuleDefinition().Mvid), LibraryHash.Of(image), [.. dependencies]);
+            bool readsVersion = metadata.MemberReferences.Select(metadata.GetMemberReference).Any(member =>
+                metadata.StringComparer.Equals(member.Name, "get_Version") && member.Parent.Kind == HandleKind.TypeReference
+                && metadata.StringComparer.Equals(metadata.GetTypeReference((TypeReferenceHandle)member.Parent).Name, "CommandContext"));
+            return new(name, metadata.GetGuid(metadata.GetModuleDefinition().Mvid), LibraryHash.Of(image), [.. dependencies], readsVersion);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or BadImageFormatException or InvalidOperationException)
         {

@@ -8,6 +8,9 @@ namespace Dike.Generators.Identity;
 /// <summary>Divides a machine's code into parts, so that a new command or field adds a part and leaves the others as they are.</summary>
 internal sealed class MachineParts(MachineShape machine, SourcePieces sources, LibraryFiles libraries)
 {
+    /// <summary>The <see cref="Reach.Reads"/> of each part that was made, by its name.</summary>
+    public Dictionary<string, List<IOperation>> Reads { get; } = [];
+
     public CodePart[] All() =>
     [
         .. machine.Handlers.Where(handler => handler is { IsCommand: true, Problem: HandlerProblem.None }).Select(OfCommand),
@@ -20,7 +23,7 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
         var reach = new Reach(machine, sources);
         reach.Add(command.Method);
         reach.AddData(command.ClientTypes);
-        return reach.ToPart(CodePart.CommandPrefix + command.WireName, libraries);
+        return Finish(reach, CodePart.CommandPrefix + command.WireName);
     }
 
     private CodePart OfState(StateMember member)
@@ -28,7 +31,7 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
         var reach = new Reach(machine, sources);
         reach.Add(member.IsForeign ? member.Field.Level : member.Field.Declared);
         reach.AddData([member.Field.Type]);
-        return reach.ToPart(CodePart.StatePrefix + member.Name, libraries);
+        return Finish(reach, CodePart.StatePrefix + member.Name);
     }
 
     private CodePart OfMachine()
@@ -50,7 +53,13 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
         reach.AddAll(machine.Type.AllInterfaces.Where(role => !sources.Declares(role)).SelectMany(role => role.GetMembers())
             .Select(machine.Type.FindImplementationForInterfaceMember));
         reach.AddAll(sources.Hooks);
-        return reach.ToPart(CodePart.Machine, libraries);
+        return Finish(reach, CodePart.Machine);
+    }
+
+    private CodePart Finish(Reach reach, string name)
+    {
+        Reads[name] = reach.Reads;
+        return reach.ToPart(name, libraries);
     }
 
     private void AddHeader(Reach reach, INamedTypeSymbol level)

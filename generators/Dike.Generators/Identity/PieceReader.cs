@@ -43,7 +43,9 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
             }
         }
 
-        return new(WireNames.HexHashOf(_text + string.Join("\n", _implicit)), [.. _symbols.OfType<ISymbol>()], [.. _requests], _hasUnboundNames);
+        string hash = WireNames.HexHashOf(_text + string.Join("\n", _implicit));
+        IOperation[] reads = [.. _operations.Where(one => VersionReads.Is(one) && IsReplayed(one.Syntax)).OrderBy(one => one.Syntax.SpanStart)];
+        return new(hash, [.. _symbols.OfType<ISymbol>()], [.. _requests], _hasUnboundNames, reads);
     }
 
     private bool IsIncluded(SyntaxNode node) => node == declaration || node switch

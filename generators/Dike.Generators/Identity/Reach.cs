@@ -18,6 +18,9 @@ internal sealed class Reach(MachineShape machine, SourcePieces sources)
     private readonly SortedSet<string> _facts = new(StringComparer.Ordinal);
     private readonly HashSet<string> _libraries = [];
 
+    /// <summary>The reads of <c>context.Version</c> in the source that was reached.</summary>
+    public List<IOperation> Reads { get; } = [];
+
     public void AddFact(string fact) => _facts.Add(fact);
 
     public void Add(ISymbol? symbol)
@@ -53,6 +56,7 @@ internal sealed class Reach(MachineShape machine, SourcePieces sources)
         AddFact(piece.Hash);
         AddAll(piece.Symbols);
         AddRequests(piece.Requests);
+        Reads.AddRange(piece.Reads);
 
         // Generators do not see each other's output, so it is covered only by the id of the finished module.
         if (piece.HasUnboundNames)

@@ -10,7 +10,8 @@ namespace Dike.Generators.Identity;
 /// <param name="Symbols">The types and members that it uses.</param>
 /// <param name="Requests">The commands and effects that it schedules, sends, cancels or starts.</param>
 /// <param name="HasUnboundNames">Whether it has other names that only generated code declares.</param>
-internal sealed record SourcePiece(string Hash, ISymbol[] Symbols, Request[] Requests, bool HasUnboundNames);
+/// <param name="Reads">Its reads of <c>context.Version</c>.</param>
+internal sealed record SourcePiece(string Hash, ISymbol[] Symbols, Request[] Requests, bool HasUnboundNames, IOperation[] Reads);
 
 /// <summary>Reads each declaration of a compilation once, for all machines and parts that reach it. Thread-safe.</summary>
 internal sealed class SourcePieces(Compilation compilation, CancellationToken cancellation)
@@ -23,6 +24,8 @@ internal sealed class SourcePieces(Compilation compilation, CancellationToken ca
 
     public static bool IsPlatform(ISymbol symbol) => symbol.ContainingAssembly is not { } assembly
         || (assembly is not ISourceAssemblySymbol && CodePart.IsPlatform(assembly.Name, [.. assembly.Identity.PublicKeyToken]));
+
+    public SourcePieces For(Compilation other) => new(other, cancellation);
 
     public bool Declares(ISymbol symbol) => SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, compilation.Assembly);
 

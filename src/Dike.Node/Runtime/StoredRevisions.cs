@@ -33,6 +33,7 @@ internal sealed class StoredRevisions
             if (type is not null && (isSaved ? saved : saved ?? first) is { } revision)
             {
                 _groups.Add(new Stored(group, log.Snapshot, type, revision));
+                NoteExtensions(BuildRevision.Of(type), revision, log);
             }
             else if (isSaved || log.Log.Any(HasCommands))
             {
@@ -82,6 +83,19 @@ internal sealed class StoredRevisions
             {
                 throw Refusal.Configuration(
                     $"{DeployStatus.CannotMigrate(refused).Text}. Until then, start the previous build on '{location}'.");
+            }
+        }
+    }
+
+    private static void NoteExtensions(BuildRevision build, Revision first, RecoveredState log)
+    {
+        Slot saved = log.Snapshot?.Slot ?? Slot.None;
+        RevisionChange[] changes = [.. log.Log.Where(batch => batch.First > saved).Select(RevisionChange.In).OfType<RevisionChange>()];
+        for (int at = changes.Length - 1; at >= 0; at--)
+        {
+            if (changes[at].Kind == RevisionChangeKind.Extend)
+            {
+                build.NoteExtension(at == 0 ? first : changes[at - 1].To, changes[at].To);
             }
         }
     }

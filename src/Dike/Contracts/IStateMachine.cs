@@ -31,6 +31,10 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual string CodeHashes => "";
 
+    /// <summary>Which code reads the version. Empty if the build runs only one version, or a generator before 0.4 compiled it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual string VersionGuards => "";
+
     /// <summary>Whether a member is a <see cref="StateDictionary{TKey, TValue}"/> or another state collection.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual bool HasStateCollections => false;

@@ -1,3 +1,5 @@
+using Dike.Node.Replicated;
+
 namespace Dike.Node.Tests.Running;
 
 /// <summary>The build of a machine that the contract file records.</summary>
@@ -111,6 +113,13 @@ internal sealed partial class SecondPurse
 
     [Query]
     public long Read() => _sum;
+}
+
+internal static class Purses
+{
+    /// <summary>A real build keeps the name of its class. The two parts that differ only by that name are excused here.</summary>
+    public static void AddSecond(StateMachineCollection machines) =>
+        machines.Add(new MachineType<SecondPurse> { Guards = new MachineType<SecondPurse>().Guards + "machine\t2\nstate _sum\t2\n" });
 }
 
 /// <summary>A build that cannot replay what the first one has written.</summary>

@@ -116,7 +116,7 @@ public sealed class UpgradeTests
         await cluster.StopNodeAsync(2);
         await cluster.StopNodeAsync(0);
         await cluster.StopNodeAsync(1);
-        _builds[0] = machines => machines.Add<SecondPurse>();
+        _builds[0] = Purses.AddSecond;
         await cluster.StartNodeAsync(0);
         await cluster.StartNodeAsync(1);
         await cluster.Client.OldPurse("k").ReadAsync();
@@ -129,7 +129,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task FirstCommand_TheOlderMemberHasJustLeft_RunsUnderItsVersion()
     {
-        _builds[0] = _builds[1] = machines => machines.Add<SecondPurse>();
+        _builds[0] = _builds[1] = Purses.AddSecond;
         await using TestCluster cluster = await StartAsync();
         await cluster.CompareUntilAsync("Purse", 0, all => all.All(one => one.IsCompared), "all replicas");
         await cluster.StopNodeAsync(2);
@@ -146,7 +146,7 @@ public sealed class UpgradeTests
         await cluster.StopNodeAsync(2);
         await cluster.StopNodeAsync(0);
         await cluster.StopNodeAsync(1);
-        _builds[0] = _builds[1] = machines => machines.Add<SecondPurse>();
+        _builds[0] = _builds[1] = Purses.AddSecond;
         await cluster.StartNodeAsync(0);
         await cluster.StartNodeAsync(1);
         await cluster.Client.OldPurse("k").ReadAsync();
@@ -161,7 +161,7 @@ public sealed class UpgradeTests
         await using TestCluster cluster = await StartAsync();
         Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
         await VersionsAreAsync(1);
-        await RollAsync(machines => machines.Add<SecondPurse>());
+        await RollAsync(Purses.AddSecond);
 
         await VersionsAreAsync(2);
         await RollAsync(machines => machines.Add<HastyPurse>());
@@ -183,6 +183,27 @@ public sealed class UpgradeTests
             async () => (await cluster.Client.Admin.GetStatusAsync(TestContext.Current.CancellationToken)).SelectMany(node => node.Groups).Where(group => group.Ring == "Purse").ToList(),
             replicas => replicas.Count(replica => replica.Problem is null && (replica.Version, replica.OldestVersion) == (version, version)) == 3,
             $"version {version} alone");
+    }
+
+    [Fact]
+    public async Task MinVersion_AboveAKilledLog_StallsEvenIfReplayIsAccepted_SoThePreviousBuildReturns()
+    {
+        await using TestCluster cluster = await StartAsync();
+        Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
+        await cluster.CompareUntilAsync("Purse", 0, all => all.All(one => one.IsCompared), "all replicas");
+
+        await ReplaceAsync(machines => machines.Add<HastyPurse>().AcceptsAnyReplay = true);
+        await Eventually.TrueAsync(() => Enumerable.Range(0, 3).All(node => cluster.Logs[node].Count(2413) > 0), "the stall");
+
+        await ReplaceAsync(machines => machines.Add<OldPurse>());
+        Assert.Equal(2, await cluster.Client.OldPurse("k").AddAsync(1));
+
+        async Task ReplaceAsync(Action<StateMachineCollection> build)
+        {
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.AbortNodeAsync));
+            Array.Fill(_builds, build);
+            await cluster.StartAllAsync();
+        }
     }
 
     [Fact]

@@ -51,8 +51,12 @@ internal sealed class DeployScript
         void Install(VirtualNode node, DikeNodeOptions settings)
         {
             run._builds.GetValueOrDefault(node, machines => machines.Add<Wallet>())(settings.StateMachines);
-            StateMachineOptions ring = settings.StateMachines.OptionsOf("Wallet");
-            (ring.Partitions, ring.Replicas, ring.AcceptReplay) = (1, replicas, run.AcceptReplay);
+            if (settings.StateMachines.Names.Contains("Wallet"))
+            {
+                StateMachineOptions ring = settings.StateMachines.OptionsOf("Wallet");
+                (ring.Partitions, ring.Replicas, ring.AcceptReplay) = (1, replicas, run.AcceptReplay);
+            }
+
             run.Configure?.Invoke(node, settings);
         }
 
@@ -92,13 +96,15 @@ internal sealed class DeployScript
     }
 
     /// <summary>Replaces nodes one by one, as a rollout that follows <c>dike_caught_up</c> does.</summary>
-    public async Task RollAsync<T>(params VirtualNode[] nodes)
-        where T : class, IStateMachine<T>
+    public Task RollAsync<T>(params VirtualNode[] nodes)
+        where T : class, IStateMachine<T> => RollAsync(machines => machines.Add<T>(), nodes);
+
+    public async Task RollAsync(Action<StateMachineCollection> build, params VirtualNode[] nodes)
     {
         foreach (VirtualNode node in nodes)
         {
             await node.StopAsync();
-            await StartAsync<T>(node);
+            await StartAsync(build, node);
             await Cluster.UntilAsync($"{node.Name} to catch up", () => node.Shard?.Health is { Lag: null });
         }
     }

@@ -110,7 +110,7 @@ public sealed class RestartDeployTests
     [Fact]
     public Task RaisedVersion_ReplaysAfterAKill_WithoutASwitch() => RunAsync(3, async run =>
     {
-        await run.StartAsync<VersionedWallet>(run.Nodes);
+        await run.StartAsync(RaisedWallets.Guarded, run.Nodes);
         await run.Cluster.UntilAsync("version 2", () => run.Nodes.All(node => node.ReplicaOf(1)?.Version.Number == 2));
         Assert.Equal((1013, 0), (await run.PayAsync(10), run.Switches));
         Assert.Equal(2, ReplicaOn(run.Leader).Deploy.Latest!.Version);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Dike.Compatibility;
+using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
 
@@ -29,9 +30,27 @@ internal sealed class BuildRevision
     /// <summary>Whether this build gives the commands of a revision their original results, and reads its bytes as they are.</summary>
     public bool Applies(Revision logged) => logged == Own || _applies.GetOrAdd(logged, Extends);
 
-    /// <summary>A raised version is the author's promise that the old behaviour is kept.</summary>
-    private bool Extends(Revision logged) => Own is null
-        || ((Own.Version > logged.Version || logged.Parts.IsSubsetOf(Own.Parts))
+    /// <summary>
+    /// Follows a stored log in which one revision extends another. Release 0.3 logged that for any raised version, and its commands must
+    /// keep their results. Call it before a group is opened.
+    /// </summary>
+    public void NoteExtension(Revision older, Revision newer)
+    {
+        if (Applies(newer) && !Applies(older))
+        {
+            _applies[older] = Extends(older, guards: "");
+            Invariant.Require(!Applies(older) || Own!.Version > older.Version, $"{Own} takes on {older} without a higher version");
+        }
+    }
+
+    private static Dictionary<string, string> HashesOf(Revision revision) =>
+        revision.Parts.ToDictionary(line => line[..line.LastIndexOf(' ')], line => line[(line.LastIndexOf(' ') + 1)..]);
+
+    /// <summary>A build that lacks the logged version runs none of its commands. It must stall, because a handover would bar the way back.</summary>
+    private bool Extends(Revision logged) => Extends(logged, _type.Contract.MinVersion > logged.Version ? "" : _type.Guards);
+
+    private bool Extends(Revision logged, string guards) => Own is null
+        || (VersionGuards.Unguarded(HashesOf(logged), HashesOf(Own), logged.Version, Own.Version, guards).Length == 0
             && ContractDiff.ReadsLogOf(logged.Sheet, Own.Sheet)
             && StateMigration.From(logged.Schema, _type) is null
             && CallMigration.From(logged.Schema, _type) is null);

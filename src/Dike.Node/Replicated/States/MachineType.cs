@@ -32,6 +32,9 @@ internal abstract class MachineType
     /// </summary>
     public virtual string Code => "";
 
+    /// <inheritdoc cref="IStateMachine{TSelf}.VersionGuards"/>
+    public string Guards { get; init; } = "";
+
     /// <summary>Whether the generator of release 0.1 or 0.2 compiled it.</summary>
     public virtual bool HasReleasedCodecs => false;
 
@@ -171,6 +174,8 @@ internal abstract class MachineType
 internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
+    public MachineType() => Guards = T.VersionGuards;
+
     public override MachineContract Contract { get; } = T.Contract;
 
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
