@@ -7,8 +7,9 @@ namespace Dike.Testing.Workloads;
 internal sealed class DeployWorkload(int seed) : Workload(seed)
 {
     private readonly Dictionary<(string Key, int Place), int> _stamps = [];
-    private readonly Deployer _deployer = new(
-        isCalm: seed % 4 == 1, () => [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()]);
+    private readonly Deployer _deployer = new(isCalm: seed % 4 == 1, () => seed % 5 == 4
+        ? [new MachineType<FirstLogbook>(), new MachineType<RaisedLogbook>()]
+        : [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()]);
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(2);
 

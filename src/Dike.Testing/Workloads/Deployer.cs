@@ -64,7 +64,10 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
         for (int left = run.Random.Next(2, 4); left > 0; left--)
         {
             await run.Cluster.Loop.DelayAsync(Poll * run.Random.Next(15)).ConfigureAwait(false);
-            _target = (_target + run.Random.Next(1, _builds.Length)) % _builds.Length;
+            int next = (_target + run.Random.Next(1, _builds.Length)) % _builds.Length;
+
+            // A version that may be active cannot be rolled back.
+            _target = _builds[next].Contract.Version < _builds[_target].Contract.Version ? _target : next;
             VirtualNode[] nodes = [.. run.Cluster.Nodes];
             run.Random.Shuffle(nodes.AsSpan());
             if (run.Random.Next(3) == 0)

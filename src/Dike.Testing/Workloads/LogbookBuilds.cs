@@ -114,3 +114,38 @@ internal sealed partial class MigratedLogbook : IStamped
     [Query]
     public int[] Entries() => [.. _values.Select(entry => (int)entry)];
 }
+
+/// <summary>The version is raised, but the edited handler does not read it.</summary>
+[StateMachine(nameof(Logbook), ClientName = nameof(RaisedLogbook), Version = 2)]
+internal sealed partial class RaisedLogbook : IStamped
+{
+    private readonly List<int> _entries = [];
+    private readonly List<byte> _stamps = [];
+
+    public IEnumerable<int> Stamps => _stamps.Select(stamp => (int)stamp);
+
+    [Command]
+    public int Append(int entry)
+    {
+        _entries.Add(entry);
+        _stamps.Add(4);
+        return (4 * IStamped.Unit) + _entries.Count;
+    }
+
+    [Command]
+    public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
+    {
+        Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
+        context.After(this, TimeSpan.FromMilliseconds(delayMs)).Finish(entry, ticket);
+        return reply;
+    }
+
+    [Command]
+    public void Finish(int entry, Deferred<int> ticket, CommandContext context) => context.Complete(ticket, Append(entry));
+
+    [Query]
+    public int Count() => _entries.Count;
+
+    [Query]
+    public int[] Entries() => [.. _entries];
+}
