@@ -139,8 +139,9 @@ internal static partial class NodeLog
         + "The groups of its shard stand still on this node. If it never returns, kill the process: its next starts search for the slot")]
     public static partial void HandlerHangs(ILogger logger, string node, string machine, string method, string key, Slot slot, int group, string ring, int partition, TimeSpan duration);
 
-    [LoggerMessage(2401, LogLevel.Error, "Node {Node} does not open {Groups} groups of ring {Ring}: its machine '{Machine}' is not registered here (registered: {Known}). Register it and restart the node")]
-    public static partial void UnknownMachine(ILogger logger, string node, string ring, string machine, string known, int groups);
+    [LoggerMessage(2401, LogLevel.Error, "Node {Node} does not open {Groups} groups of ring {Ring}: its machine '{Machine}' is not registered here "
+        + "(registered: {Known}). Register it and restart the node. {Advice}")]
+    public static partial void UnknownMachine(ILogger logger, string node, string ring, string machine, string known, int groups, string advice);
 
     [LoggerMessage(2402, LogLevel.Information, "Node {Node} runs {Groups} groups of ring {Ring} (machine {Machine}, durability {Durability})")]
     public static partial void GroupsOpened(ILogger logger, string node, int groups, string ring, string machine, Durability durability);

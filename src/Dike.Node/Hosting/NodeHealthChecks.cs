@@ -31,7 +31,7 @@ internal sealed class ReadyHealthCheck(HostedNode hosted) : IHealthCheck
         { Monitor.WaitsFor: { } reason } => HealthCheckResult.Unhealthy($"The Dike node does not belong to a cluster yet: {reason.TrimEnd('.')}."),
         { Ready.IsCompletedSuccessfully: true, Completion.IsCompleted: false } => node.Monitor.Replicas?.Outage is { } outage
             ? new HealthCheckResult(outage.IsTotal ? HealthStatus.Unhealthy : HealthStatus.Degraded, outage.Description)
-            : HealthCheckResult.Healthy(),
+            : node.Monitor.RingObstacle is { } obstacle ? HealthCheckResult.Degraded(obstacle) : HealthCheckResult.Healthy(),
         _ => HealthCheckResult.Unhealthy("The Dike node does not belong to a cluster yet: it waits for its seeds, or was refused; its log says which."),
     };
 }

@@ -20,6 +20,9 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
     /// <summary>Null before the node has joined.</summary>
     public ReplicaHealth? Replicas => runtime.Member?.Shard.Health;
 
+    /// <inheritdoc cref="DeclaredRings.Obstacle"/>
+    public string? RingObstacle => runtime.Parts.Rings.Obstacle;
+
     /// <inheritdoc cref="NodeDiagnosis.Exclusion"/>
     public string? Exclusion => runtime.Parts.Diagnosis.Exclusion;
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
+using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Storage;
 using Dike.Wire;
@@ -12,7 +13,7 @@ namespace Dike.Node.Network;
 /// Turns a client's wish for a ring into a command to the directory's group. What this node can refuse by itself (a machine it does not know) is refused
 /// before anything is changed; everything else is decided by the directory, alike on all nodes.
 /// </summary>
-internal sealed class RingRequests(ShardQueue queue, StateMachineCollection machines, LocalNode local)
+internal sealed class RingRequests(ShardQueue queue, StateMachineCollection machines, LocalNode local, LostRings? lost)
 {
     public void Begin(IAnswerSink sink, CreateRing request)
     {
@@ -27,6 +28,20 @@ internal sealed class RingRequests(ShardQueue queue, StateMachineCollection mach
         if (local.Exchanger?.Maps.Current is { } map && map.Layout.ClusterId != local.DurableClusterId)
         {
             sink.Answer(new RingCreated(request.Correlation, CallStatus.NoQuorum, Outcome.NotApplied, "", "The recovered cluster is starting."));
+            return;
+        }
+
+        if (CreateAsync(sink, request) is { IsFaulted: true } failed)
+        {
+            failed.GetAwaiter().GetResult();
+        }
+    }
+
+    private async Task CreateAsync(IAnswerSink sink, CreateRing request)
+    {
+        if (lost is not null && await lost.RefuseAsync(request).ConfigureAwait(false) is { } refusal)
+        {
+            sink.Answer(refusal);
             return;
         }
 

@@ -15,11 +15,18 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan ObstaclePause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ImmutableArray<RingDeclaration> _rings = RingDeclaration.AllOf(machines);
     private volatile bool _wereAllSeen;
     private volatile NodeBuilds? _builds;
+
+    /// <summary>Why a declared ring is not created until an operator acts, or null.</summary>
+    public string? Obstacle { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <summary>The table without regard to what is declared.</summary>
+    public RoutingTable Existing() => routes();
 
     /// <summary>The table for clients. It is marked incomplete while a declared ring is about to be created, which makes calls wait.</summary>
     public RoutingTable Routes()
@@ -28,7 +35,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
 
         // A ring that goes missing later was deleted.
         _wereAllSeen = _wereAllSeen || _rings.All(ring => ring.FindIn(table) is not null);
-        return _wereAllSeen || _rings.All(ring => ring.FindIn(table) is not null || AwaitsDeploy(ring))
+        return _wereAllSeen || Obstacle is not null || _rings.All(ring => ring.FindIn(table) is not null || AwaitsDeploy(ring))
             ? table
             : table with { Version = RoutingTable.Empty.Version };
     }
@@ -58,6 +65,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
                 }
 
                 await CreateAsync(ring, client, parts, cancellationToken).ConfigureAwait(false);
+                Obstacle = null;
             }
         }
     }
@@ -114,6 +122,11 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
             {
                 throw Refusal.Configuration(
                     $"Dike:StateMachines:{ring.Name} does not fit the cluster. {error.RejectionMessage} Correct or remove Partitions and Replicas.");
+            }
+            catch (CommandRejectedException error) when (error.RejectionCode == LostRings.Code)
+            {
+                Obstacle = error.RejectionMessage;
+                await Task.Delay(ObstaclePause, parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
             }
             catch (DikeException error)
             {

@@ -30,7 +30,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
 
     public NodeNotices Read()
     {
-        string?[] findings = [Exclusion, MissingRings()];
+        string?[] findings = [Exclusion, parts.Rings.Obstacle, MissingRings()];
         string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, Seedless, .. Refusals(), .. PostponedRings()];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]);
     }
@@ -41,7 +41,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         string?[] before = [];
         while (true)
         {
-            string?[] now = [Stranded, Seedless, .. PostponedRings()];
+            string?[] now = [Stranded, Seedless, parts.Rings.Obstacle, .. PostponedRings()];
             foreach (string notice in now.Except(before).OfType<string>())
             {
                 ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);

@@ -23,10 +23,12 @@ internal sealed class NodeParts
 
     /// <param name="options">The checked options.</param>
     /// <param name="files">The open data directory.</param>
-    /// <param name="routes">The routing table as of now.</param>
+    /// <param name="rings">Has the routing table as of now.</param>
     /// <param name="onFailed">Told when the disk fails.</param>
-    public NodeParts(DikeNodeOptions options, NodeFiles files, Func<RoutingTable> routes, Action<Exception, bool> onFailed)
+    public NodeParts(DikeNodeOptions options, NodeFiles files, DeclaredRings rings, Action<Exception, bool> onFailed)
     {
+        Func<RoutingTable> routes = rings.Routes;
+        Rings = rings;
         Options = options;
         Files = files;
         Loggers = options.LoggerFactory ?? NullLoggerFactory.Instance;
@@ -61,7 +63,7 @@ internal sealed class NodeParts
             Refuse(missing.Message, missing);
         }
 
-        Router router = NodeComposition.MakeRouter(options, Local, Queue, routes);
+        Router router = NodeComposition.MakeRouter(options, Local, Queue, routes, new LostRings(this, rings.Existing));
         Acceptor = new Acceptor(Local, Boots, Queue, router, Logger, error => onFailed(error, true))
         {
             Gate = new(options, Logger, routes),
@@ -105,6 +107,8 @@ internal sealed class NodeParts
     public ClusterMap? FirstMap { get; set; }
 
     public Func<RoutingTable> Routes { get; }
+
+    public DeclaredRings Rings { get; }
 
     /// <summary>The addresses that an earlier incarnation in this process knew.</summary>
     public string[] Inherited { get; init; } = [];

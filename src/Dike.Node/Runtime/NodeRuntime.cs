@@ -259,7 +259,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
 
     private NodeParts MakeParts()
     {
-        var parts = new NodeParts(_options, _files, _rings.Routes, Fail)
+        var parts = new NodeParts(_options, _files, _rings, Fail)
         {
             OnStalled = reason => StalledReason = reason,
             Inherited = _parts?.Addresses.Candidates(_files.Identity.Name) ?? [],

@@ -186,7 +186,8 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         }
 
         return call.Missing.Times >= TablesToProveMissing && !settings.DeclaredRings.Contains(ring)
-            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(ring, machine, settings.ClusterName, call.RetryId, call.OutcomeIfNotNow))
+            ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(
+                ring, machine, settings.ClusterName, call.RetryId, call.OutcomeIfNotNow, LostRing.Find(machine, routes.Table, links)))
             : new Placement(PlacementKind.WantRoutes);
     }
 

@@ -160,14 +160,14 @@ internal static class Fail
         id,
         outcome);
 
-    public static DikeNotFoundException NoRing(string ring, string machine, string clusterName, CommandId id, Outcome outcome)
+    public static DikeNotFoundException NoRing(string ring, string machine, string clusterName, CommandId id, Outcome outcome, string? obstacle = null)
     {
         string cluster = clusterName.Length > 0 ? $" in the cluster '{clusterName}'" : "";
         string fix = ring == machine
             ? $"Declare it on the nodes with AddStateMachine<{machine}>(machine => machine.Partitions = 16) or the setting "
                 + $"Dike:StateMachines:{machine}:Partitions=16, or create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas)."
             : $"Create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas, \"{ring}\"), or correct DikeCallOptions.Ring.";
-        return new($"There is no ring '{ring}'{cluster}. {Unsent(id, outcome)} {fix}", id, outcome);
+        return new($"There is no ring '{ring}'{cluster}. {Unsent(id, outcome)} {obstacle ?? fix}", id, outcome);
     }
 
     public static DikeUnavailableException RingReplaced(PendingCall call) => new(
@@ -274,6 +274,7 @@ internal static class Fail
             SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
             SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
             _ when endpoints.Length == 0 => "Call from a hosted service, or after the host's StartAsync.",
+            KeyedRequest keyed when call.WaitsForRoutes && LostRing.Find(keyed.Machine, routes.Table, links) is { } obstacle => obstacle,
             _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",
             _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
             _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>

@@ -81,10 +81,10 @@ public sealed class ReplayCheckTests
         await cluster.StartAllAsync();
         Assert.Equal(0, cluster.Logs[0].Count(IsChecked));
         await cluster.Client.OldPurse("k").AddAsync(1);
+        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
         await cluster.AbortNodeAsync(0);
         _build = _ => { };
         await cluster.StartAllAsync();
-        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
         await cluster.Client.Tally("k").AddAsync(1);
 
         await StopAsync(cluster, machines => machines.Add<GreedyPurse>());

@@ -1,6 +1,7 @@
 using Dike.Cli;
 using Dike.Node.Hosting;
 using Dike.Testing.Simulation;
+using Dike.Testing.Tests.Deploys;
 using Dike.Testing.Workloads;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -55,6 +56,35 @@ public sealed class MachineDeployTests : IAsyncDisposable
         await StatusSaysAsync(ExitCode.Done, "All nodes");
         await DeployAsync(hasLogbook: false, 0, 1);
         Assert.Single((await _nodes.Client.Admin.GetRoutingTableAsync(Token)).Rings);
+    }
+
+    [Fact]
+    public async Task RenamedMachine_IsNamedToCallersAndOperators_UntilTheOldRingIsDeleted()
+    {
+        const string Advice = "[StateMachine(\"Logbook\")]. To delete the ring, run 'dike rings delete Logbook'";
+        await StartAsync(hasLogbook: true);
+        await _nodes.Client.Logbook("k").AppendAsync(7, Token);
+        _nodes.Configure = options =>
+        {
+            options.Client.Timeout = TimeSpan.FromSeconds(2);
+            options.StateMachines.Add<Pouch>(machine => machine.Partitions = 1);
+        };
+        for (int node = 0; node < 3; node++)
+        {
+            await _nodes.StopAsync(node);
+            await _nodes.StartAsync(node);
+            await StatusSaysAsync(ExitCode.Failed, Advice);
+        }
+
+        await StatusSaysAsync(ExitCode.Failed, "'Pouch' gets no ring");
+        DikeException error = await Assert.ThrowsAnyAsync<DikeException>(() => _nodes.Client.Pouch("k").PayAsync(1, Token));
+        Assert.Equal(Outcome.NotApplied, error.Outcome);
+        Assert.Contains(Advice, error.Message, StringComparison.Ordinal);
+        Assert.Contains(Advice, ReadyHealthCheck.Judge(_nodes.NodeOf(0)).Description, StringComparison.Ordinal);
+
+        await _nodes.Client.Admin.Cluster.DeleteRingAsync("Logbook", force: true, Token);
+        await StatusSaysAsync(ExitCode.Done, "All nodes");
+        Assert.Equal(2, await _nodes.Client.Pouch("k").PayAsync(1, Token));
     }
 
     public async ValueTask DisposeAsync()

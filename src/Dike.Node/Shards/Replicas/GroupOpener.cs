@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
@@ -160,7 +161,9 @@ internal sealed class GroupOpener
     {
         string reason = DroppedMachine.Problem(ring.Name, ring.Machine, isEmpty);
         Array.ForEach(groups, group => _notOpened[group.Value] = reason);
-        NodeLog.UnknownMachine(_setup.Logger, _setup.Identity.Name, ring.Name, ring.Machine, string.Join(", ", _setup.Machines.Names), groups.Length);
+        string known = string.Join(", ", _setup.Machines.Names);
+        string advice = $"{LostRing.HowToKeep(ring.Machine)} {LostRing.HowToDelete(ring.Name)}";
+        NodeLog.UnknownMachine(_setup.Logger, _setup.Identity.Name, ring.Name, ring.Machine, known, groups.Length, advice);
     }
 
     /// <summary>Makes the group, or says why it cannot be: then it is not here, and the others go on without this replica.</summary>

@@ -1,3 +1,4 @@
+using Dike.Client;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Storage;
@@ -21,10 +22,9 @@ internal static class DroppedMachine
     public static string Problem(string ring, string machine, bool isEmpty) => isEmpty
         ? $"Its machine '{machine}' {Unregistered}. {HowToDelete(ring)}{EmptyMark}"
         : $"Its machine '{machine}' {Unregistered}, and ring '{ring}' has data, which is kept. Start a build that has the machine. "
-            + HowToDelete(ring);
+            + $"{LostRing.HowToKeep(machine)} {HowToDelete(ring)}";
 
-    public static string HowToDelete(string ring) =>
-        $"To delete the ring, run 'dike rings delete {ring}', with --force if a partition has no leader.";
+    public static string HowToDelete(string ring) => LostRing.HowToDelete(ring);
 
     /// <summary>Whether a replica has neither records in its snapshot nor commands after it. What cannot be read counts as data.</summary>
     public static bool IsEmpty(ShardSetup setup, GroupId group)

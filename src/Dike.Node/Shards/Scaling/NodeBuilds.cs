@@ -19,6 +19,9 @@ internal sealed class NodeBuilds
     public string[] Lacking(string machine) =>
         [.. _builds.Where(one => one.Build is { } build && build.Find(machine) is null).Select(one => one.Node)];
 
+    public bool HasBoth(string machine, string other) =>
+        _builds.Any(one => one.Build?.Find(machine) is not null && one.Build.Find(other) is not null);
+
     public void Update(NodeControl control, bool isTick)
     {
         _builds =
