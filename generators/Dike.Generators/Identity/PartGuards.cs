@@ -24,7 +24,8 @@ internal sealed class PartGuards(MachineShape machine, SourcePieces sources, Lib
         [
             .. parts.SelectMany(part => code.Reads[part.Name]).Where(read => VersionReads.NewestOf(read) >= machine.Version)
                 .SelectMany(read => StatementOf(read).DescendantsAndSelf()).Select(SetOrCalled).OfType<ISymbol>().Where(MayBeAdded)
-                .SelectMany(member => member.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax()).Distinct(),
+                .SelectMany(member => member.DeclaringSyntaxReferences).Select(reference => reference.GetSyntax()).Distinct()
+                .Where(node => node is PropertyDeclarationSyntax or MethodDeclarationSyntax or ParameterSyntax or VariableDeclaratorSyntax),
         ];
         IEnumerable<SyntaxNode[]> guesses = members.Length > MaxCombinedMembers
             ? [members]
