@@ -5,10 +5,14 @@ namespace Dike.Testing.Virtual;
 /// <summary>Passes the nodes' log on, and keeps the first event that shows a broken node or replica.</summary>
 internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : ILoggerFactory
 {
+    private const int Stalled = 2413;
     private const int MembersDisagree = 2414;
     private const int RestoredCopyDiffers = 2415;
 
     public (string Text, Exception? Error)? First { get; set; }
+
+    /// <summary>Whether a replica may lack its group's version.</summary>
+    public bool AllowsStalls { get; set; }
 
     public Action<string>? Trace => trace;
 
@@ -31,7 +35,7 @@ internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : 
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (logLevel == LogLevel.Critical || eventId.Id is MembersDisagree or RestoredCopyDiffers)
+            if ((logLevel == LogLevel.Critical && !(eventId.Id == Stalled && problems.AllowsStalls)) || eventId.Id is MembersDisagree or RestoredCopyDiffers)
             {
                 problems.First ??= ($"{formatter(state, exception)}. {exception?.Message}".TrimEnd(), exception);
             }

@@ -326,6 +326,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
 
+    public void AllowStalls() => _problems.AllowsStalls = true;
+
     public void ThrowIfBroken()
     {
         if (Agreement.Failure is { } failure)

@@ -98,6 +98,12 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
             else if (Refusals(run).FirstOrDefault() is ({ } stuck, int needed))
             {
                 run.Require(!isCalm, $"A clean deploy needs the previous build.{run.Cluster.Describe()}");
+                if (_builds[needed].Contract.Version < _builds[_target].Contract.Version)
+                {
+                    // Other partitions may have activated the new version. They wait while this one is rescued.
+                    run.Cluster.AllowStalls();
+                }
+
                 await DeployAsync(run, "rescue", needed, stuck).ConfigureAwait(false);
             }
             else
