@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
-using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Storage;
 using Dike.Wire;
@@ -13,7 +12,8 @@ namespace Dike.Node.Network;
 /// Turns a client's wish for a ring into a command to the directory's group. What this node can refuse by itself (a machine it does not know) is refused
 /// before anything is changed; everything else is decided by the directory, alike on all nodes.
 /// </summary>
-internal sealed class RingRequests(ShardQueue queue, StateMachineCollection machines, LocalNode local, LostRings? lost)
+internal sealed class RingRequests(
+    ShardQueue queue, StateMachineCollection machines, LocalNode local, Func<CreateRing, Task<RingCreated?>>? refuse)
 {
     public void Begin(IAnswerSink sink, CreateRing request)
     {
@@ -39,7 +39,7 @@ internal sealed class RingRequests(ShardQueue queue, StateMachineCollection mach
 
     private async Task CreateAsync(IAnswerSink sink, CreateRing request)
     {
-        if (lost is not null && await lost.RefuseAsync(request).ConfigureAwait(false) is { } refusal)
+        if (refuse is not null && await refuse(request).ConfigureAwait(false) is { } refusal)
         {
             sink.Answer(refusal);
             return;

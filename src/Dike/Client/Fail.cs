@@ -160,7 +160,8 @@ internal static class Fail
         id,
         outcome);
 
-    public static DikeNotFoundException NoRing(string ring, string machine, string clusterName, CommandId id, Outcome outcome, string? obstacle = null)
+    public static DikeNotFoundException NoRing(
+        string ring, string machine, string clusterName, CommandId id, Outcome outcome, string? obstacle = null)
     {
         string cluster = clusterName.Length > 0 ? $" in the cluster '{clusterName}'" : "";
         string fix = ring == machine

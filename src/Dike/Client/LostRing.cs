@@ -15,8 +15,10 @@ internal static class LostRing
     /// <summary>For a call that finds no ring: what holds its creation up, as far as the builds of the connected nodes show. Or null.</summary>
     public static string? Find(string machine, RoutingTable table, LinkTable links)
     {
-        BuildContracts[] builds = [.. links.Ready.Select(link => link.Contracts).OfType<BuildContracts>().Where(one => one.Find(machine) is not null)];
+        BuildContracts[] builds =
+            [.. links.Ready.Select(link => link.Contracts).OfType<BuildContracts>().Where(one => one.Find(machine) is not null)];
         bool isNew = builds.Length > 0 && table.Rings.All(ring => ring.Machine != machine);
-        return table.Rings.FirstOrDefault(ring => isNew && builds.All(one => one.Find(ring.Machine) is null)) is { } lost ? Blocks(lost, machine) : null;
+        RingRoute? lost = table.Rings.FirstOrDefault(ring => builds.All(one => one.Find(ring.Machine) is null));
+        return isNew && lost is not null ? Blocks(lost, machine) : null;
     }
 }
