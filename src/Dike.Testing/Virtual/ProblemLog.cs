@@ -35,7 +35,8 @@ internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : 
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if ((logLevel == LogLevel.Critical && !(eventId.Id == Stalled && problems.AllowsStalls)) || eventId.Id is MembersDisagree or RestoredCopyDiffers)
+            bool isAllowed = eventId.Id == Stalled && problems.AllowsStalls;
+            if ((logLevel == LogLevel.Critical && !isAllowed) || eventId.Id is MembersDisagree or RestoredCopyDiffers)
             {
                 problems.First ??= ($"{formatter(state, exception)}. {exception?.Message}".TrimEnd(), exception);
             }

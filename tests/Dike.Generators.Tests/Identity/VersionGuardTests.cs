@@ -25,7 +25,7 @@ public sealed class VersionGuardTests : IDisposable
     [InlineData("[Command] public void Pay(CommandContext c) => _n += «1¦c.Partition»;", "command Pay")]
     [InlineData("[Command] public void Pay(«¦CommandContext c») => _n += «1¦c.Version >= 2 ? 2 : 1»;", "")]
     [InlineData("[Command] public void Pay(CommandContext c) => _n += «1¦Fee(c)»; «¦static int Fee(CommandContext c) => c.Version;»", "")]
-    [InlineData("«¦int _m;» [Command] public void Pay(CommandContext c) { «¦if (c.Version > 1) _m = Fee();» } «¦static int Fee() => 2;»", "")]
+    [InlineData("«¦int _m;» [Command] public void Pay(CommandContext c) { «¦if (c.Version > 1) _m = F();» } «¦static int F() => 2;»", "")]
     [InlineData("[Command] public void Pay(CommandContext c) { var t = (A: 1, B: 2); «¦if (c.Version > 1) t.A = new { X = 1 }.X;» }", "")]
     [InlineData("[Command] public void Pay(CommandContext c) => c.After(this, TimeSpan.Zero).Set(«1¦c.Version»);", "")]
     [InlineData("[Command] public void Pay(CommandContext c) => _n += «1¦c.Version»; [Command] public void Tip() => _n += «1¦2»;", "command Tip")]
