@@ -4,12 +4,17 @@ using static Dike.Generators.Emitting.GeneratedNames;
 
 namespace Dike.Generators.Emitting;
 
-/// <summary>Reads sets and dictionaries. A key that is null or comes twice is malformed: no writer produces it.</summary>
+/// <summary>Reads sets and dictionaries. A null key is malformed. Two equal keys were written by a build that compared them differently.</summary>
 internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICollectionReader
 {
     private const string Frozen = "global::System.Collections.Frozen";
 
     public void Emit(CodeWriter read) => EmitFilling(read, index => emitter.ReadPart(codec, index));
+
+    /// <summary>Wraps a statement that reads a member, so that the refusal of two equal keys names it. Codecs know only types.</summary>
+    public static string Naming(string member, string statement) => new CodeWriter().Open("try").Line(statement).Close()
+        .Open($"catch ({Malformed} error) when (global::Dike.StateCollections.IsCollision(error))")
+        .Line($"throw global::Dike.StateCollections.CollisionIn({Text(member.TrimStart('@'))}, error);").Close().ToBody();
 
     /// <summary>Emits the same in two steps, for a collection whose comparer is known or works only later: the entries as they come, and a collection of them with the comparer of another.</summary>
     public void EmitInTwoSteps(string hasLength)
@@ -74,8 +79,14 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
             return;
         }
 
-        string isNull = (key.IsReference || key.Form == TypeForm.Nullable) && !isSet ? "key is null || " : "";
-        read.Open($"if ({isNull}{(isSet ? "!items.Add(key)" : "items.ContainsKey(key)")})").Line($"throw {DuplicateError()};").Close();
+        if ((key.IsReference || key.Form == TypeForm.Nullable) && !isSet)
+        {
+            read.Open("if (key is null)").Line($"throw {emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})")};").Close().Line();
+        }
+
+        string comparer = CollectionForms.IsImmutableKeyed(codec.Form) ? "items.KeyComparer" : "items.Comparer";
+        string collision = $"Collision<{key.Type}>({Text(codec.ContractType)}, key, {(isSet ? "items" : "items.Keys")}, {comparer})";
+        read.Open($"if ({(isSet ? "!items.Add(key)" : "items.ContainsKey(key)")})").Line($"throw global::Dike.StateCollections.{collision};").Close();
         if (!isSet)
         {
             read.Line().Line($"items.Add(key, {partOfEntry(1)});");
@@ -96,10 +107,6 @@ internal sealed class KeyedReader(CodecModel codec, CodecEmitter emitter) : ICol
             _ => codec.Conversion.Length == 0 ? "return items;" : $"return {codec.Conversion}(items);",
         });
     }
-
-    private string DuplicateError() => codec.IsStateCollection && CollectionForms.IsSorted(codec.Form)
-        ? $"global::Dike.StateCollections.Collision({Text(codec.ContractType)})"
-        : emitter.Shared(codec, $"Malformed({Text(codec.ContractType)})");
 
     private string Make(CodecModel key)
     {

@@ -186,7 +186,9 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
             // What a constructor of another assembly makes of a default is not known here. Where old data lack the member that counts, as when their commands run again.
             string ifGiven = part is { IsAppended: true, Correction: not null } && codec.ConstructorParts.Contains(index) ? $"if (count > {Number(index)}) " : "";
             string ifChanged = part.Correction is null ? "" : $"if (!{emitter.Shared(codec, $"HaveSameBits(value.{part.Member}, {locals[index]})")}) ";
-            read.Line($"{ifGiven}{ifChanged}{field} = {(IsFilledLater(part) ? $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})" : locals[index])};");
+            string filled = $"{IfAbsent(codec, index)}{emitter.MethodOfPart(codec, index, "Fill")}({locals[index]}, {field})";
+            string statement = $"{ifGiven}{ifChanged}{field} = {(IsFilledLater(part) ? filled : locals[index])};";
+            read.Line(IsFilledLater(part) ? KeyedReader.Naming($"{codec.ContractType}.{part.Member.TrimStart('@')}", statement) : statement);
         }
 
         read.Line("return value;");

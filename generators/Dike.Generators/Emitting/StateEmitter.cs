@@ -123,7 +123,8 @@ internal static class StateEmitter
         {
             CodecModel codec = codecs[snapshot.Codec];
             string value = RequireSnapshot(machine, snapshot, $"{ClassOf(codec, machine)}.Read{codec.Name}(ref reader{(codec.IsRecursive ? ", 0" : "")})");
-            writer.Line($"(({InterfaceOf(codec)})machine).Import({value});");
+            string import = $"(({InterfaceOf(codec)})machine).Import({value});";
+            writer.Line(HoldsKeys(codec, codecs, []) ? KeyedReader.Naming("Export()", import) : import);
         }
 
         writer.Line("machine.OnRestored();").Close().Line();
@@ -145,12 +146,14 @@ internal static class StateEmitter
                 }
 
                 writer.Line($"var entries{number} = {(member.IsAppended ? $"!has{number} ? null : " : "")}{owner}.ReadEntriesOf{codec.Name}(ref reader{depth});");
-                last.Add((member.Ranking, $"{(member.IsAppended ? $"if (has{number}) " : "")}{Target(member)} = {owner}.Refill{codec.Name}(entries{number}, {value});"));
+                string refill = $"{Target(member)} = {owner}.Refill{codec.Name}(entries{number}, {value});";
+                last.Add((member.Ranking, KeyedReader.Naming(member.Name, (member.IsAppended ? $"if (has{number}) " : "") + refill)));
                 continue;
             }
 
             string read = CollectionForms.IsRestorable(codec.Form) ? $"{owner}.Restore{codec.Name}(ref reader, {value}{depth})" : $"{owner}.Read{codec.Name}(ref reader{depth})";
-            writer.Line($"{(member.IsAppended ? "if (reader.Remaining > 0) " : "")}{Target(member)} = {read};");
+            string statement = $"{(member.IsAppended ? "if (reader.Remaining > 0) " : "")}{Target(member)} = {read};";
+            writer.Line(HoldsKeys(codec, codecs, []) ? KeyedReader.Naming(member.Name, statement) : statement);
         }
 
         foreach ((_, string line) in last.OrderBy(one => one.Ranking))
@@ -158,6 +161,10 @@ internal static class StateEmitter
             writer.Line(line);
         }
     }
+
+    private static bool HoldsKeys(CodecModel codec, Dictionary<string, CodecModel> codecs, HashSet<string> seen) =>
+        CollectionForms.IsSet(codec.Form) || CollectionForms.IsDictionary(codec.Form)
+        || codec.Parts.Concat(codec.Subclasses).Any(part => seen.Add(part.Codec) && HoldsKeys(codecs[part.Codec], codecs, seen));
 
     private static void EmitVisit(CodeWriter writer, MachineModel machine, string self, Dictionary<string, CodecModel> codecs)
     {

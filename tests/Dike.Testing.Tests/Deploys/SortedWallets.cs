@@ -38,3 +38,20 @@ internal sealed partial class RoundingWallet
     [Query]
     public long Spent() => _amounts.Sum();
 }
+
+[StateMachine("Wallet")]
+internal sealed partial class MergingWallet
+{
+    [RenamedFrom("_amounts")]
+    private readonly StateSortedSet<int> _tens = new(Comparer<int>.Create((one, other) => (one / 10).CompareTo(other / 10)));
+    private int _spent;
+
+    [Command]
+    public long Pay(int amount) => _spent += _tens.Add(amount) ? amount : 0;
+
+    [Query]
+    public long Spent() => _tens.Sum();
+
+    [Migrate(nameof(_tens))]
+    private static SortedSet<int> KeepLowest(SortedSet<int> old) => [.. old.DistinctBy(amount => amount / 10)];
+}
