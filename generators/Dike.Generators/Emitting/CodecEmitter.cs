@@ -25,7 +25,9 @@ internal sealed class CodecEmitter
     public static void EmitShared(CodeWriter writer, MachineModel machine, int callersAt)
     {
         var body = new CodeWriter();
-        new CodecEmitter(body, machine).EmitAll(machine.Codecs.Where(codec => !codec.IsPrivate));
+        var emitter = new CodecEmitter(body, machine);
+        emitter.EmitAll(machine.Codecs.Where(codec => !codec.IsPrivate));
+        new ArgumentCheckEmitter(machine, emitter).Emit();
         writer.Line(MarksOf(machine)).Open($"file static class {machine.Client.LocalName}Codec");
         writer.Line(body.ToBody()).Line();
         MigrationEmitter.Emit(writer, new MigrationEmitter(machine).SharedSteps);

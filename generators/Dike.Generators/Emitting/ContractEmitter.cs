@@ -20,7 +20,8 @@ internal static class ContractEmitter
             writer.Part($"    {Number(handler.Tag)}, {Text(handler.WireName)}, {query}, ");
             writer.Part($"(global::Dike.Consistency){Number(handler.Consistency)}, {Text(handler.Signature)})");
             writer.Line(handler.Effect is not null || handler.IsEvent ? " { IsInternal = true, IsEffect = true };"
-                : handler.IsInternal ? " { IsInternal = true };" : ";");
+                : handler.IsInternal ? " { IsInternal = true };"
+                : ArgumentCheckEmitter.MethodOf(handler) is { } check ? $" {{ FindFault = {machine.CodecClass}.{check} }};" : ";");
         }
 
         writer.Line();

@@ -18,6 +18,9 @@ internal sealed record ParameterModel(string Name, string Type, string Codec, bo
 
     public bool IsParams { get; init; }
 
+    /// <summary>The name of its <see cref="ArgumentCheckModel"/>; null if a client has nothing to check.</summary>
+    public string? Check { get; init; }
+
     /// <summary>The context is made on the node and does not travel.</summary>
     public bool IsContext => Codec.Length == 0;
 }

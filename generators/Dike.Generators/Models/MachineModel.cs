@@ -140,6 +140,8 @@ internal sealed record MachineModel(
     /// <summary>Whether it declares events, and no other extension method has the name of their feed.</summary>
     public bool HasFeed { get; init; }
 
+    public EquatableArray<ArgumentCheckModel> ArgumentChecks { get; init; }
+
     public MigrationModel Migration { get; init; } = MigrationModel.None;
 
     /// <inheritdoc cref="ClientModel.Name"/>

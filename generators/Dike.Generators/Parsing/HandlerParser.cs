@@ -6,9 +6,12 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Dike.Generators.Parsing;
 
 /// <summary>Turns handler shapes into models. A faulty handler becomes a stub, so that its callers compile; for a type that cannot stand there it has one that takes anything.</summary>
-internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, Compilation compilation)
+internal sealed class HandlerParser(CodecBook codecs, ArgumentChecks checks, INamedTypeSymbol machine, Compilation compilation)
 {
     private readonly Dictionary<ITypeSymbol, string> _spelled = new(SymbolEqualityComparer.IncludeNullability);
+
+    /// <summary>What a strict client checks in the arguments of the handlers parsed so far.</summary>
+    public EquatableArray<ArgumentCheckModel> Checks => checks.Models;
 
     /// <summary>Adds the types of the valid handlers' arguments and results, and of the events.</summary>
     public void AddCodecs(IEnumerable<HandlerShape> handlers, IEnumerable<EventShape> events)
@@ -111,7 +114,7 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             handler.Result is null ? "" : valid ? Spell(NullableIf(handler.Result, MayReturnNull(method))) : StubResultOf(handler.Result),
             handler.Result is null || !valid ? "" : codecs.NameOf(handler.Result),
             valid ? SignatureOf(handler) : "",
-            new(method.Parameters.Select(parameter => ToModel(parameter, valid))),
+            new(method.Parameters.Select(parameter => ToModel(parameter, valid) with { Check = CheckOf(parameter, handler) })),
             new(Documentation.Of(method, $"{kind} <c>{wireName}</c>.", omitted)),
             Obsolescence.CaveatsOf(handler),
             ArityOf(method) == 0 ? GenericsModel.None : TypeNames.Declare(method.TypeParameters),
@@ -124,6 +127,9 @@ internal sealed class HandlerParser(CodecBook codecs, INamedTypeSymbol machine, 
             Effect = handler.IsEffect ? EffectOf(handler) : null,
         };
     }
+
+    private string? CheckOf(IParameterSymbol parameter, HandlerShape handler) =>
+        handler is { Problem: HandlerProblem.None, IsInternal: false } && !HandlerShape.IsContext(parameter) ? checks.Add(parameter.Type) : null;
 
     private static bool IsLocal(HandlerShape handler) => handler.IsInternal
         && (handler.IsEffect || handler.Method.DeclaredAccessibility == Accessibility.Private || !handler.ClientTypes.All(MachineParser.IsPublic));

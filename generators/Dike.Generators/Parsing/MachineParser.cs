@@ -15,12 +15,11 @@ internal static class MachineParser
         cancellationToken.ThrowIfCancellationRequested();
 
         var book = new CodecBook(machine.Types, compilation);
-        var handlerParser = new HandlerParser(book, type, compilation);
+        var handlerParser = new HandlerParser(book, new ArgumentChecks(book, machine.Types), type, compilation);
         handlerParser.AddCodecs(machine.Handlers, machine.ValidEvents);
         bool valid = machine.Problem == MachineProblem.None;
         StateMember[] state = valid ? [.. machine.State] : [];
         UndoKind undo = valid ? UndoKinds.Of(machine, compilation) : UndoKind.Export;
-        bool isTried = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine);
         StateMember[] ranked = valid ? Rankings.Of(machine) : [];
         AddState(book, state, ranked, undo);
         SnapshotShape? snapshot = valid ? machine.Snapshots.FirstOrDefault() : null;
@@ -57,13 +56,14 @@ internal static class MachineParser
             CanBeNamed(type, compilation),
             valid)
         {
+            ArgumentChecks = handlerParser.Checks,
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
             HasStateCollections = machine.HasStateCollections,
             HasFeed = !machine.Events.IsEmpty,
             Migration = migrations?.ToModel(book) ?? MigrationModel.None,
-            NeedsTrialImport = isTried,
+            NeedsTrialImport = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine),
             ExportMayVary = valid && TrialImports.MayVary(machine),
         };
 

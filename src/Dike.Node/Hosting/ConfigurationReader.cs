@@ -71,6 +71,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["Timeout"] = Time(value => client.Timeout = value),
         ["MaxInFlight"] = Number(value => client.MaxInFlight = value),
         ["MaxWatches"] = Number(value => client.MaxWatches = value),
+        ["StrictArguments"] = Switch(value => client.StrictArguments = value),
     });
 
     private void ReadLimits(IConfigurationSection section, LimitOptions limits) => ReadSettings(section, new()

@@ -13,4 +13,7 @@ public sealed class NodeClientOptions
 
     /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxWatches { get; set; } = WatchLimit.Default;
+
+    /// <inheritdoc cref="DikeClientOptions.StrictArguments"/>
+    public bool StrictArguments { get; set; }
 }

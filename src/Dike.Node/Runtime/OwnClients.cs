@@ -26,6 +26,7 @@ internal static class OwnClients
         {
             ClusterId = clusterId,
             MaxWatches = options.Client.MaxWatches,
+            StrictArguments = options.Client.StrictArguments,
             WaitsLong = waitsLong,
             Tls = () => options.Certificates,
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],

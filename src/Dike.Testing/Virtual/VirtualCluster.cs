@@ -150,6 +150,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             Settings.Cluster.Name)
         {
             MaxWatches = Settings.Client.MaxWatches,
+            StrictArguments = Settings.Client.StrictArguments,
         };
         return new ClientShell(settings, _problems.CreateLogger<DikeClient>(), process) { OnCall = onCall };
     }

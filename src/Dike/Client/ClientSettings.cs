@@ -14,6 +14,8 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 
     public int MaxWatches { get; init; } = WatchLimit.Default;
 
+    public bool StrictArguments { get; init; }
+
     /// <summary>The only cluster to talk to; empty as long as it is not known, and then the first node that answers decides.</summary>
     public Func<Guid> ClusterId { get; init; } = static () => Guid.Empty;
 
@@ -47,6 +49,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
         {
             MaxWatches = options.MaxWatches,
+            StrictArguments = options.StrictArguments,
             Tls = () => tls,
             OwnedTls = tls,
             Token = options.Token,

@@ -70,13 +70,20 @@ internal sealed class KeyChannel : ICallChannel
 
     public bool SkipsRejectedKeys => _options?.SkipRejectedKeys == true;
 
-    /// <exception cref="ArgumentException">A codec refuses a value.</exception>
-    public static ReadOnlyMemory<byte> EncodeArguments<TArguments>(
+    /// <exception cref="ArgumentException">A codec refuses a value, or the client is strict and does.</exception>
+    public ReadOnlyMemory<byte> EncodeArguments<TArguments>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
     {
         try
         {
-            return EncodedArguments.OfCall(arguments, encode, hasPackables);
+            // Encoding comes first, because it refuses the cycles that the check would follow.
+            ReadOnlyMemory<byte> encoded = EncodedArguments.OfCall(arguments, encode, hasPackables);
+            if (_shell.Settings.StrictArguments && method.FindFault?.Invoke(arguments) is { } fault)
+            {
+                throw new MemoryPackSerializationException(fault);
+            }
+
+            return encoded;
         }
         catch (MemoryPackSerializationException e)
         {

@@ -112,7 +112,8 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         return result.Error is null;
     }
 
-    private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) => channel.RequestOf(method, KeyChannel.EncodeArguments(method, arguments, encode));
+    private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) =>
+        channel.RequestOf(method, channel.EncodeArguments(method, arguments, encode));
 
     private KeyedRequest ListingRequest() => channel.RequestOf(Listing, default) with { Schema = null };
 

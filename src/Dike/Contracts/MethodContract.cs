@@ -16,4 +16,8 @@ public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consist
 
     /// <summary>Whether it is an effect or a type of event. Contracts list one as a command, but no dispatch table has it.</summary>
     public bool IsEffect { get; init; }
+
+    /// <summary>Says what <see cref="DikeClientOptions.StrictArguments"/> refuses in the arguments of a call, or returns null.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Func<object?, string?>? FindFault { get; init; }
 }

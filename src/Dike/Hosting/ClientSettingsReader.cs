@@ -57,6 +57,7 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         ["Timeout"] = Time(value => options.Timeout = value),
         ["MaxInFlight"] = Number(value => options.MaxInFlight = value),
         ["MaxWatches"] = Number(value => options.MaxWatches = value),
+        ["StrictArguments"] = Switch(value => options.StrictArguments = value),
         ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),
         ["Token"] = Text(value => options.Token = value),
         ["Tls"] = tls => ReadSettings(tls, TlsSettings(options.Tls)),

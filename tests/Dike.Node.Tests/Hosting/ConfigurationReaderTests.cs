@@ -10,6 +10,9 @@ namespace Dike.Node.Tests.Hosting;
 public sealed class ConfigurationReaderTests
 {
     [Fact]
+    public void StrictArguments_IsReadForTheNodesClient() => Assert.True(Read("Client:StrictArguments=true").Client.StrictArguments);
+
+    [Fact]
     public async Task Read_SeedsInOneValue_ThreeNodesFormOneCluster()
     {
         using var directory = new TemporaryDirectory();

@@ -33,7 +33,9 @@ public sealed class CounterTests
     [Fact]
     public async Task Api_AddsAndRejects()
     {
-        await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 3);
+        // The test cluster does not read appsettings.json.
+        await using var cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions().AddStateMachine<Counter>().Configure(node => node.Client.StrictArguments = true));
         await using var app = new WebApplicationFactory<Program>()
             .WithWebHostBuilder(host => host.ConfigureTestServices(services => services.UseDikeTestCluster(cluster)));
         using HttpClient http = app.CreateClient();
