@@ -23,7 +23,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
-        DIKE0079_EntryIsShared.Descriptor,
+        DIKE0079_EntryIsShared.Descriptor, DIKE0084_ConstantIsStored.Descriptor,
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
         DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
         DIKE0065_ViewIsStored.Descriptor, DIKE0066_HashCodeIsStored.Descriptor, DIKE0067_ExportLosesOrder.Descriptor,
@@ -97,6 +97,8 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         }
 
         IEnumerable<Diagnostic> ofData = checking.Data[file].SelectMany(type => DIKE0065_ViewIsStored.Check(type, engine).Concat(DIKE0066_HashCodeIsStored.Check(type, engine))).Where(fault => fault.Location.SourceTree == file).Distinct();
+        ofData = ofData.Concat(checking.Data[file].SelectMany(type => SetsBehindLists.Check(type, engine))
+            .Where(set => set.Location.SourceTree == file));
         AnalyzerConfigOptionsProvider settings = context.Options.AnalyzerConfigOptionsProvider;
         IEnumerable<Diagnostic> ofConverters = engine.Types.ConvertingMethods.Where(method => method.Locations[0].SourceTree == file)
             .SelectMany(method => Check(method, new RootCheck(engine, method, new CheckOptions(settings.GetOptions(file))), new(() => false)));
@@ -124,7 +126,9 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         var uses = new MemberUses(engine, machine);
         return ofRoots.Concat(file == marked ? OfTypeArguments(machine, engine, options).Concat(OfOtherProjects(machine, file, engine, options)) : []).Concat(DIKE0015_StateLeftOut.Check(machine, uses, engine.Compilation)
             .Concat(engine.Projects.All.Count > 1 || engine.Libraries.HasAnyFacts ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : [])
+            .Concat(engine.Projects.All.Count > 1 ? SetsBehindLists.OfOtherProjects(shape.Value!, engine) : [])
             .Concat(DIKE0079_EntryIsShared.Check(shape.Value!, uses, engine))
+            .Concat(DIKE0084_ConstantIsStored.Check(shape.Value!, engine, options))
             .Concat(DIKE0018_UnreplicatedState.Check(shape.Value!, uses, engine)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));
     }

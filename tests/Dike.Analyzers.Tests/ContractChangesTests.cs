@@ -29,7 +29,7 @@ public sealed class ContractChangesTests
     [InlineData("class renamed, wire name kept", "same", "[StateMachine] public sealed partial class Account", "[StateMachine(\"Account\")] public sealed partial class Ledger", null)]
     [InlineData("handler renamed, wire name kept", "same", "[Command] public void Close", "[Command(\"Close\")] public void End", null)]
     [InlineData("members reordered in the source", "same", "private long balance; private int spare;", "private int spare; private long balance;", null)]
-    [InlineData("one kind of list, set or dictionary becomes another", "same", "List<Item> items", "IReadOnlyList<Item> items", null)]
+    [InlineData("one kind of list, set or dictionary becomes another", "same", "readonly List<Item> items", "IReadOnlyList<Item> items", null)]
     [InlineData("context taken, or a value wrapped in `Reply`", "same", "long Deposit(long amount)", "Reply<long> Deposit(CommandContext context, long amount)", null)]
     [InlineData("parameter renamed", "compatible", "int source", "int origin", "parameter origin of Move is renamed from source")]
     [InlineData("type renamed or moved", "compatible", "Item", "Article", "type {Article} is renamed from {Item}")]

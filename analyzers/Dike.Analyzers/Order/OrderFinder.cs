@@ -46,6 +46,12 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             return OfCollection(operation, row, order);
         }
 
+        // Only a warning, because earlier releases compiled such code.
+        if (SequenceTypes.PromisesNoOrder(declared) && HiddenHashes.Behind(operation, engine) is { } hidden)
+        {
+            return OfCollection(operation, hidden with { Verdict = Verdict.Warning }, Condition.ByProcess);
+        }
+
         // A restore keeps the layout of a stored heap, but rebuilds a transient one in another order.
         if (operation.Parent.Symbol()?.Name == "UnorderedItems" && operation.Symbol()?.IsTransient() == true
             && engine.Catalogue.OfType(type) is { } heap)

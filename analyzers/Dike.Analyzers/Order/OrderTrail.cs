@@ -17,7 +17,7 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 {
     private const int MaxVariables = 64;
 
-    private static readonly HashSet<string> StillUnordered =
+    public static readonly HashSet<string> StillUnordered =
     [
         "Where", "Select", "SelectMany", "Cast", "OfType", "Distinct", "DistinctBy", "Concat", "Union", "UnionBy", "Except", "ExceptBy", "Intersect", "IntersectBy", "Append", "Prepend",
         "DefaultIfEmpty", "AsEnumerable", "Reverse", "GroupBy", "CountBy", "AggregateBy", "Join", "LeftJoin", "RightJoin", "GroupJoin", "ToList", "ToArray",

@@ -173,7 +173,14 @@ internal static class SameObjects
 
     /// <summary>An immutable array is equal to itself alone, and so is a record that holds one, or an object without an <c>Equals</c>.</summary>
     private static bool IsEqualByParts(ITypeSymbol? type, int depth = RecordDepth) =>
-        IsImmutableArray(type) || PartsCompared(type, depth).Any(part => MayBeSharedIfEmpty(part) || IsEqualByIdentity(part, depth - 1));
+        IsImmutableArray(type) || HoldsDocument(type, depth)
+        || PartsCompared(type, depth).Any(part => MayBeSharedIfEmpty(part) || IsEqualByIdentity(part, depth - 1));
+
+    /// <summary>A <c>JsonElement</c> is equal by its document, and so are the tuples, nullables and plain structs that hold one.</summary>
+    private static bool HoldsDocument(ITypeSymbol? type, int depth) => type.Is("System.Text.Json.JsonElement")
+        || (depth > 0 && type is INamedTypeSymbol { IsValueType: true } value && ComparesAllFields(value)
+            && (value.IsOfFramework() ? value.TypeArguments : value.GetMembers().Select(StateTypes.StoredIn))
+                .Any(part => HoldsDocument(part, depth - 1)));
 
     public static bool IsEqualByIdentity(ITypeSymbol? type, int depth = RecordDepth) => IsEqualByParts(type, depth)
         || (type is { TypeKind: TypeKind.Class, IsAbstract: false } && !type.AllInterfaces.Any(role => role.Is("System.IEquatable`1")) && !type.Methods(nameof(Equals)).Any(method => method.IsOverride));

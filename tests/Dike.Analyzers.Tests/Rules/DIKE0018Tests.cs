@@ -119,7 +119,7 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] List<string> notes; public Auction() => notes = current.Notes; void OnRestored() => notes = current.Notes;")]
     [InlineData("[Transient] readonly IEnumerable<Order> large; [Transient] readonly IReadOnlyList<int> view; public Auction() { large = open.Where(o => o.Amount > 1); view = numbers.AsReadOnly(); }")]
     [InlineData("[Transient] readonly Order first; [Transient] readonly Func<int> amount; public Auction() { first = current.Copy(); amount = () => current.Amount; }")]
-    [InlineData("readonly Item plain = new(\"a\", 1); [Transient] readonly Item same; public Auction() => same = plain;")]
+    [InlineData("readonly Item plain; [Transient] readonly Item same; public Auction() { plain = new(\"a\", 1); same = plain; }")]
     [InlineData("[Transient] readonly Comparer<int> down = Comparer<int>.Create((a, b) => b - a); readonly SortedSet<int> board; public Auction() => board = new(down); "
         + "void OnRestored() => board.Order(down).ToList();")]
     [InlineData("sealed class Totals(Order order) { public void Use(Order other) => order = other; } [Transient] readonly Totals totals; public Auction() => totals = new(current); void OnRestored() => totals.Use(current);")]

@@ -14,7 +14,10 @@ public sealed class DIKE0051Tests
 
     [SampledTheory]
     [InlineData("[Command] public Reply<int> A() { int now = count; return Reply.From(reply => now); }")]
-    [InlineData("""private readonly Item item = new("a", 1); private string Title { get; } = "a"; [Command] public Reply A() => Reply.Done.Then(reply => Console.WriteLine(item + Title));""")]
+    [InlineData("""
+        private readonly Item item; private string Title { get; } public Auction() => (item, Title) = (new("a", 1), "a");
+        [Command] public Reply A() => Reply.Done.Then(reply => Console.WriteLine(item + Title));
+        """)]
     [InlineData("private readonly Order first = new(); [Command] public Reply A() => Reply.Done.Then(reply => Console.WriteLine(first.Id + nameof(count)));")]
     [InlineData("[Command] public Reply A(string s) => Reply.Done.Then(reply => Show(s)); private void Show(string s) => Console.WriteLine(s);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);

@@ -100,8 +100,8 @@ internal static class ReferenceCases
             "for (int k = 0; k < 2; k++) { var v = new Visits { Id = k }; v.Add(); Open(v); } Open(new() { Id = 2 });", "x[1].Add();"),
         Seeded("SeededEither", Map + House, "var v = new Visits(); if (v.Id == 0) x[0] = v; else house = v;", "house.Add();"),
         Seeded("SeededReusedLocal", Map, "var v = new Visits(); x[0] = v; v = new(); x[1] = v;", "x[1].Add();"),
-        Seeded("SeededImmutable", Map + "public sealed record Plan(int N); readonly StateList<Plan> p = []; readonly Plan free = new(0);",
-            "p.Add(free); x[0] = new();", "x[0].Add();"),
+        Seeded("SeededImmutable", Map + "public sealed record Plan(int N); readonly StateList<Plan> p = []; readonly Plan free;",
+            "free = new(0); p.Add(free); x[0] = new();", "x[0].Add();"),
     ];
 
     private static Case Machine(string name, string members, string step) => new(name, Types + members, step, "All(x[0].Log)");

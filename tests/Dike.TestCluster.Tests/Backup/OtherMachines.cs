@@ -75,7 +75,7 @@ internal sealed partial class LaterAccount
 {
     [RenamedFrom("_balance")]
     private decimal _total;
-    private readonly int _bonus = 5;
+    private int _bonus = 5;
 
     [Command]
     public decimal Deposit(decimal amount, string source) => _total += amount;

@@ -3,8 +3,10 @@ namespace Dike.TestCluster.Tests.Web;
 [StateMachine]
 internal sealed partial class Journal
 {
-    private readonly long _id = long.MaxValue;
+    private readonly long _id;
     private readonly StateList<string> _lines = [];
+
+    public Journal() => _id = long.MaxValue;
 
     [Command]
     public void Write(string line, int times)
