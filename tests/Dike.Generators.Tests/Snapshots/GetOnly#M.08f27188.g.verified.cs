@@ -136,7 +136,14 @@ partial class M : global::Dike.IStateMachine<global::M>
             throw new global::MemoryPack.MemoryPackSerializationException("The bytes are no state of 'M' in format 1, the only one this version reads.");
         }
 
-        machine.Held = global::MCodec.ReadOrderOfInt32(ref reader);
+        try
+        {
+            machine.Held = global::MCodec.ReadOrderOfInt32(ref reader);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Held", error);
+        }
         machine.OnRestored();
     }
 
@@ -247,7 +254,7 @@ file static class MCodec
             int key = ReadInt32(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.HashSet<int>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Generic.HashSet<int>", key, items, items.Comparer);
             }
         }
 
@@ -291,7 +298,7 @@ file static class MCodec
             int key = entries[index];
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.HashSet<int>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Generic.HashSet<int>", key, items, items.Comparer);
             }
         }
 
@@ -347,7 +354,14 @@ file static class MCodec
         int member0 = ReadInt32(ref reader);
         var member1 = ReadEntriesOfHashSetOfInt32(ref reader);
         global::Order<int> value = new global::Order<int>(member0);
-        FieldOfOrderOfInt32_Tags<int>.In(value) = FillHashSetOfInt32(member1, FieldOfOrderOfInt32_Tags<int>.In(value));
+        try
+        {
+            FieldOfOrderOfInt32_Tags<int>.In(value) = FillHashSetOfInt32(member1, FieldOfOrderOfInt32_Tags<int>.In(value));
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Order<int>.Tags", error);
+        }
         return value;
     }
 

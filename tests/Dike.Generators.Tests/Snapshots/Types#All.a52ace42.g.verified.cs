@@ -433,13 +433,27 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value09 = global::AllCodec.ReadUInt64(ref reader);
         machine.Value10 = global::AllCodec.ReadInt128(ref reader);
         machine.Value100 = global::AllCodec.ReadTick(ref reader);
-        machine.Value101 = global::AllCodec.RestoreDictionaryOfTickAndNullableOfTick(ref reader, machine.Value101);
+        try
+        {
+            machine.Value101 = global::AllCodec.RestoreDictionaryOfTickAndNullableOfTick(ref reader, machine.Value101);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value101", error);
+        }
         machine.Value102 = global::AllCodec.ReadMaybeOfMaybeOfByte(ref reader);
         machine.Value103 = global::AllCodec.ReadTerm(ref reader, 0);
         machine.Value104 = global::AllCodec.ReadIPAddress(ref reader);
         machine.Value105 = global::AllCodec.ReadIPAddress(ref reader);
         machine.Value106 = global::AllCodec.ReadArrayOfListOfPoint(ref reader);
-        machine.Value107 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value107);
+        try
+        {
+            machine.Value107 = global::AllCodec.RestoreDictionaryOfPointAndPerson(ref reader, machine.Value107);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value107", error);
+        }
         machine.Value11 = global::AllCodec.ReadUInt128(ref reader);
         machine.Value12 = global::AllCodec.ReadHalf(ref reader);
         machine.Value13 = global::AllCodec.ReadSingle(ref reader);
@@ -478,20 +492,104 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value46 = global::AllCodec.RestoreListOfString(ref reader, machine.Value46);
         machine.Value47 = global::AllCodec.RestoreQueueOfInt16(ref reader, machine.Value47);
         machine.Value48 = global::AllCodec.RestoreStackOfInt16(ref reader, machine.Value48);
-        machine.Value49 = global::AllCodec.RestoreHashSetOfInt32(ref reader, machine.Value49);
-        machine.Value50 = global::AllCodec.RestoreSortedSetOfString(ref reader, machine.Value50);
-        machine.Value51 = global::AllCodec.RestoreDictionaryOfStringAndInt32(ref reader, machine.Value51);
-        machine.Value52 = global::AllCodec.RestoreDictionaryOfInt32AndListOfString(ref reader, machine.Value52);
-        machine.Value53 = global::AllCodec.RestoreSortedDictionaryOfInt32AndBoolean(ref reader, machine.Value53);
+        try
+        {
+            machine.Value49 = global::AllCodec.RestoreHashSetOfInt32(ref reader, machine.Value49);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value49", error);
+        }
+        try
+        {
+            machine.Value50 = global::AllCodec.RestoreSortedSetOfString(ref reader, machine.Value50);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value50", error);
+        }
+        try
+        {
+            machine.Value51 = global::AllCodec.RestoreDictionaryOfStringAndInt32(ref reader, machine.Value51);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value51", error);
+        }
+        try
+        {
+            machine.Value52 = global::AllCodec.RestoreDictionaryOfInt32AndListOfString(ref reader, machine.Value52);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value52", error);
+        }
+        try
+        {
+            machine.Value53 = global::AllCodec.RestoreSortedDictionaryOfInt32AndBoolean(ref reader, machine.Value53);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value53", error);
+        }
         machine.Value54 = global::AllCodec.ReadImmutableArrayOfInt32(ref reader);
         machine.Value55 = global::AllCodec.ReadImmutableListOfString(ref reader);
-        machine.Value56 = global::AllCodec.RestoreImmutableHashSetOfString(ref reader, machine.Value56);
-        machine.Value57 = global::AllCodec.RestoreImmutableSortedSetOfInt32(ref reader, machine.Value57);
-        machine.Value58 = global::AllCodec.RestoreImmutableDictionaryOfStringAndInt32(ref reader, machine.Value58);
-        machine.Value59 = global::AllCodec.RestoreImmutableSortedDictionaryOfInt32AndString(ref reader, machine.Value59);
-        machine.Value60 = global::AllCodec.RestoreFrozenSetOfInt32(ref reader, machine.Value60);
-        machine.Value61 = global::AllCodec.RestoreFrozenSetOfString(ref reader, machine.Value61);
-        machine.Value62 = global::AllCodec.RestoreFrozenDictionaryOfStringAndInt32(ref reader, machine.Value62);
+        try
+        {
+            machine.Value56 = global::AllCodec.RestoreImmutableHashSetOfString(ref reader, machine.Value56);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value56", error);
+        }
+        try
+        {
+            machine.Value57 = global::AllCodec.RestoreImmutableSortedSetOfInt32(ref reader, machine.Value57);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value57", error);
+        }
+        try
+        {
+            machine.Value58 = global::AllCodec.RestoreImmutableDictionaryOfStringAndInt32(ref reader, machine.Value58);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value58", error);
+        }
+        try
+        {
+            machine.Value59 = global::AllCodec.RestoreImmutableSortedDictionaryOfInt32AndString(ref reader, machine.Value59);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value59", error);
+        }
+        try
+        {
+            machine.Value60 = global::AllCodec.RestoreFrozenSetOfInt32(ref reader, machine.Value60);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value60", error);
+        }
+        try
+        {
+            machine.Value61 = global::AllCodec.RestoreFrozenSetOfString(ref reader, machine.Value61);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value61", error);
+        }
+        try
+        {
+            machine.Value62 = global::AllCodec.RestoreFrozenDictionaryOfStringAndInt32(ref reader, machine.Value62);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value62", error);
+        }
         machine.Value63 = global::AllCodec.ReadImmutableQueueOfByte(ref reader);
         machine.Value64 = global::AllCodec.ReadImmutableStackOfByte(ref reader);
         machine.Value65 = global::AllCodec.ReadImmutableQueueOfCell(ref reader);
@@ -502,10 +600,38 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value70 = global::AllCodec.ReadTupleOfByteAndByteAndByteAndByteAndByteAndByteAndByteAndByteAndByte(ref reader);
         machine.Value71 = global::AllCodec.ReadTupleOfInt32(ref reader);
         machine.Value72 = global::AllCodec.RestoreListOfNullableOfTupleOfStringAndArrayOfInt32(ref reader, machine.Value72);
-        machine.Value73 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value73);
-        machine.Value74 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value74);
-        machine.Value75 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value75);
-        machine.Value76 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value76);
+        try
+        {
+            machine.Value73 = global::AllCodec.RestoreDictionaryOfGuidAndHashSetOfTupleOfInt32AndString(ref reader, machine.Value73);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value73", error);
+        }
+        try
+        {
+            machine.Value74 = global::AllCodec.RestoreDictionaryOfDateOnlyAndNullableOfDecimal(ref reader, machine.Value74);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value74", error);
+        }
+        try
+        {
+            machine.Value75 = global::AllCodec.RestoreOrderedDictionaryOfStringAndInt32(ref reader, machine.Value75);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value75", error);
+        }
+        try
+        {
+            machine.Value76 = global::AllCodec.RestoreSortedListOfInt16AndBoolean(ref reader, machine.Value76);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value76", error);
+        }
         machine.Value77 = global::AllCodec.ReadPerson_2(ref reader);
         machine.Value78 = global::AllCodec.ReadPerson_2(ref reader);
         machine.Value79 = global::AllCodec.ReadWife(ref reader);
@@ -527,8 +653,22 @@ partial class All : global::Dike.IStateMachine<global::All>
         machine.Value95 = global::AllCodec.ReadFigure(ref reader);
         machine.Value96 = global::AllCodec.ReadFigure(ref reader);
         machine.Value97 = global::AllCodec.RestoreListOfIRound(ref reader, machine.Value97);
-        machine.Value98 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value98);
-        machine.Value99 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value99);
+        try
+        {
+            machine.Value98 = global::AllCodec.RestoreDictionaryOfInt32AndFigure(ref reader, machine.Value98);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value98", error);
+        }
+        try
+        {
+            machine.Value99 = global::AllCodec.RestoreHashSetOfCircle(ref reader, machine.Value99);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("Value99", error);
+        }
         machine.OnRestored();
     }
 
@@ -1589,7 +1729,7 @@ file static class AllCodec
             global::System.DateOnly key = ReadDateOnly(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.Dictionary<System.DateOnly, decimal?>");
+                throw global::Dike.StateCollections.Collision<global::System.DateOnly>("System.Collections.Generic.Dictionary<System.DateOnly, decimal?>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadNullableOfDecimal(ref reader));
@@ -1673,7 +1813,7 @@ file static class AllCodec
             global::System.Guid key = ReadGuid(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>");
+                throw global::Dike.StateCollections.Collision<global::System.Guid>("System.Collections.Generic.Dictionary<System.Guid, System.Collections.Generic.HashSet<System.ValueTuple<int, string>>>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadHashSetOfTupleOfInt32AndString(ref reader));
@@ -1763,7 +1903,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.Dictionary<int, Shapes.Figure>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Generic.Dictionary<int, Shapes.Figure>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadFigure(ref reader));
@@ -1851,7 +1991,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Generic.Dictionary<int, System.Collections.Generic.List<string>>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadListOfString(ref reader));
@@ -1939,7 +2079,7 @@ file static class AllCodec
             global::Shapes.Point key = ReadPoint(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>");
+                throw global::Dike.StateCollections.Collision<global::Shapes.Point>("System.Collections.Generic.Dictionary<Shapes.Point, Shapes.Person>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadPerson_2(ref reader));
@@ -2021,9 +2161,14 @@ file static class AllCodec
         for (int index = 0; index < length; index++)
         {
             string key = ReadString(ref reader);
-            if (key is null || items.ContainsKey(key))
+            if (key is null)
             {
                 throw Malformed("System.Collections.Generic.Dictionary<string, int>");
+            }
+
+            if (items.ContainsKey(key))
+            {
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Generic.Dictionary<string, int>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadInt32(ref reader));
@@ -2108,7 +2253,7 @@ file static class AllCodec
             global::Shapes.Tick key = ReadTick(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>");
+                throw global::Dike.StateCollections.Collision<global::Shapes.Tick>("System.Collections.Generic.Dictionary<Shapes.Tick, Shapes.Tick?>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadNullableOfTick(ref reader));
@@ -2301,9 +2446,14 @@ file static class AllCodec
         for (int index = 0; index < length; index++)
         {
             string key = ReadString(ref reader);
-            if (key is null || items.ContainsKey(key))
+            if (key is null)
             {
                 throw Malformed("System.Collections.Frozen.FrozenDictionary<string, int>");
+            }
+
+            if (items.ContainsKey(key))
+            {
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Frozen.FrozenDictionary<string, int>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadInt32(ref reader));
@@ -2375,7 +2525,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Frozen.FrozenSet<int>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Frozen.FrozenSet<int>", key, items, items.Comparer);
             }
         }
 
@@ -2445,7 +2595,7 @@ file static class AllCodec
             string key = ReadString(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Frozen.FrozenSet<string>");
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Frozen.FrozenSet<string>", key, items, items.Comparer);
             }
         }
 
@@ -2543,7 +2693,7 @@ file static class AllCodec
             global::Shapes.Circle key = ReadCircle(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.HashSet<Shapes.Circle>");
+                throw global::Dike.StateCollections.Collision<global::Shapes.Circle>("System.Collections.Generic.HashSet<Shapes.Circle>", key, items, items.Comparer);
             }
         }
 
@@ -2628,7 +2778,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.HashSet<int>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Generic.HashSet<int>", key, items, items.Comparer);
             }
         }
 
@@ -2699,7 +2849,7 @@ file static class AllCodec
             global::System.ValueTuple<int, string> key = ReadTupleOfInt32AndString(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.HashSet<System.ValueTuple<int, string>>");
+                throw global::Dike.StateCollections.Collision<global::System.ValueTuple<int, string>>("System.Collections.Generic.HashSet<System.ValueTuple<int, string>>", key, items, items.Comparer);
             }
         }
 
@@ -2973,9 +3123,14 @@ file static class AllCodec
         for (int index = 0; index < length; index++)
         {
             string key = ReadString(ref reader);
-            if (key is null || items.ContainsKey(key))
+            if (key is null)
             {
                 throw Malformed("System.Collections.Immutable.ImmutableDictionary<string, int>");
+            }
+
+            if (items.ContainsKey(key))
+            {
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Immutable.ImmutableDictionary<string, int>", key, items.Keys, items.KeyComparer);
             }
 
             items.Add(key, ReadInt32(ref reader));
@@ -3047,7 +3202,7 @@ file static class AllCodec
             string key = ReadString(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Immutable.ImmutableHashSet<string>");
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Immutable.ImmutableHashSet<string>", key, items, items.KeyComparer);
             }
         }
 
@@ -3272,7 +3427,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Immutable.ImmutableSortedDictionary<int, string>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Immutable.ImmutableSortedDictionary<int, string>", key, items.Keys, items.KeyComparer);
             }
 
             items.Add(key, ReadString(ref reader));
@@ -3344,7 +3499,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Immutable.ImmutableSortedSet<int>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Immutable.ImmutableSortedSet<int>", key, items, items.KeyComparer);
             }
         }
 
@@ -4099,9 +4254,14 @@ file static class AllCodec
         for (int index = 0; index < length; index++)
         {
             string key = ReadString(ref reader);
-            if (key is null || items.ContainsKey(key))
+            if (key is null)
             {
                 throw Malformed("System.Collections.Generic.OrderedDictionary<string, int>");
+            }
+
+            if (items.ContainsKey(key))
+            {
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Generic.OrderedDictionary<string, int>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadInt32(ref reader));
@@ -4478,7 +4638,7 @@ file static class AllCodec
             int key = ReadInt32(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.SortedDictionary<int, bool>");
+                throw global::Dike.StateCollections.Collision<int>("System.Collections.Generic.SortedDictionary<int, bool>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadBoolean(ref reader));
@@ -4563,7 +4723,7 @@ file static class AllCodec
             short key = ReadInt16(ref reader);
             if (items.ContainsKey(key))
             {
-                throw Malformed("System.Collections.Generic.SortedList<short, bool>");
+                throw global::Dike.StateCollections.Collision<short>("System.Collections.Generic.SortedList<short, bool>", key, items.Keys, items.Comparer);
             }
 
             items.Add(key, ReadBoolean(ref reader));
@@ -4651,7 +4811,7 @@ file static class AllCodec
             string key = ReadString(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.SortedSet<string>");
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Generic.SortedSet<string>", key, items, items.Comparer);
             }
         }
 
