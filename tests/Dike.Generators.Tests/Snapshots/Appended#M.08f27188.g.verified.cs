@@ -290,7 +290,14 @@ partial class M : global::Dike.IStateMachine<global::M>
         global::System.Runtime.CompilerServices.Unsafe.AsRef(in machine.items) = global::MCodec.RestoreListOfItem(ref reader, machine.items);
         global::System.Runtime.CompilerServices.Unsafe.AsRef(in machine.note) = global::MCodec.ReadNote(ref reader);
         if (reader.Remaining > 0) machine.extra = global::MCodec.ReadByte(ref reader);
-        if (reader.Remaining > 0) global::System.Runtime.CompilerServices.Unsafe.AsRef(in machine.flags) = global::MCodec.RestoreHashSetOfString(ref reader, machine.flags);
+        try
+        {
+            if (reader.Remaining > 0) global::System.Runtime.CompilerServices.Unsafe.AsRef(in machine.flags) = global::MCodec.RestoreHashSetOfString(ref reader, machine.flags);
+        }
+        catch (global::MemoryPack.MemoryPackSerializationException error) when (global::Dike.StateCollections.IsCollision(error))
+        {
+            throw global::Dike.StateCollections.CollisionIn("flags", error);
+        }
         machine.OnRestored();
     }
 
@@ -539,7 +546,7 @@ file static class MCodec
             string key = ReadString(ref reader);
             if (!items.Add(key))
             {
-                throw Malformed("System.Collections.Generic.HashSet<string>");
+                throw global::Dike.StateCollections.Collision<string>("System.Collections.Generic.HashSet<string>", key, items, items.Comparer);
             }
         }
 
