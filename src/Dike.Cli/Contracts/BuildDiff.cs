@@ -10,12 +10,11 @@ internal static class BuildDiff
 
     public static IEnumerable<ChangeDocument> Of(string machine, BuiltMachine older, BuiltMachine newer)
     {
-        // A raised version declares that the old behaviour is kept for old commands.
-        bool isVersioned = newer.Schema.Sheet.Head?.Version > older.Schema.Sheet.Head?.Version;
-        ChangeVerdict verdict = isVersioned ? ChangeVerdict.Compatible : ChangeVerdict.Behaviour;
+        string[] unguarded = newer.Unguarded(older);
         IEnumerable<ChangeDocument> ofCode =
             from part in older.Code.Keys.Order(StringComparer.Ordinal)
             where newer.Code.TryGetValue(part, out string? hash) && hash != older.Code[part]
+            let verdict = unguarded.Contains(part) ? ChangeVerdict.Behaviour : ChangeVerdict.Compatible
             select new ChangeDocument(verdict.ToString().ToLowerInvariant(), machine, Describe(part));
         return ofCode.Concat(OfState(older, newer).Select(text => new ChangeDocument(Migration, machine, text)));
     }

@@ -9,8 +9,13 @@ namespace Dike.Cli.Contracts;
 /// <summary>What an assembly says of a machine besides its contract.</summary>
 /// <param name="Code">The hash of each part of its code.</param>
 /// <param name="Schema">The contract with the notes for migration.</param>
-internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSchema Schema)
+/// <param name="Guards">See <see cref="VersionGuards"/>.</param>
+internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSchema Schema, string Guards)
 {
+    /// <summary>The parts of an earlier build that this one may run differently, so that the state is handed over.</summary>
+    public string[] Unguarded(BuiltMachine older) =>
+        VersionGuards.Unguarded(older.Code, Code, (int)older.Schema.Sheet.Head!.Version, (int)Schema.Sheet.Head!.Version, Guards);
+
     /// <summary>By wire name. Empty for contract files, and for assemblies that a generator before 0.3 compiled.</summary>
     /// <param name="path">What <see cref="ContractSource"/> has read.</param>
     /// <param name="contracts">Its contracts.</param>
@@ -48,7 +53,8 @@ internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSche
             {
                 machines[sheet.Machine] = new(
                     CodePart.Parse(code).Parts.ToDictionary(part => part.Name, part => HashOf(part, module)),
-                    MachineSchema.Parse(sheet + Find($"# {sheet.Machine} {SchemaNote.Order} "), sheet.Machine));
+                    MachineSchema.Parse(sheet + Find($"# {sheet.Machine} {SchemaNote.Order} "), sheet.Machine),
+                    Find(VersionGuards.HeaderOf(sheet.Machine)) ?? "");
             }
         }
 

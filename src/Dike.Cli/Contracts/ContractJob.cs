@@ -44,9 +44,11 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
                join now in BuiltMachine.AllIn(newerPath ?? olderPath, newer) on was.Key equals now.Key
                select (was.Key, was.Value, now.Value),
         ];
-        if (judgesDeploy && builds.Length == 0)
+        bool hasNew = newer.Sheets.Any(sheet => older.Find(sheet.Machine) is null);
+        string[] lost = [.. BuiltMachine.AllIn(olderPath, older).Keys.Where(machine => hasNew && newer.Find(machine) is null)];
+        if (judgesDeploy && builds.Length + lost.Length == 0)
         {
-            throw new UsageException("--deploy needs two assemblies with a machine in common, built with Dike 0.3 or later. Name their .dll files.");
+            throw new UsageException("--deploy needs two assemblies that were built with Dike 0.3 or later. Name their .dll files.");
         }
 
         documents = [.. documents, .. builds.SelectMany(one => BuildDiff.Of(one.Machine, one.Was, one.Now))];
@@ -58,12 +60,13 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
                where forecast.Deploy.Refusals.Length > 0 || documents.Any(one => one.Machine == forecast.Machine)
                from line in forecast.Deploy.Lines
                select new ChangeDocument("deploy", forecast.Machine, line),
+            .. lost.Select(machine => new ChangeDocument("deploy", machine, DeployForecast.OfLost(machine))),
         ];
         terminal.Output.WriteLine(isJson
             ? JsonSerializer.Serialize(documents, ReportJson.Readable.ChangeDocumentArray)
             : string.Join('\n', documents.Select(one => $"{one.Verdict}: {one.Machine}: {one.Change}").DefaultIfEmpty("No changes.")));
         bool fails = judgesDeploy
-            ? forecasts.Any(one => one.Deploy.Refusals.Length > 0)
+            ? lost.Length > 0 || forecasts.Any(one => one.Deploy.Refusals.Length > 0)
             : changes.Any(one => one.Change.Verdict == ChangeVerdict.Incompatible);
         return fails ? ExitCode.Failed : ExitCode.Done;
     }

@@ -24,11 +24,12 @@ internal sealed class DeployForecast(BuiltMachine older, BuiltMachine newer)
     private string Action =>
         ValueConverter.ForState(older.Schema, newer.Schema) is not null || Commands.Any(Converts)
             ? "migrate: the old build hands its state over, and the new one converts it by name after checking the stored values"
-        : !KeepsCode ? "hand over: the old build gives its state to the new one, while each partition's commands pause"
+        : newer.Unguarded(older) is not [] ? "hand over: the old build gives its state to the new one, while each partition's commands pause"
         : "nothing: the new build takes over without a pause";
 
-    private bool KeepsCode => newer.Schema.Sheet.Head?.Version > older.Schema.Sheet.Head?.Version
-        || older.Code.All(part => newer.Code.GetValueOrDefault(part.Key) == part.Value);
+    /// <summary>For a machine that the newer build lacks, while it has a new one.</summary>
+    public static string OfLost(string machine) => "refuse a ring for any new machine, if this one has data: "
+        + $"For a rename, keep the wire name with [StateMachine(\"{machine}\")]. Otherwise run 'dike rings delete {machine}'.";
 
     private bool Converts(string method) => ValueConverter.ForArguments(older.Schema, newer.Schema, method) is not null
         || ValueConverter.ForResult(older.Schema, newer.Schema, method) is not null;

@@ -53,6 +53,20 @@ public sealed class BuildDiffTests : IDisposable
         Assert.Equal(exitCode, code);
     }
 
+    [Theory]
+    [InlineData("2", "hand over")]
+    [InlineData("context.Version >= 2 ? 2 : 1", "nothing")]
+    public void A_raised_version_counts_only_where_the_code_reads_it(string fee, string action) => Assert.StartsWith(
+        $"deploy: M: {action}", Diff(Build(Source()), Build(Source(fee: fee, version: 2))).Output.Split('\n')[^1], StringComparison.Ordinal);
+
+    [Fact]
+    public void A_renamed_class_is_told_to_keep_its_wire_name()
+    {
+        (int code, string output) = Diff(Build(Source()), Build(Source().Replace("class M", "class N", StringComparison.Ordinal)), judgesDeploy: true);
+        Assert.Contains("[StateMachine(\"M\")]", output, StringComparison.Ordinal);
+        Assert.Equal(1, code);
+    }
+
     [Fact]
     public void An_assembly_of_a_released_generator_is_compared_by_its_contract() =>
         Assert.Equal((0, "No changes."), Diff(Consumer.Generated(Consumer.Compile(Source())), Build(Source(fee: "2"))));
@@ -64,7 +78,7 @@ public sealed class BuildDiffTests : IDisposable
             private int _n;
             {{member}}
             [Command] public void Clear() => _n = 0;
-            [Command] public void Pay() => _n += {{fee}};
+            [Command] public void Pay(CommandContext context) => _n += {{fee}};
         }
         """;
 

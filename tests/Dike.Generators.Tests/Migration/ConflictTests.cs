@@ -135,10 +135,10 @@ public sealed class ConflictTests
         [
             "[Command(Internal = true)] internal void Paid(EffectResult<int> r) { }",
             "[Command(Internal = true)] internal void Paid(EffectResult<decimal> r) { }",
-            """[Migrate(typeof(Dike.EffectResult<decimal>), "Value")]""",
+            """[Migrate(typeof(Dike.EffectResult<decimal>), "Value")] static decimal? MigrateEffectResultValue(int? old)""",
             """
             [Command(Internal = true)] internal void Paid(EffectResult<decimal> r) { }
-            [Migrate(typeof(Dike.EffectResult<decimal>), "Value")] static decimal F(int old) => old / 100m;
+            [Migrate(typeof(Dike.EffectResult<decimal>), "Value")] static decimal? MigrateEffectResultValue(int? old) => old / 100m;
             """,
         ],
     };
@@ -156,6 +156,7 @@ public sealed class ConflictTests
         MachineSchema[] builds = Array.ConvertAll(
             Compiled.Value, assembly => MachineSchema.Parse(MachineProbe.Of(assembly, $"Case{name}.M").Contract.Schema.Text, "M"));
         string advice = Cases[name][2];
+        Assert.All(Compiled.Value, assembly => Assert.Null(MachineProbe.Of(assembly, $"Case{name}.M").Contract.Fault));
 
         string refusal = new BuildComparison(builds[0], builds[1]).Conflicts.First();
 
