@@ -71,17 +71,19 @@ internal sealed class CallerConversions(StateMachineCollection machines, string 
         Dictionary<uint, ValueConverter?> types = (machines.Find(call.Machine)?.Contract.Events ?? []).Select(type => type.Method.Tag)
             .Where(tag => reader?.Find(tag) is not null)
             .ToDictionary(tag => tag, tag => FitOf(schema, call.Machine, tag)?.Result);
-        _open[call.Correlation] = (true, value =>
+        _open[call.Correlation] = (true, Convert);
+        return call;
+
+        ReadOnlyMemory<byte> Convert(ReadOnlyMemory<byte> value)
         {
             EventPage page = Payloads.Decode(value, EventPage.Read);
-            return Payloads.Encode((page with
-            {
-                Layouts =
-                    [.. page.Layouts.Select(one => types.ContainsKey(one.Tag) ? one with { Schema = reader!.Schema.Excerpt(one.Method) } : one)],
-                Events = [.. page.Events.Select(one => one with { Data = types.GetValueOrDefault(one.Type)?.Convert(one.Data.Span) ?? one.Data })],
-            }).Write);
-        });
-        return call;
+            page = page with { Layouts = [.. page.Layouts.Select(LayoutOf)], Events = [.. page.Events.Select(EventOf)] };
+            return Payloads.Encode(page.Write);
+        }
+
+        EventLayout LayoutOf(EventLayout own) => types.ContainsKey(own.Tag) ? own with { Schema = reader!.Schema.Excerpt(own.Method) } : own;
+
+        StoredEvent EventOf(StoredEvent own) => own with { Data = types.GetValueOrDefault(own.Type)?.Convert(own.Data.Span) ?? own.Data };
     }
 
     private CallFit? FitOf(string schema, string machine, uint tag)
