@@ -378,11 +378,13 @@ file static class MContract
         HasPackables = false,
         CallNotes = "# M optional {Item} | Price,Remark\n",
         Notes = "# M order | file\n"
+            + "# M format | 2\n"
             + "# M unrecorded extra | true\n"
             + "# M unrecorded flags | true\n"
             + "# M unrecorded {Item}.Price | true\n"
             + "# M unrecorded {Item}.Remark | true\n"
-            + "# M unrecorded {Note}.Marks | true\n",
+            + "# M unrecorded {Note}.Marks | true\n"
+            + "# M defaults Put | more\n",
         MigrationSteps = global::MCodec.MigrationSteps,
     };
 

@@ -359,7 +359,8 @@ file static class ArithmeticContract
         Text = global::Samples.IArithmetic.Contract,
         Undo = global::Dike.UndoKind.Fields,
         HasPackables = false,
-        Notes = "# Arithmetic order | name\n",
+        Notes = "# Arithmetic order | name\n"
+            + "# Arithmetic format | 2\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::Samples.IArithmetic> Client = new(

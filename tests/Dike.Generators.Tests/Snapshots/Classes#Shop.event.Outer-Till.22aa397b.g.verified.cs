@@ -352,7 +352,9 @@ file static class RegisterContract
         HasPackables = false,
         Deferred = global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.DeferredCodec>(global::Dike.DeferredCodec.Of(global::Shop.@event.RegisterCodec.EncodeInt32)),
         Notes = "# till-1 order | name\n"
-            + "# till-1 tuple Read() | Count,Limit\n",
+            + "# till-1 format | 2\n"
+            + "# till-1 tuple Read() | Count,Limit\n"
+            + "# till-1 defaults pay | note\n",
         MigrationSteps = global::Shop.@event.RegisterCodec.MigrationSteps,
     };
 

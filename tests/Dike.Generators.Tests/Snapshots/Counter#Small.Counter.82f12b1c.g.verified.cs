@@ -203,7 +203,8 @@ file static class CounterContract
         Text = global::Small.ICounter.Contract,
         Undo = global::Dike.UndoKind.Fields,
         HasPackables = false,
-        Notes = "# Counter order | name\n",
+        Notes = "# Counter order | name\n"
+            + "# Counter format | 2\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::Small.ICounter> Client = new(

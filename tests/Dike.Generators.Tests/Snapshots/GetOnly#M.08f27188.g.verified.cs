@@ -176,6 +176,7 @@ file static class MContract
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
         Notes = "# M order | name\n"
+            + "# M format | 2\n"
             + "# M initial {Order<int>}.Tags | empty\n",
     };
 

@@ -905,6 +905,7 @@ file static class AllContract
         NeedsTrialImport = true,
         ExportMayVary = true,
         Notes = "# All order | name\n"
+            + "# All format | 2\n"
             + "# All tuple Value69 | A,D\n"
             + "# All tuple Value69/1 | B,C\n"
             + "# All tuple Value72/0/0 | Name,Values\n"

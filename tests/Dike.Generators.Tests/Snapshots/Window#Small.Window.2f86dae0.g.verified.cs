@@ -193,7 +193,8 @@ file static class WindowContract
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
         HasOwnSnapshot = true,
-        Notes = "# Window order | name\n",
+        Notes = "# Window order | name\n"
+            + "# Window format | 2\n",
     };
 
     internal static readonly global::Dike.ClientContract<global::Small.IWindow> Client = new(

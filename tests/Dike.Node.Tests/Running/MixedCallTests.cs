@@ -41,7 +41,7 @@ public sealed class MixedCallTests
 
         await RefusedAsync("Bonus, whose data would be lost", store.PutAsync(tea with { Bonus = 1 }));
         await RefusedAsync("Bonus", cluster.Client.TransactAsync(tx => tx.NewStore("a").Put(tea with { Bonus = 1 })));
-        await RefusedAsync("the result of Clear changes from Int64 to Boolean", store.ClearAsync());
+        await RefusedAsync("the result of Clear changes from Int64 to Boolean", cluster.Client.RetypedStore("a").ClearAsync());
         await RefusedAsync("has no Store.Negate", store.NegateAsync());
         Assert.Equal(2, await store.PlusAsync(0));
     }

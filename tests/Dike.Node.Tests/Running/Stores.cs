@@ -82,7 +82,7 @@ internal sealed partial class NewStore
     public void Hand(NewGoods goods, CommandContext context) => context.Complete(_waiting.Dequeue(), new NewReceipt(_total, [goods]));
 
     [Command]
-    public bool Clear() => (_total = 0) == 0;
+    public long Clear() => _total = 0;
 
     [Command]
     public long Negate() => _total = -_total;
@@ -94,5 +94,15 @@ internal sealed partial class NewStore
     public long Between(int end, int start) => _total + end - start;
 
     [Query]
-    public long Plus(int amount) => _total + amount;
+    public long Plus([RenamedFrom("n")] int amount) => _total + amount;
+}
+
+/// <summary>A caller whose result has no conversion. Nodes refuse such a build as a peer.</summary>
+[StateMachine("Store")]
+internal sealed partial class RetypedStore
+{
+    private long _total;
+
+    [Command]
+    public bool Clear() => (_total = 0) == 0;
 }

@@ -53,7 +53,7 @@ public sealed class SwitchedCallTests
         await DeployAsync(cluster, isNew: true, 0);
 
         Assert.Equal(2, (await cluster.Client.NewStore("k", Keyed).PutAsync(NewTea with { Bonus = 5 })).Total);
-        var reused = await Assert.ThrowsAsync<CommandRejectedException>(() => cluster.Client.NewStore("k", Keyed).NegateAsync());
+        var reused = await Assert.ThrowsAsync<CommandRejectedException>(() => cluster.Client.NewStore("k", Keyed).ClearAsync());
         Assert.Equal(CallExtras.ReusedCode, reused.RejectionCode);
         await cluster.Client.NewStore("b", Keyed).PutAsync(NewTea with { Bonus = 5 });
 

@@ -38,7 +38,7 @@ public sealed class UpgradeTests
         await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
         ContractMismatchException refused = await Assert.ThrowsAsync<ContractMismatchException>(() => cluster.Client.BrokenPurse("k").AddAsync(1.5));
         Assert.Equal(Outcome.NotApplied, refused.Outcome);
-        Assert.Matches("node 'node-.' cannot read these arguments: The parameter n of Add holds a value of type double", refused.Message);
+        Assert.Matches("node 'node-.' cannot read these arguments: The parameter n of Add changes from double to long", refused.Message);
         Assert.Equal(0, await cluster.Client.BrokenPurse("k").ReadAsync());
 
         await cluster.StopNodeAsync(2);
