@@ -101,12 +101,13 @@ internal sealed partial class MigratedLogbook : IStamped
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
-        context.After(this, TimeSpan.FromMilliseconds(delayMs)).Finish(entry, ticket);
+        context.After(this, TimeSpan.FromMilliseconds(delayMs)).Finish(ticket, entry);
         return reply;
     }
 
     [Command]
-    public void Finish(long entry, Deferred<int> ticket, CommandContext context) => context.Complete(ticket, Append((int)entry));
+    public void Finish(Deferred<int> ticket, [RenamedFrom("entry")] long value, CommandContext context) =>
+        context.Complete(ticket, Append((int)value));
 
     [Query]
     public int Count() => _values.Count;
