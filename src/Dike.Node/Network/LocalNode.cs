@@ -59,6 +59,9 @@ internal sealed class LocalNode(
     /// </summary>
     public string? Schemas { get; init => field = 2 * Encoding.UTF8.GetByteCount(value ?? "") <= maxFrameBytes ? value : null; }
 
+    /// <inheritdoc cref="MachineContract.PublishedToOlder"/>
+    private string SchemasForOlder => field ??= string.Concat(Machines.Names.Select(name => Machines.Find(name)!.Contract.PublishedToOlder));
+
     /// <summary>The cluster in which this node takes part, or null: set when its journal is recovered, and then members and clients are let in.</summary>
     public ClusterMembership? Membership { get => Volatile.Read(ref _membership); set => Volatile.Write(ref _membership, value); }
 
@@ -96,7 +99,10 @@ internal sealed class LocalNode(
     {
         EarlierStarts = EarlierStarts,
         Extensions = HandshakeExtensions.OfThisBuild with { Protocol = protocol },
-        Contracts = role == ConnectionRole.Client ? Schemas ?? Contracts : "",
+        Contracts = role != ConnectionRole.Client ? ""
+            : Schemas is null ? Contracts
+            : protocol < Protocols.CallerSchema ? SchemasForOlder
+            : Schemas,
     };
 
     private ImmutableArray<ulong> EarlierStarts => identity.Starts.IsEmpty ? [] : identity.Starts[1..];
