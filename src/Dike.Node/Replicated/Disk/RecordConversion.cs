@@ -14,7 +14,10 @@ internal static class RecordConversion
     {
         (GroupLayers layers, Slot slot, ulong revision) = (disk.Lease.Group, disk.Top.Place.Since, table.Revision.Current?.Id ?? 0);
         using LayerLease? earlier = layers.Resume(disk.Lease, revision, out ulong migratedHash);
-        table.Revision.MigratedHash = migratedHash;
+
+        // The states of prepared transactions are in the hash already. They belong to this snapshot alone, so a later one must not resume them.
+        ulong ofTransactions = table.Revision.MigratedHash;
+        table.Revision.MigratedHash = unchecked(ofTransactions + migratedHash);
         if (earlier is null)
         {
             ConvertAll(table, disk, saved);
@@ -31,7 +34,7 @@ internal static class RecordConversion
         if (table.States.Live.Count == 0)
         {
             using LayerLease result = disk.Freeze(slot);
-            layers.Note(new Conversion(revision, slot, saved, result.Layer, table.Revision.MigratedHash));
+            layers.Note(new Conversion(revision, slot, saved, result.Layer, unchecked(table.Revision.MigratedHash - ofTransactions)));
         }
     }
 
