@@ -10,7 +10,7 @@ internal static partial class DeployLog
 
     [LoggerMessage(2901, LogLevel.Warning, "Node {Node}: ring {Ring}, partition {Partition} runs the commands after slot {Slot} again with changed "
         + "code (revision {Revision:x16}), because the previous build did not stop cleanly. Their results may change. "
-        + "Only the Development environment and the setting AcceptReplay allow this")]
+        + "Only the setting AcceptReplay allows this")]
     public static partial void Replays(ILogger logger, string node, string ring, int partition, long slot, ulong revision);
 
     [LoggerMessage(2902, LogLevel.Error, "Node {Node}: the replica of ring {Ring}, partition {Partition} serves no calls. {Reason}")]

@@ -70,13 +70,16 @@ internal sealed class GroupCore
         _loop.Snapshots = _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);
         _snapshots.Format = state?.Format ?? default;
         _commands = new PendingCommands(options, node ?? InFlightBudget.Unlimited);
-        _versions = new VersionPlan(machine.Contract);
+        _versions = new VersionPlan(machine.Contract) { Barrier = options.Barrier };
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
         _leadership = new Leadership(_replica, Members);
         _deliveries = new Deliveries(_commands, _applier, _leadership);
         _reader = new Reader(_replica, _applier, _leadership) { Events = new(_applier, options.Cluster) };
         _referrals = new Referrals(_commands, _deliveries, _reader, _leadership);
         Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start);
+        Deploy.Takeover.Expect(recovered);
+        bool savesFirst = options.SavesBeforeAnswering && _applier.Tables.Revision.Build.Own is not null;
+        OutputGate = savesFirst ? new OutputGate(_replica, _loop, _snapshots, _leadership) : null;
         Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
         Members.Keeper.Refuse = Deploy.Refuse;
         _transactions = new TransactionDriver(_replica, _applier, _proposer, _commands, options);
@@ -111,14 +114,17 @@ internal sealed class GroupCore
 
     public RestingSnapshot Resting { get; }
 
+    /// <summary>Null unless outputs wait for a snapshot.</summary>
+    public OutputGate? OutputGate { get; }
+
     public OutboxDriver Outbox { get; }
 
     public TransactionDriver Transactions => _transactions;
 
     public Watches Watches => _reader.Watches;
 
-    /// <summary>Whether this leader needs a turn to log the group's first revision.</summary>
-    public bool OwesRevision => IsLeader && _proposer.Revisions.IsOverdue;
+    /// <summary>Whether this leader needs a turn to log the group's first revision, or a version that has had to wait.</summary>
+    public bool OwesRevision => IsLeader && (_proposer.Revisions.IsOverdue || _versions.IsHeld);
 
     public bool IsLeader => _leadership.IsLeader;
 
@@ -127,7 +133,7 @@ internal sealed class GroupCore
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
-        && !_transactions.IsBusy && !Outbox.IsBusy && !Deploy.IsBusy && !_progress.Move.IsBusy;
+        && !_transactions.IsBusy && !Outbox.IsBusy && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true };
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
@@ -147,6 +153,9 @@ internal sealed class GroupCore
 
     /// <summary>Whether the applied state holds all that was decided before this process started: whoever finds something missing in it may say so.</summary>
     public bool HasCaughtUp => _leadership.HasCaughtUp(_applier.Applied);
+
+    /// <inheritdoc cref="Leadership.HasQuorum"/>
+    public bool HasQuorum => _leadership.HasQuorum;
 
     /// <summary>Whether this replica is handing leadership over.</summary>
     public bool IsTransferring => _replica.IsTransferring;
@@ -254,7 +263,7 @@ internal sealed class GroupCore
     public void SnapshotAnswered(SnapshotAnswer answer, Moment now, GroupOutputs outputs)
     {
         Enter(now);
-        Leave(now, outputs, wasReplaced: _snapshots.Receive(answer, outputs));
+        Leave(now, outputs, wasReplaced: !Deploy.Takeover.Trial.Receive(answer) && _snapshots.Receive(answer, outputs));
     }
 
     /// <summary>A command or query from a client. Commands are gathered and proposed as one batch by <see cref="EndTurn"/>.</summary>
@@ -435,6 +444,7 @@ internal sealed class GroupCore
         _snapshots.Tick(outputs);
         _progress.Move.Tick(outputs);
         Deploy.Tick();
+        OutputGate?.Tick();
         if (_loop.CompareOnTick(_leadership.IsUp, outputs) && IsLeader)
         {
             // Nobody asks for its result, so its number is nobody's.
@@ -464,6 +474,7 @@ internal sealed class GroupCore
         }
 
         _turn.End(now, outputs, runsTimers);
+        OutputGate?.Save(outputs);
         _progress.EndTurn(outputs);
         _reader.ServeWatches(now, outputs);
         if (!outputs.AppliesLater && !outputs.NeedsShard)
@@ -482,6 +493,7 @@ internal sealed class GroupCore
     public void Halt(GroupOutputs outputs)
     {
         _isInside = true;
+        OutputGate?.Refer(outputs);
         _referrals.Halted(_submitting, outputs);
         _loop.Halted(outputs);
         _snapshots.Drop(outputs);

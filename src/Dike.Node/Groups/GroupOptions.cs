@@ -18,6 +18,12 @@ internal sealed record GroupOptions
     /// <summary>See <see cref="SwitchPause"/>. Null where a group runs without a node.</summary>
     public InFlightBudget? Switches { get; init; }
 
+    /// <summary>Null where a group runs without a node.</summary>
+    public DeployBarrier? Barrier { get; init; }
+
+    /// <summary>Whether each replica has an <see cref="OutputGate"/>.</summary>
+    public bool SavesBeforeAnswering { get; init; }
+
     /// <summary>The most calls that may wait for a slot, a decision or a confirmed read at once. 1 or more. Default: 65,536.</summary>
     public int MaxInFlight { get; init; } = 65_536;
 

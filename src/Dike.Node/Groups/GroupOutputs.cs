@@ -69,6 +69,9 @@ internal sealed class GroupOutputs : ApplyOutputs
     /// <summary>The switch that this leader has proposed in this turn, for the node's log, or null.</summary>
     public RevisionChange? Switch { get; set; }
 
+    /// <summary>Whether that switch, if it is a replay, may change acknowledged results.</summary>
+    public bool RisksResults { get; set; }
+
     /// <summary>Asked before user code runs. True if it must wait for the shard.</summary>
     public bool Defer()
     {

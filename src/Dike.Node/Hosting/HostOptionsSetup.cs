@@ -28,7 +28,8 @@ internal sealed class HostOptionsSetup(IServiceProvider services) : IConfigureOp
         options.Services = services;
         options.LoggerFactory = services.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
         options.Rehearse = services.GetService<IHostEnvironment>()?.IsProduction() == false;
-        options.StateMachines.AcceptsAnyReplay = options.Access.ShowData = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
+        options.IsDevelopment = services.GetService<IHostEnvironment>()?.IsDevelopment() == true;
+        options.Access.ShowData = options.IsDevelopment;
         if (services.GetService<IConfiguration>() is { } configuration)
         {
             ConfigurationReader.Read(configuration.GetSection("Dike"), options);

@@ -129,6 +129,18 @@ public sealed class DikeNodeOptions
     /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
     internal bool SavesAtRest { get; set; } = true;
 
+    /// <summary>Whether the node's host runs in the Development environment.</summary>
+    internal bool IsDevelopment { get; set; }
+
+    /// <summary>A cluster of several hosts may be under real load even in Development, and no debugger kills all its nodes at once.</summary>
+    internal bool SavesBeforeAnswering
+    {
+        get => field || (IsDevelopment && (Cluster.Seeds.Count <= 1 || Cluster.Seeds.All(IsLoopback)));
+        set;
+    }
+
+    private static bool IsLoopback(string address) => Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri) && uri.IsLoopback;
+
     /// <summary>
     /// Keeps the node's log in another store than the journal in files: what an adapter's own extension calls. Only for a node with an empty data directory, and from then on for good: the node's
     /// votes are in its log. A store that has synced records and gives back none at a later start counts as a lost log, and an empty one where another has kept the log is refused.

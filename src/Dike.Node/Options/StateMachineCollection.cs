@@ -93,7 +93,7 @@ public sealed class StateMachineCollection
     internal string Revisions =>
         string.Concat(Names.Select(name => BuildContracts.RevisionLine(name, $"{BuildRevision.Of(_byName[name]).Own}")));
 
-    /// <summary>Whether every build may replay another's commands, as in the Development environment.</summary>
+    /// <summary>Whether every build may replay another's commands. For simulations.</summary>
     internal bool AcceptsAnyReplay { get; set; }
 
     internal bool AcceptsReplay(MachineType type) => AcceptsAnyReplay

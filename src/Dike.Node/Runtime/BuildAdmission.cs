@@ -17,11 +17,14 @@ internal sealed class BuildAdmission(NodeParts parts)
     /// <inheritdoc cref="ShardSetup.Stops"/>
     public Dictionary<GroupId, CleanStop> Stops { get; private set; } = [];
 
+    /// <inheritdoc cref="DeployBarrier.IsRescue"/>
+    public bool IsRescue { get; private set; }
+
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
     public void Admit(Dictionary<GroupId, RecoveredState> logs, SnapshotFiles snapshots, CancellationToken cancellationToken)
     {
         (DataDirectory directory, string node) = (parts.Files.Directory, parts.Files.Identity.Name);
-        Stops = _stops.Read(path => NodeLog.DocumentIgnored(parts.Logger, node, path));
+        Stops = _stops.Read(logs.Keys, path => NodeLog.DocumentIgnored(parts.Logger, node, path));
         var revisions = new StoredRevisions(logs, snapshots, parts.Options.StateMachines, parts.Maps.Current?.Directory);
         if (revisions.HasAny || revisions.HasUnguardedData)
         {
@@ -43,7 +46,8 @@ internal sealed class BuildAdmission(NodeParts parts)
             throw;
         }
 
-        _stops.Write(revisions.Lasting(Stops));
+        IsRescue = revisions.IsRescue;
+        _stops.Write(parts.Options.SavesBeforeAnswering ? CleanStops.WithOutputGates(Stops, logs) : revisions.Lasting(Stops));
         foreach (string guess in revisions.Guesses)
         {
             DeployLog.Guesses(parts.Logger, node, guess);

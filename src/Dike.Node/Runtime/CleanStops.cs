@@ -17,7 +17,21 @@ internal sealed class CleanStops(DataDirectory directory, NodeIdentity identity)
 
     private const byte Format = 1;
 
-    public Dictionary<GroupId, CleanStop> Read(Action<string> onLost)
+    /// <summary>The directory has no revision and so no stop. Its number stands for the groups that the run has created.</summary>
+    private static GroupId NewGroups => GroupId.Directory;
+
+    /// <summary>What holds however a run with <see cref="OutputGate"/>s ends: only earlier runs have answered commands after a snapshot.</summary>
+    public static Dictionary<GroupId, CleanStop> WithOutputGates(
+        IReadOnlyDictionary<GroupId, CleanStop> earlier, IReadOnlyDictionary<GroupId, RecoveredState> logs)
+    {
+        Dictionary<GroupId, CleanStop> stops = logs.ToDictionary(
+            log => log.Key,
+            log => earlier.TryGetValue(log.Key, out CleanStop stop) && stop.Revision == 0 ? stop : new CleanStop(log.Value.Last, Revision: 0));
+        stops[NewGroups] = new CleanStop(Slot.None, Revision: 0);
+        return stops;
+    }
+
+    public Dictionary<GroupId, CleanStop> Read(IEnumerable<GroupId> groups, Action<string> onLost)
     {
         Dictionary<GroupId, CleanStop> stops = [];
         if (Documents.ReadUnlessLost(directory, DocumentName, onLost) is not { } document)
@@ -34,6 +48,14 @@ internal sealed class CleanStops(DataDirectory directory, NodeIdentity identity)
         }
 
         reader.End();
+        if (stops.Remove(NewGroups, out CleanStop ofNew))
+        {
+            foreach (GroupId group in groups.Where(group => group != NewGroups))
+            {
+                stops.TryAdd(group, ofNew);
+            }
+        }
+
         return incarnation == identity.Incarnation && boot + 1 == identity.Boot ? stops : [];
     }
 

@@ -63,4 +63,7 @@ internal sealed class MemberEnvironment
 
     /// <inheritdoc cref="ShardSetup.Stops"/>
     public Dictionary<GroupId, CleanStop> Stops { get; init; } = [];
+
+    /// <inheritdoc cref="DeployBarrier.IsRescue"/>
+    public bool IsRescue { get; init; }
 }

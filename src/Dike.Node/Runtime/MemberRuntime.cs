@@ -262,6 +262,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Store = store.Log,
             Recovered = recovered,
             Stops = checks.Stops,
+            IsRescue = checks.IsRescue,
             Snapshots = snapshots,
             Marks = marks,
             RetryMarks = marks.WriteLate,

@@ -114,6 +114,8 @@ internal static class NodeComposition
     {
         ClusterLevel = () => host.Features.Active,
         Switches = new(SwitchBytes),
+        Barrier = new() { IsRescue = host.IsRescue },
+        SavesBeforeAnswering = options.SavesBeforeAnswering,
         FeedOf = options.StateMachines.FeedOf,
         Cluster = host.Membership.ClusterId,
     };

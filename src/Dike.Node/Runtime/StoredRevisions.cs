@@ -32,7 +32,7 @@ internal sealed class StoredRevisions
             Revision? saved = type is null ? null : Read(group, log.Snapshot, content => SnapshotLoader.RevisionOf(content, type));
             if (type is not null && (isSaved ? saved : saved ?? first) is { } revision)
             {
-                _groups.Add(new Stored(group, log.Snapshot, type, revision));
+                _groups.Add(new Stored(group, log.Snapshot, type, revision, IsStranded(log)));
                 NoteExtensions(BuildRevision.Of(type), revision, log);
             }
             else if (isSaved || log.Log.Any(HasCommands))
@@ -46,6 +46,9 @@ internal sealed class StoredRevisions
     public bool HasAny => _groups.Count > 0;
 
     public bool HasUnguardedData => _unguarded.Count > 0;
+
+    /// <inheritdoc cref="DeployBarrier.IsRescue"/>
+    public bool IsRescue => _groups.Exists(stored => stored is { IsStranded: true, IsForeign: false });
 
     /// <summary>The groups whose logs this build will not apply.</summary>
     public IEnumerable<GroupId> Foreign => _groups.Where(stored => stored.IsForeign).Select(stored => stored.Group);
@@ -72,6 +75,11 @@ internal sealed class StoredRevisions
     /// <exception cref="DikeConfigurationException">A snapshot cannot be migrated.</exception>
     public void Admit(string location, CancellationToken cancellationToken)
     {
+        if (IsRescue)
+        {
+            return;
+        }
+
         foreach (Stored stored in _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -100,6 +108,10 @@ internal sealed class StoredRevisions
         }
     }
 
+    /// <summary>Whether the last leader has inherited commands, and neither saved them nor logged any.</summary>
+    private static bool IsStranded(RecoveredState log) => log.Log is [.., { Kind: EntryKind.EpochStart }]
+        && log.Log.Any(batch => batch.First > (log.Snapshot?.Slot ?? Slot.None) && HasCommands(batch));
+
     private static bool HasCommands(EntryBatch batch) => batch.Kind == EntryKind.Commands
         && (batch.Lost is not null
             || BatchCodec.Decode(batch.Payload).Entries.Any(entry => entry.Kind is not (LogEntryKind.StateCheck or LogEntryKind.TakeSnapshot)));
@@ -118,7 +130,7 @@ internal sealed class StoredRevisions
         }
     }
 
-    private sealed record Stored(GroupId Group, SnapshotInfo? Snapshot, MachineType Type, Revision Revision)
+    private sealed record Stored(GroupId Group, SnapshotInfo? Snapshot, MachineType Type, Revision Revision, bool IsStranded)
     {
         public bool IsForeign => !BuildRevision.Of(Type).Applies(Revision);
     }

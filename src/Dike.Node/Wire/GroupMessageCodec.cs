@@ -80,7 +80,7 @@ internal static class GroupMessageCodec
             GroupMessageKind.HashReport => new HashReport(Checkpoint(ref reader), reader.Bool()),
             GroupMessageKind.SnapshotBlockAsked => new SnapshotBlockAsked(new Slot(reader.Int64()), UInt128(ref reader), reader.Int32(), reader.Int32()),
             GroupMessageKind.SnapshotBlocks => new SnapshotBlocks(new Slot(reader.Int64()), UInt128(ref reader), reader.Int32(), Blocks(ref reader)),
-            GroupMessageKind.DeployReport => Deploy(ref reader),
+            GroupMessageKind.DeployReport => SplitSuccessor(Deploy(ref reader)),
             GroupMessageKind.RecordsAsked => Records(ref reader),
             GroupMessageKind.RecordPage => new RecordPage(
                 Records(ref reader), (RecordPageEnd)reader.Byte(), reader.UInt128(), new(reader.UInt64(), reader.Bytes(MaxSnapshotBlockBytes))),
@@ -112,7 +112,8 @@ internal static class GroupMessageCodec
             PaxosCodec.Write(writer, report.Snapshot);
         }
 
-        writer.UInt64(report.Successor);
+        // Only a replica that applies names a successor. The others use that field, which protocol 4 leaves 0 and matches only with build ids.
+        writer.UInt64(report.Role == DeployRole.Applies ? report.Successor : ((ulong)report.Quarantined.Value << 1) | (report.IsHeld ? 1UL : 0));
         writer.Int64(report.Applied.Value);
         writer.Int64(report.LastChange.Value);
         writer.Int64(report.Needs.Value);
@@ -123,6 +124,10 @@ internal static class GroupMessageCodec
         report.Revision?.Write(writer);
         writer.Bool(report.IsQuestion);
     }
+
+    private static DeployReport SplitSuccessor(DeployReport read) => read.Role == DeployRole.Applies
+        ? read
+        : read with { Successor = 0, Quarantined = new Slot((long)(read.Successor >> 1)), IsHeld = (read.Successor & 1) != 0 };
 
     private static DeployReport Deploy(ref WireReader reader) => new((DeployRole)reader.Byte(), reader.UInt64())
     {

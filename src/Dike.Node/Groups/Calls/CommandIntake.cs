@@ -59,6 +59,10 @@ internal sealed class CommandIntake(
         {
             Give(outputs, ticket, Answer.NoQuorum(ticket, "the group is handing its state over to another build"));
         }
+        else if (Revisions.FindHold(call) is { } hold)
+        {
+            Give(outputs, ticket, Answer.NoQuorum(ticket, hold.Text));
+        }
         else if (OtherBuilds.Length > 0 && !Revisions.Covers(call) && FindUnable(call) is { } unable)
         {
             Give(outputs, ticket, Answer.ContractMismatch(ticket, $"It is taken once all members of the group can apply it, and {unable}."));

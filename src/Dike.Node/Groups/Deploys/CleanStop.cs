@@ -3,8 +3,8 @@ using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
-/// <summary>How far all earlier runs of a node have applied a group's log. It is known only after a clean stop.</summary>
-/// <param name="Applied">No command after this slot was applied.</param>
+/// <summary>How far all earlier runs of a node have applied a group's log. It takes a clean stop or an <see cref="OutputGate"/>.</summary>
+/// <param name="Applied">No command after both this slot and the replica's snapshot was answered.</param>
 /// <param name="Revision">
 /// If a later run has ended without a clean stop: the id of a revision that its build could not apply. Only commands of that revision
 /// are vouched for then. Otherwise 0.

@@ -27,6 +27,14 @@ internal sealed record DeployStatus(DeployStage Stage, string Text)
     public static DeployStatus NoMajority { get; } =
         new(DeployStage.Standby, "No member runs the group's build, and no other build has a majority. Deploy one build to the remaining nodes");
 
+    public static DeployStatus NoSpare { get; } = new(
+        DeployStage.Switching,
+        "This replica reaches fewer than two members with the group's build, so none of those may stop. "
+        + "Start any member that is down. If a member has a third build, deploy to its node next");
+
+    public static DeployStatus HeldByPeer { get; } =
+        new(DeployStage.Switching, "This partition keeps the previous build's data until all partitions on its members' nodes can switch");
+
     public static DeployStatus CannotMigrate(ActiveRevision active) => new(
         DeployStage.Refused,
         $"This build of {active.Current!.Sheet.Machine} cannot take over the stored data, which is unchanged: {active.Refusal!.TrimEnd('.')}");
@@ -35,9 +43,25 @@ internal sealed record DeployStatus(DeployStage Stage, string Text)
         DeployStage.Refused,
         $"Replicas of this build of {own.Sheet.Machine} migrate one state to different results. Make its migration and initial values deterministic");
 
-    public static DeployStatus NeedsOldCode(Revision logged, Revision own, DeployStage stage) => new(
+    public static DeployStatus NeedsOldCode(Revision logged, Revision own, ReplayVerdict? trial, DeployStage stage) => new(
         stage,
         $"The log has commands of another build of {own.Sheet.Machine} (revision {logged}), and no running member has their results. "
-        + "The data is kept. Start any member that is down, or start the previous build once and stop it cleanly. To run those commands again "
-        + $"with this build, which may change their results, set Dike:StateMachines:{own.Sheet.Machine}:AcceptReplay to {own}");
+        + (trial?.FirstChange is { } change ? $"The edit reaches {change}. " : "")
+        + "The data is kept. Start any member that is down, or start the previous build once and stop it cleanly. "
+        + (trial?.Refusal is { } refusal
+            ? $"This build cannot run those commands again, even with AcceptReplay. {refusal}"
+            : "To run those commands again with this build, which may change their results, "
+                + $"set Dike:StateMachines:{own.Sheet.Machine}:AcceptReplay to {own}"));
+
+    public static DeployStatus HeldBy(GroupDescription group, DeployStatus reason) => reason with
+    {
+        Text = $"This partition keeps the previous build's data until partition {group.Partition} of ring '{group.Ring}' can switch too. "
+            + $"There: {reason.Text}",
+    };
+
+    /// <summary>In place of <see cref="CannotMigrate"/>, whose advice on rollbacks would delete what the later build has stored.</summary>
+    public static DeployStatus SwitchedAlready(Revision logged) => new(
+        DeployStage.Refused,
+        $"This build cannot read this partition of {logged.Sheet.Machine}, which belongs to the build {logged}. The data is kept. "
+        + "Other partitions have unsaved commands of this build. Once they have a leader, stop the node cleanly and start that other build again");
 }

@@ -13,12 +13,6 @@ namespace Dike.Node.Groups;
 /// </summary>
 internal sealed class GroupDeploy
 {
-    /// <summary>How many election timeouts members that are away may take to bring the state, before a replay is offered or done.</summary>
-    private const int GraceTimeouts = 10;
-
-    /// <summary>Reports pass through odd combinations while a switch is decided.</summary>
-    private const int SettleTicks = 20;
-
     private readonly Replica _replica;
     private readonly ApplyLoop _loop;
     private readonly GroupSnapshots _snapshots;
@@ -26,23 +20,24 @@ internal sealed class GroupDeploy
     private readonly Standby _standby;
     private readonly SwitchPause _pause;
     private readonly GroupStart _start;
-    private readonly int _graceTicks;
-    private int _stuckTicks;
     private int _untilSnapshot;
 
     public GroupDeploy(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Leadership leadership, GroupOptions options, GroupStart start)
     {
         (_replica, _loop, _snapshots, _leadership, _start) = (replica, loop, snapshots, leadership, start);
-        _graceTicks = Math.Max(SettleTicks, GraceTimeouts * options.Paxos.ElectionTimeoutTicks);
         Peers = new DeployPeers(replica, leadership);
         _pause = new SwitchPause(options.Switches ?? InFlightBudget.Unlimited);
         _standby = new Standby(replica, loop, snapshots, leadership, Peers)
         {
             StartedClean = start.Stop is not null && replica.Snapshot is not null,
+            IsSuperseded = options.Barrier?.IsRescue == true,
         };
+        Takeover = new Takeover(replica, loop, snapshots, leadership, Peers, _standby, options);
     }
 
     public DeployPeers Peers { get; }
+
+    public Takeover Takeover { get; }
 
     /// <summary>Null while this build applies the log.</summary>
     public DeployStatus? Status { get; private set; }
@@ -55,13 +50,13 @@ internal sealed class GroupDeploy
     /// <inheritdoc cref="RevisionGate.IsCrossing"/>
     public bool IsCrossing => _loop.Gate.IsCrossing;
 
-    public bool IsBusy => IsWaiting || !Peers.IsIdle;
+    public bool IsBusy => IsWaiting || !Peers.IsIdle || Takeover.IsBlocking;
 
     /// <summary>Whether this leader takes no commands, because it hands its state over.</summary>
     public bool IsPaused => _pause.Successor != 0;
 
     /// <summary>Where no member applies the log, a waiting one must lead, or the switch is never decided.</summary>
-    public bool MayLead => !IsWaiting || (Peers.Own is not null && !Peers.HasApplier && (Peers.HasHeardAll || _stuckTicks >= SettleTicks));
+    public bool MayLead => !IsWaiting || (Peers.Own is not null && !Peers.HasApplier && (Peers.HasHeardAll || Takeover.HasSettled));
 
     /// <summary>Until a replica has heard from a leader, a switch that it does not know may still void what it has replayed.</summary>
     public bool HasFinalResults => Latest is null || (_loop.Gate.HasOwnState && _leadership.HasPassedStart(Applied));
@@ -86,7 +81,8 @@ internal sealed class GroupDeploy
 
     /// <summary>Why the group must not get these members, or null: a move never removes the last replica that applies the log.</summary>
     public string? Refuse(ImmutableArray<Member> next) =>
-        IsWaiting || IsPaused ? "the group is switching to another build"
+        ReplacesLostMembers(next) ? null
+        : IsWaiting || IsPaused ? "the group is switching to another build"
         : Peers.IsIdle || next.Any(member => _leadership.IsUp(member.Id) && Peers.Of(member.Id) is null or { Role: DeployRole.Applies }) ? null
         : "none of the new members runs the group's build; finish the deploy on its current members first";
 
@@ -98,7 +94,7 @@ internal sealed class GroupDeploy
             _standby.Tick();
             _pause.Tick();
             _untilSnapshot = Math.Max(0, _untilSnapshot - 1);
-            _stuckTicks = IsWaiting && !Peers.HasApplier && !_snapshots.IsFetching && _loop.IsAtGate ? Math.Min(_stuckTicks + 1, _graceTicks) : 0;
+            Takeover.Tick();
         }
     }
 
@@ -126,13 +122,30 @@ internal sealed class GroupDeploy
         }
 
         Peers.Publish(MakeReport(), outputs);
+        Takeover.Advance(outputs);
+        if (Takeover.Plan is not null)
+        {
+            // The plan follows from the reports, and changes this one.
+            Peers.Publish(MakeReport(), outputs);
+        }
+
         Status = IsWaiting ? FindStatus() : null;
-        bool mayDecide = _replica.IsLeader && _replica.Last == _loop.Taken && (IsWaiting ? _loop.IsAtGate : IsPaused && Final is not null);
-        var position = new SwitchPosition(Applied, _replica.Last, _loop.Gate.Latest.Since, _loop.Gate.IsUniform);
-        return mayDecide ? SwitchRule.Decide([.. Peers.Members], _replica.Members.Length, position, _stuckTicks >= _graceTicks) : null;
+        Takeover.Follow(Status);
+        if (!_replica.IsLeader || _replica.Last != _loop.Taken)
+        {
+            return null;
+        }
+
+        return Takeover.IsCleared ? Takeover.Plan
+            : IsWaiting || !IsPaused || Final is null ? null
+            : SwitchRule.Decide([.. Peers.Members], _replica.Members.Length, Takeover.Position, hasWaited: false, trial: null);
     }
 
-    public void Halt() => _pause.End();
+    public void Halt()
+    {
+        _pause.End();
+        Takeover.Halt();
+    }
 
     /// <summary>Takes the snapshot that waiting replicas need. One that fails is not tried again at once.</summary>
     private void Donate(GroupOutputs outputs)
@@ -142,7 +155,7 @@ internal sealed class GroupDeploy
         if (needed > Saved && needed <= Applied && _untilSnapshot == 0 && (IsPaused || !_snapshots.KeepsLog) && !outputs.Defer()
             && _snapshots.TakeNow(outputs) is null)
         {
-            _untilSnapshot = SettleTicks;
+            _untilSnapshot = Takeover.SettleTicks;
         }
     }
 
@@ -152,7 +165,7 @@ internal sealed class GroupDeploy
         var report = new DeployReport(isBusy ? DeployRole.Busy : DeployRole.Applies, Active.Build.Own?.Id ?? 0) { Snapshot = _replica.Snapshot };
         if (!IsWaiting || isBusy)
         {
-            return report with { Successor = Final <= Saved ? _pause.Successor : 0 };
+            return report with { Successor = Final <= Saved ? _pause.Successor : 0, Quarantined = isBusy ? _loop.Accused : Slot.None };
         }
 
         // The leader must not pause for a replica that is still far behind.
@@ -166,7 +179,9 @@ internal sealed class GroupDeploy
             Needs = _standby.Needs,
             MigratedHash = Active.MigratedHash,
             IsClean = Stop is { } stop && stop.Applied <= Applied && stop.Covers(_loop.Gate.Needed),
-            AcceptsReplay = _start.AcceptsReplay,
+            AcceptsReplay = _start.AcceptsReplay && Takeover.Trial.Verdict is { Refusal: null },
+            Quarantined = _loop.Accused,
+            IsHeld = Takeover.Plan is null || Takeover.Hold is not null,
             Revision = _standby.HasMajority ? Active.Build.Own : null,
         };
     }
@@ -174,7 +189,7 @@ internal sealed class GroupDeploy
     private DeployStatus FindStatus()
     {
         DeployReport own = Peers.Own!;
-        if (own.Role == DeployRole.Refuses && !_standby.IsSuperseded && (Peers.HasApplier || _stuckTicks >= SettleTicks))
+        if (own.Role == DeployRole.Refuses && !_standby.IsSuperseded && (Peers.HasApplier || Takeover.HasSettled))
         {
             return DeployStatus.CannotMigrate(Active);
         }
@@ -187,22 +202,25 @@ internal sealed class GroupDeploy
 
         if (!Peers.HasApplier)
         {
-            return _stuckTicks < SettleTicks ? DeployStatus.Switching : FindStuck(own);
+            return !Takeover.HasSettled ? DeployStatus.Switching : own.Role == DeployRole.Refuses ? FindRefusal() : Takeover.FindStatus();
         }
 
-        bool isReady = own.Role != DeployRole.Busy && Peers.HasHeardAll && (own.Role == DeployRole.Refuses || !_standby.HasMajority);
-        return isReady ? DeployStatus.Standby : DeployStatus.Switching;
+        if (own.Role == DeployRole.Busy || !Peers.HasHeardAll || (own.Role != DeployRole.Refuses && _standby.HasMajority))
+        {
+            return DeployStatus.Switching;
+        }
+
+        // A member that cannot be reached may complete the majority of this build, so only the members that apply tell who may stop.
+        bool hasSpare = Peers.Members.Count(one => one.Role == DeployRole.Applies) > 1 || _replica.Role != ReplicaRole.Voter;
+        return hasSpare ? DeployStatus.Standby : DeployStatus.NoSpare;
     }
 
-    private DeployStatus FindStuck(DeployReport own)
+    private DeployStatus FindRefusal() => Takeover.Barrier.IsRescue ? DeployStatus.SwitchedAlready(Latest!) : DeployStatus.CannotMigrate(Active);
+
+    /// <summary>A node that has lost its disk may run the only build that applies the log, and can hand the state over only as a member.</summary>
+    private bool ReplacesLostMembers(ImmutableArray<Member> next)
     {
-        bool isFinal = _stuckTicks >= _graceTicks || Peers.Members.Count(one => one.Applied == Applied) == _replica.Members.Length;
-        bool isClean = _loop.Gate.IsUniform && Peers.Members.Count(one => one.IsClean) == _replica.Members.Length;
-        return own.Role == DeployRole.Refuses ? DeployStatus.CannotMigrate(Active)
-            : !_leadership.HasQuorum ? DeployStatus.Switching
-            : Applied < _loop.Taken && !isClean && !own.AcceptsReplay
-                ? DeployStatus.NeedsOldCode(_loop.Gate.Rescuer!, Active.Build.Own!, isFinal ? DeployStage.Refused : DeployStage.Switching)
-            : Peers.Successors().Length == 0 ? DeployStatus.NoMajority
-            : DeployStatus.Switching;
+        Member[] leaving = [.. _replica.Members.ExceptBy(next.Select(member => member.Id), member => member.Id)];
+        return Takeover.HasSettled && leaving.Length > 0 && !leaving.Any(member => _leadership.IsUp(member.Id));
     }
 }

@@ -36,8 +36,11 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
 
     private Slot Applied => loop.Applier.Applied;
 
-    private bool CanSave => loop.Applier.Tables.Revision.Current is not null && loop.Gate.HasOwnState && loop.StoppedReason is null
-        && leadership.HasPassedStart(Applied);
+    private bool CanSave => loop.Applier.Tables.Revision.Current is not null && loop.Gate.HasOwnState
+        && ((loop.StoppedReason is null && leadership.HasPassedStart(Applied)) || IsBeforeCrash);
+
+    /// <summary>A hotfix of the command that crashes could not replay that command's earlier calls.</summary>
+    private bool IsBeforeCrash => loop.QuarantineReason is not null && loop.Applier.IsBetweenBatches;
 
     private bool IsOwed => CanSave && _tried < Applied && (replica.Snapshot?.Slot ?? Slot.None) is var saved && saved < loop.LastWork
         && saved < Applied;

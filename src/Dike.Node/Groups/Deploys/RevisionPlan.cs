@@ -46,6 +46,12 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     /// <summary>Whether the group's revision has a call's commands and reads their arguments.</summary>
     public bool Covers(Call call) => Active.Current is { } current && (current == Active.Build.Own || IsKnownTo(current, call));
 
+    /// <summary>What a call must wait for because it would log this build's revision; see <see cref="DeployBarrier"/>.</summary>
+    public DeployStatus? FindHold(Call call) =>
+        options.Barrier is { IsClosed: true } barrier && (Active.Current is null ? barrier.Concerns(applier.Contract.Name) : !Covers(call))
+            ? barrier.Await()
+            : null;
+
     /// <summary>
     /// The entry that must come before the next proposals, or null. A build that extends the group's revision is logged only when what it adds
     /// is used. Until then the previous build can return without a handover.

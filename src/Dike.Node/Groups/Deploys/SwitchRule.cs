@@ -11,8 +11,9 @@ internal static class SwitchRule
     /// <param name="members">How many members the group has.</param>
     /// <param name="log">The leader's position. All of its log is decided.</param>
     /// <param name="hasWaited">Whether members that are away have had their time to return.</param>
+    /// <param name="trial">The leader's dry run of the commands after its state, or null.</param>
     /// <returns>The entry, or null.</returns>
-    public static RevisionChange? Decide(DeployReport[] reports, int members, SwitchPosition log, bool hasWaited)
+    public static RevisionChange? Decide(DeployReport[] reports, int members, SwitchPosition log, bool hasWaited, ReplayVerdict? trial)
     {
         Invariant.Require(log.Applied <= log.Last && reports.Length <= members, $"{log}, {reports.Length} reports of {members} members");
         DeployReport[] level = Array.FindAll(reports, one =>
@@ -36,9 +37,22 @@ internal static class SwitchRule
         }
 
         bool isBest = Array.TrueForAll(reports, one => one.Role != DeployRole.Applies && !(one.Snapshot?.Slot > log.Applied));
-        return isBest && (level.Length == members || hasWaited) && Array.Exists(ready, one => one.AcceptsReplay)
+        if (!isBest || trial?.Build != next.Id || (level.Length < members && !hasWaited))
+        {
+            return null;
+        }
+
+        return KeepsResults(trial, reports, members) || (trial.Refusal is null && Array.Exists(ready, one => one.AcceptsReplay))
             ? new RevisionChange(RevisionChangeKind.Replay, log.Applied, next)
             : null;
+    }
+
+    /// <summary>Whether a replay reaches no changed code, or only in a command that no member has got past, and so none has answered.</summary>
+    public static bool KeepsResults(ReplayVerdict trial, DeployReport[] reports, int members)
+    {
+        return trial.FirstChange is null || (trial.SoleChange != Slot.None && reports.Count(NeverPassed) == members);
+
+        bool NeverPassed(DeployReport one) => one.Quarantined == trial.SoleChange;
     }
 }
 

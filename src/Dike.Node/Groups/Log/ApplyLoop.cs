@@ -53,6 +53,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     /// <summary>The slot that is not applied because it kills the process, or <see cref="Slot.None"/>.</summary>
     public Slot Quarantined => guard.Quarantined;
 
+    /// <inheritdoc cref="ApplyGuard.AccusedSlot"/>
+    public Slot Accused => guard.AccusedSlot > applier.Applied ? guard.AccusedSlot : Slot.None;
+
     /// <summary>Whether nothing is applied that is not on disk.</summary>
     public bool AwaitsDisk => guard.AwaitsDisk;
 
@@ -214,6 +217,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
     /// <summary>This replica has caught up with a leader since it started.</summary>
     public void CaughtUp() => guard.CaughtUp();
+
+    /// <inheritdoc cref="ApplyGuard.Acquit"/>
+    public void Acquit() => guard.Acquit();
 
     /// <summary>A mark is durable.</summary>
     public void MarkDurable(ApplyMark mark) => guard.MarkDurable(mark);

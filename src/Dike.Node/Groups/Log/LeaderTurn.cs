@@ -54,6 +54,7 @@ internal sealed class LeaderTurn(
         if (progress.Deploy.Advance(outputs) is { } change && IsHeld() && !resting.IsStopping && proposer.ProposeRevision(change, now, outputs))
         {
             outputs.Switch = change;
+            outputs.RisksResults = progress.Deploy.Takeover.RisksResults;
         }
 
         progress.Absorb(now, outputs);

@@ -30,6 +30,9 @@ internal sealed record DeployReport(DeployRole Role, ulong Build) : GroupMessage
     /// <summary>From a leader that has paused commands: the build whose replicas should load its snapshot. Otherwise 0.</summary>
     public ulong Successor { get; init; }
 
+    /// <summary>From a replica that does not apply the log: the slot that has crashed it at every try, or none.</summary>
+    public Slot Quarantined { get; init; }
+
     /// <summary>From a waiting replica, as are the properties below: the slot whose state it holds.</summary>
     public Slot Applied { get; init; }
 
@@ -47,6 +50,9 @@ internal sealed record DeployReport(DeployRole Role, ulong Build) : GroupMessage
 
     /// <summary>Whether its build may replay the commands of another.</summary>
     public bool AcceptsReplay { get; init; }
+
+    /// <summary>Whether its node is not ready for a switch without a handover; see <see cref="DeployBarrier"/>.</summary>
+    public bool IsHeld { get; init; }
 
     /// <summary>Its build's revision, once a majority has that build. The leader may have another, and needs it for the log.</summary>
     public Revision? Revision { get; init; }

@@ -42,6 +42,10 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
     private ApplyMark _mark;
     private int _range = WideRange;
     private bool _isDurable;
+    private bool _isAcquitted;
+
+    /// <summary>The slot that an earlier run or this one has quarantined, unless another member is known to have survived it.</summary>
+    public Slot AccusedSlot => _mark.Attempt == Accused ? _mark.From : start.Mark.Attempt == Accused ? start.Mark.From : Slot.None;
 
     /// <summary>The slot that is not tried any more, or <see cref="Slot.None"/>.</summary>
     public Slot Quarantined { get; private set; }
@@ -100,6 +104,9 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
     /// <summary>An operator has the slot in quarantine tried again, as if it had never been.</summary>
     public void Retry(GroupOutputs outputs) => TryAgain(1, outputs);
 
+    /// <summary>This build has survived the log in a dry run, so the deaths of the previous one do not count against it.</summary>
+    public void Acquit() => _isAcquitted = true;
+
     /// <summary>Everything that was decided when the last run ended is applied: whatever it died of, this one has survived it.</summary>
     public void CaughtUp() => AwaitsDisk = false;
 
@@ -154,7 +161,7 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
 
     private ApplyMark Range(Slot next)
     {
-        ApplyMark died = start.Mark;
+        ApplyMark died = _isAcquitted ? ApplyMark.None : start.Mark;
         if (died.Contains(next))
         {
             return died.To.Value - died.From.Value + 1 > NarrowRange

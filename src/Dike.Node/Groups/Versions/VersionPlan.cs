@@ -13,6 +13,11 @@ internal sealed class VersionPlan(MachineContract contract)
     /// <summary>What the members' builds can apply; null until the group is told.</summary>
     public MemberVersions? Support { get; set; }
 
+    public DeployBarrier? Barrier { get; init; }
+
+    /// <summary>Whether a version is due, and waits for the barrier: the previous build could not serve the group afterwards.</summary>
+    public bool IsHeld { get; private set; }
+
     // A leader that does not know all builds goes by those that it knows: another member that lacks the version stalls and says so, which no guess could avoid for sure.
     private int First => Math.Clamp(Support?.LowestVersion ?? contract.Version, contract.MinVersion, contract.Version);
 
@@ -24,6 +29,13 @@ internal sealed class VersionPlan(MachineContract contract)
     /// <param name="applied">The last applied slot.</param>
     /// <param name="hasCommands">Whether commands are about to be proposed: an idle group is not woken to get its first version.</param>
     public int? Next(int active, Slot applied, bool hasCommands)
+    {
+        int? next = FindNext(active, applied, hasCommands);
+        IsHeld = next is not null && (active > 0 || !hasCommands) && Barrier?.Await() is not null;
+        return IsHeld ? null : next;
+    }
+
+    private int? FindNext(int active, Slot applied, bool hasCommands)
     {
         if (_proposedAt > applied)
         {

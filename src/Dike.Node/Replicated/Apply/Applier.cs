@@ -124,6 +124,12 @@ internal sealed class Applier
     /// </summary>
     public long InheritedThrough { get; set; }
 
+    /// <summary>Told the slot of each entry before it is applied.</summary>
+    public Action<Slot>? BeforeEntry { get; set; }
+
+    /// <summary>An empty applier of the same group, for a dry run. It is the holder of no request.</summary>
+    public Applier CreateScratch() => new(_description, _type, self: default, notes: _notes) { InheritedThrough = long.MaxValue };
+
     /// <summary>Whether this replica runs the delegates of the entry that is being applied.</summary>
     public bool Holds(Holder holder) => holder == _self && Applied.Value >= InheritedThrough;
 
@@ -275,6 +281,7 @@ internal sealed class Applier
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Slot slot = States.Applying = at.Slot;
+        BeforeEntry?.Invoke(slot);
         Outbox.BeginSlot();
         UInt128? stateHash = null;
         switch (entry.Kind)

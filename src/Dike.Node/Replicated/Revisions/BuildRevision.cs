@@ -43,6 +43,10 @@ internal sealed class BuildRevision
         }
     }
 
+    /// <summary>The names of the parts of a revision's code that this build lacks, or may run differently.</summary>
+    public string[] ChangedSince(Revision logged) =>
+        VersionGuards.Unguarded(HashesOf(logged), HashesOf(Own!), logged.Version, Own!.Version, _type.Guards);
+
     private static Dictionary<string, string> HashesOf(Revision revision) =>
         revision.Parts.ToDictionary(line => line[..line.LastIndexOf(' ')], line => line[(line.LastIndexOf(' ') + 1)..]);
 

@@ -52,6 +52,13 @@ internal sealed class RevisionGate(Applier applier)
         return change;
     }
 
+    /// <summary>For a dry run: acts as if a change were decided at a slot.</summary>
+    public void Assume(Slot slot, RevisionChange change) => _ahead.Add((slot, change));
+
+    /// <summary>Whether a switch voids a slot that is being crossed. It stays void in a later replay across it.</summary>
+    public bool IsVoid(Slot slot) => _ahead.Exists(one =>
+        one.Change.Kind == RevisionChangeKind.Switch && one.Change.Base < slot && slot < one.Slot && one.Slot <= _crossing?.Slot);
+
     /// <summary>Whether the batch after the applied slot may be applied.</summary>
     public bool Admits(EntryBatch batch)
     {
@@ -74,7 +81,7 @@ internal sealed class RevisionGate(Applier applier)
     {
         Invariant.Require(Admits(batch), $"{batch} of revision {Needed}, with the build {Active.Build.Own}");
         _crossing ??= _ahead.Count == 0 ? null : FindSwitch();
-        return _crossing is var (slot, _) && batch.First < slot && batch.Kind == EntryKind.Commands ? Rewrite(batch, slot) : batch;
+        return _crossing is var (slot, _) && batch.First < slot && batch.Kind == EntryKind.Commands ? Rewrite(batch) : batch;
     }
 
     /// <summary>Follows the applied slot.</summary>
@@ -99,11 +106,9 @@ internal sealed class RevisionGate(Applier applier)
             ? _ahead[index]
             : null;
 
-    private EntryBatch Rewrite(EntryBatch batch, Slot end)
+    private EntryBatch Rewrite(EntryBatch batch)
     {
-        // What a switch has voided stays void in a later replay across it.
-        bool isVoid = _ahead.Exists(one =>
-            one.Change.Kind == RevisionChangeKind.Switch && one.Change.Base < batch.First && batch.First < one.Slot && one.Slot <= end);
+        bool isVoid = IsVoid(batch.First);
         Revision writer = _ahead.Where(past => past.Slot < batch.First).Select(past => past.Change.To).LastOrDefault(Needed!);
         CallMigration? calls = CallMigration.From(writer.Schema, applier.Type);
         LogBatch decoded = BatchCodec.DecodeDecided(batch, []);

@@ -180,7 +180,10 @@ internal sealed class MachineType<T> : MachineType
 
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
 
-    public override string Code => field ??= CodeIdentity.Of(T.CodeHashes, typeof(T).Assembly);
+    /// <summary>Simulated builds are classes of different names, so they state which of their parts are the same.</summary>
+    public string CodeHashes { get; init; } = T.CodeHashes;
+
+    public override string Code => field ??= CodeIdentity.Of(CodeHashes, typeof(T).Assembly);
 
     public override bool HasReleasedCodecs => T.CodeHashes.Length == 0;
 

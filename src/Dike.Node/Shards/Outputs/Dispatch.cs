@@ -24,6 +24,11 @@ internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, 
         {
             host.ReleaseSends(outboxes, recent);
             host.SendNow(outboxes, recent);
+            if (host is { IsHalted: false, Core.OutputGate: { } gate })
+            {
+                gate.Filter(host.Outputs);
+            }
+
             foreach ((CallTicket ticket, CallResult result) in host.Outputs.Answers)
             {
                 Answer(ticket, result.Within(maxResultFrameBytes - FrameHeader.Size));

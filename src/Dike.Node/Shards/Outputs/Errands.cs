@@ -52,7 +52,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         _outbox.Run(host);
         foreach (SnapshotRequest request in outputs.SnapshotRequests)
         {
-            bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching };
+            bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching } || host.Core.OutputGate is not null;
             setup.Snapshots.Run(host.Description.Group, isUrgent ? request with { IsUrgent = true } : request);
         }
 
@@ -78,7 +78,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
     private void LogDeploy(GroupHost host, RevisionChange? change)
     {
         (string node, GroupDescription group) = (setup.Identity.Name, host.Description);
-        if (change?.Kind == RevisionChangeKind.Replay)
+        if (change?.Kind == RevisionChangeKind.Replay && host.Outputs.RisksResults)
         {
             DeployLog.Replays(setup.Logger, node, group.Ring, group.Partition, change.Base.Value, change.To.Id);
         }

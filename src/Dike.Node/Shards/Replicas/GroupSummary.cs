@@ -26,6 +26,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public bool HasCaughtUp { get; } = core.HasCaughtUp;
 
+    public bool HasQuorum { get; } = core.HasQuorum;
+
     /// <summary>Whether no command and no transaction is under way.</summary>
     public bool IsDrained { get; } = core.Applied == core.Last && !core.HasOpenTransactions && core.View.Commands == 0;
 

@@ -126,8 +126,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         int[] directory = control.Map?.Find(0)?.HasMember(setup.Identity.Name) == false ? [] : [0];
         foreach (int group in UsedRings().SelectMany(RunnableGroupsHere).Concat(directory))
         {
-            if (groups.Find(group) is not { IsHalted: false, Summary: { HasCaughtUp: true } or { Deploy.Stage: DeployStage.Standby } }
-                && !IsLost(group))
+            GroupSummary? replica = groups.Find(group) is { IsHalted: false } host ? host.Summary : null;
+            if (replica is not ({ HasQuorum: true } and ({ HasCaughtUp: true } or { Deploy.Stage: DeployStage.Standby })) && !IsLost(group))
             {
                 yield return $"Its replica of group {group} has not caught up with a leader. {groups.Find(group)?.Summary.Problem}".TrimEnd();
             }
