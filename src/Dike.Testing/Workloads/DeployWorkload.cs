@@ -7,16 +7,16 @@ namespace Dike.Testing.Workloads;
 internal sealed class DeployWorkload(int seed) : Workload(seed)
 {
     private readonly Dictionary<(string Key, int Place), int> _stamps = [];
-    private readonly Deployer _deployer = new(isCalm: seed % 4 == 1, () => seed % 5 == 4
-        ? [new MachineType<FirstLogbook>(), new MachineType<RaisedLogbook>()]
-        : [new MachineType<FirstLogbook>(), new MachineType<EditedLogbook>(), new MachineType<MigratedLogbook>()]);
+    private readonly Deployer _deployer = new(isCalm: seed % 4 == 1, () => BuildsOf(seed)) { KillsAll = seed % 8 == 7 };
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(2);
 
     protected override bool UpgradesDike => false;
 
+    protected override bool MixesStores => _deployer.IsCalm;
+
     /// <summary>Then stamps may change, but entries must stay, and replicas agree.</summary>
-    private bool AcceptsReplay => Seed % 8 == 2;
+    private bool AcceptsReplay => Seed % 8 == 2 || IsPicky(Seed);
 
     protected override Task OperateAsync(SimulationContext run) => _deployer.RunAsync(run);
 
@@ -31,13 +31,19 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
         DikeTestClusterOptions options = base.DrawOptions(nodes);
         options.IsCalm = _deployer.IsCalm;
         options.ConfigureNode += _deployer.Install;
-        return options;
+        return options.Configure(node => node.SavesBeforeAnswering = Seed % 16 is 6 or 15);
     }
 
     protected override void AddMachine(StateMachineCollection machines) => machines.AcceptsAnyReplay = AcceptsReplay;
 
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
+        if (IsPicky(Seed))
+        {
+            await History.CheckAtomicityAsync(run).ConfigureAwait(true);
+            return;
+        }
+
         await History.CheckAsync(run).ConfigureAwait(true);
         foreach (((string key, int place), int stamp) in AcceptsReplay ? [] : _stamps)
         {
@@ -45,6 +51,21 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
             int stored = book.Stamps.ElementAt(place - 1);
             run.Require(stored == stamp, $"Build {stamp} has answered place {place} of key {key}, and build {stored} has run it again.");
         }
+    }
+
+    private static bool IsPicky(int seed) => seed % 16 == 7;
+
+    private static MachineType[] BuildsOf(int seed)
+    {
+        var first = new MachineType<FirstLogbook>();
+        if (IsPicky(seed))
+        {
+            return [first, new MachineType<PickyLogbook>()];
+        }
+
+        return seed % 5 == 4
+            ? [first, new MachineType<RaisedLogbook>()]
+            : [first, EditedBuild.Of<FirstLogbook, EditedLogbook>("Append", "Finish"), new MachineType<MigratedLogbook>()];
     }
 
     private int NoteStamp(string key, int result)

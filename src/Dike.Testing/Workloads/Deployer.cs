@@ -1,11 +1,12 @@
 using Dike.Node;
+using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;
 
 /// <summary>An operator who deploys builds of a machine, and does what a refusal asks for.</summary>
-/// <param name="isCalm">Whether nothing else disturbs the cluster. Then every stop is clean, and no deploy may need the previous build.</param>
+/// <param name="isCalm">Whether only <see cref="RolloutFaults"/> disturb the cluster. Then no deploy may need the previous build.</param>
 /// <param name="makeBuilds">Each process needs its own, because they hold its cache limits and its disk.</param>
 internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
 {
@@ -16,6 +17,9 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
     private int _target;
 
     public bool IsCalm => isCalm;
+
+    /// <summary>Whether every deploy kills all nodes at once, so that no replica is left to hand its state over.</summary>
+    public bool KillsAll { get; init; }
 
     /// <summary>A node restarts with the build that it had. A new node gets the one that is being deployed.</summary>
     public void Install(VirtualNode node, DikeNodeOptions options)
@@ -39,6 +43,11 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
 
     private static bool HasCaughtUp(VirtualNode node) => node.Shard?.Health is { Lag: null };
 
+    /// <summary>A deploy on top of one that was given up does not get ready by itself. Its status tells the operator to continue.</summary>
+    private static bool MayContinue(SimulationContext run, VirtualNode node) => HasCaughtUp(node) || node.Replicas.Any(replica =>
+        replica.Deploy.Status == DeployStatus.NoSpare && !run.Cluster.Network.IsPartitioned
+        && replica.Deploy.Peers.Members.DistinctBy(report => report.Build).Count() > 2);
+
     /// <summary>The nodes whose status names a build that must run once more.</summary>
     private IEnumerable<(VirtualNode Node, int Build)> Refusals(SimulationContext run) =>
         from node in run.Cluster.Nodes
@@ -53,7 +62,9 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
         TimeSpan end = run.Cluster.Loop.Elapsed + TimeSpan.FromSeconds(seconds);
         while (!condition() && run.Cluster.Loop.Elapsed < end)
         {
-            await run.Cluster.Loop.DelayAsync(Poll).ConfigureAwait(false);
+            await run.Cluster.Loop.DelayAsync(Poll / 4).ConfigureAwait(false);
+            bool differ = run.Cluster.Replicas.Any(one => one.Deploy.Status?.Text.Contains("different results", StringComparison.Ordinal) == true);
+            run.Require(!differ, "Replicas migrate one state to different results.");
         }
 
         return condition();
@@ -70,7 +81,7 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
             _target = _builds[next].Contract.Version < _builds[_target].Contract.Version ? _target : next;
             VirtualNode[] nodes = [.. run.Cluster.Nodes];
             run.Random.Shuffle(nodes.AsSpan());
-            if (run.Random.Next(3) == 0)
+            if (KillsAll || run.Random.Next(3) == 0)
             {
                 await DeployAsync(run, "deploy-at-once", _target, nodes).ConfigureAwait(false);
                 continue;
@@ -117,7 +128,7 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
 
     private async Task DeployAsync(SimulationContext run, string kind, int build, params VirtualNode[] nodes)
     {
-        bool kills = !isCalm && run.Random.Next(5) == 0;
+        bool kills = (KillsAll && kind == "deploy-at-once") || (!isCalm && run.Random.Next(5) == 0);
         run.Cluster.NoteFault($"{kind} build {build + 1}, after a {(kills ? "kill" : "clean stop")}, to", nodes);
         await Task.WhenAll(nodes.Select(async node =>
         {
@@ -127,13 +138,33 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
             // Other faults must wait for it, or they would wipe a second disk before the first has healed.
             node.IsRebooting |= !kills;
         })).ConfigureAwait(false);
+        bool isAimed = isCalm && nodes.Length < run.Cluster.Nodes.Length;
+        if (isAimed && run.Random.Next(4) == 0)
+        {
+            RolloutFaults.WipeLastApplier(run, nodes[0]);
+        }
+
         foreach (VirtualNode node in nodes.Intersect(run.Cluster.Nodes))
         {
             _installed[node] = build;
             node.Reboot();
         }
 
-        bool isReady = await WaitAsync(run, isCalm ? 30 : run.Random.Next(2, 8), () => nodes.All(HasCaughtUp)).ConfigureAwait(false);
+        Task drop = isAimed && run.Random.Next(2) == 0 ? RolloutFaults.DropLinkAsync(run, nodes[0]) : Task.CompletedTask;
+        bool isReady = await WaitAsync(run, isCalm ? 30 : run.Random.Next(2, 8), () => nodes.All(IsReady)).ConfigureAwait(false);
         run.Require(isReady || !isCalm, $"A node with a new build does not get ready.{run.Cluster.Describe()}");
+        if (isAimed && HasCaughtUp(nodes[0]))
+        {
+            RolloutFaults.RequireSpareApplier(run, nodes[0]);
+        }
+
+        await drop.ConfigureAwait(false);
+        if (isAimed)
+        {
+            // A rollout also waits for a node that has lost its disk.
+            await run.Cluster.UntilAsync("all nodes to get ready", () => run.Cluster.Nodes.All(IsReady)).ConfigureAwait(false);
+        }
+
+        bool IsReady(VirtualNode node) => MayContinue(run, node);
     }
 }

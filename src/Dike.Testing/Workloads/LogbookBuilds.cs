@@ -150,3 +150,46 @@ internal sealed partial class RaisedLogbook : IStamped
     [Query]
     public int[] Entries() => [.. _entries];
 }
+
+/// <summary>Refuses entries that the first build took, so a replay by it can lose one half of a transaction.</summary>
+[StateMachine(nameof(Logbook), ClientName = nameof(PickyLogbook))]
+internal sealed partial class PickyLogbook
+{
+    private readonly List<int> _entries = [];
+    private readonly List<byte> _stamps = [];
+
+    [Command]
+    public Reply<int> Append(int entry)
+    {
+        if (entry % 2 == 0)
+        {
+            return Reply.Reject("even", "This build takes only odd entries.");
+        }
+
+        return Add(entry);
+    }
+
+    [Command]
+    public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
+    {
+        Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
+        context.After(this, TimeSpan.FromMilliseconds(delayMs)).Finish(entry, ticket);
+        return reply;
+    }
+
+    [Command]
+    public void Finish(int entry, Deferred<int> ticket, CommandContext context) => context.Complete(ticket, Add(entry));
+
+    [Query]
+    public int Count() => _entries.Count;
+
+    [Query]
+    public int[] Entries() => [.. _entries];
+
+    private int Add(int entry)
+    {
+        _entries.Add(entry);
+        _stamps.Add(5);
+        return _entries.Count;
+    }
+}

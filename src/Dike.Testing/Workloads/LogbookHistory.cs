@@ -56,6 +56,17 @@ internal sealed class LogbookHistory
         }
     }
 
+    /// <summary>What still holds after a replay has changed results: a transaction is in both of its keys, or in neither.</summary>
+    public async Task CheckAtomicityAsync(SimulationContext run)
+    {
+        Dictionary<string, int[]> books = await ReadAsync(run).ConfigureAwait(true);
+        foreach (LogbookCall call in Writes.Select(write => write.Call))
+        {
+            int[] times = [.. call.Keys.Select(key => books[key].Count(one => one == call.Entry))];
+            run.Require(times.Distinct().Count() == 1, $"Entry {call.Entry} is in its keys {string.Join(" and ", times)} times.");
+        }
+    }
+
     /// <returns>The logbooks.</returns>
     public async Task<Dictionary<string, int[]>> CheckAsync(SimulationContext run)
     {

@@ -14,10 +14,10 @@ internal sealed class RecordStores
     private readonly DeterministicRandom _random;
     private readonly int _percentOnDisk;
 
-    public RecordStores(int seed)
+    public RecordStores(int seed, bool isMixed = false)
     {
         _random = new DeterministicRandom(unchecked((ulong)seed), 11);
-        _percentOnDisk = 50 * _random.Next(3);
+        _percentOnDisk = isMixed ? 50 : 50 * _random.Next(3);
     }
 
     /// <summary>A lease that is never given up would let layers pile up.</summary>

@@ -43,6 +43,9 @@ internal abstract class Workload
 
     protected virtual bool UpgradesDike => true;
 
+    /// <summary>Whether each start of a node draws its store, whatever the seed.</summary>
+    protected virtual bool MixesStores => false;
+
     /// <exception cref="DikeTestException">The seed has failed.</exception>
     public virtual async Task RunAsync()
     {
@@ -103,7 +106,7 @@ internal abstract class Workload
         // Heartbeats are most of a seed's work.
         var heartbeat = TimeSpan.FromMilliseconds(_random.Next(8) == 0 ? 50 : 125);
         var options = new DikeTestClusterOptions { Nodes = nodes, InjectsHardwareFaults = true, EvictsAtRandom = true, Log = Log };
-        options.ConfigureNode += new RecordStores(Seed).Draw;
+        options.ConfigureNode += new RecordStores(Seed, MixesStores).Draw;
         return options
             .Configure(DeclareRing)
             .Configure(node => (node.HeartbeatInterval, node.Cluster.MaxMoves, node.SnapshotEverySlots) = (heartbeat, moves, snapshotEvery))
