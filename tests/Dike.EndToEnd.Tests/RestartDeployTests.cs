@@ -39,12 +39,14 @@ public sealed partial class RestartDeployTests : WalletDeploy
     }
 
     [Fact]
-    public async Task NewLimit_AfterAKill_ReplaysInDevelopment()
+    public async Task NewLimit_AfterAKill_KeepsThePastInDevelopment()
     {
         Tier.FullOnly();
-        await KillAndCapAsync("environment=Development");
+        Cluster.SettingsOf = _ => ["environment=Development"];
+        await KillAndCapAsync();
 
-        await AssertReplayedAsync();
+        Assert.Equal(3003, await SpentAsync());
+        await AssertCappedAsync();
     }
 
     [Fact]
@@ -105,14 +107,14 @@ public sealed partial class RestartDeployTests : WalletDeploy
 
     private async Task PayThriceAsync() => Assert.Equal((1001, 2002, 3003), (await PayAsync(1000), await PayAsync(1000), await PayAsync(1000)));
 
-    private async Task KillAndCapAsync(params string[] settings)
+    private async Task KillAndCapAsync()
     {
         await StartAsync(nodes: 1, partitions: 1);
 
         // A group of this size takes no snapshot when it goes quiet, so the payments are only in the log however late the kill comes.
         await Cluster.FillAsync(keys: 100, bytes: 50_000);
         await PayThriceAsync();
-        Node.Start(nameof(CappedWallet), settings);
+        Node.Start(nameof(CappedWallet));
     }
 
     private async Task AssertReplayedAsync()

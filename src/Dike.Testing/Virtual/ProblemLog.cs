@@ -14,6 +14,9 @@ internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : 
     /// <summary>Whether a replica may lack its group's version.</summary>
     public bool AllowsStalls { get; set; }
 
+    /// <summary>Whether replicas may halt, for a test of a command that crashes them.</summary>
+    public bool AllowsHalts { get; set; }
+
     public Action<string>? Trace => trace;
 
     public ILogger CreateLogger(string categoryName) => categoryName == typeof(Node.DikeNode).FullName
@@ -35,7 +38,7 @@ internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : 
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            bool isAllowed = eventId.Id == Stalled && problems.AllowsStalls;
+            bool isAllowed = problems.AllowsHalts || (eventId.Id == Stalled && problems.AllowsStalls);
             if ((logLevel == LogLevel.Critical && !isAllowed) || eventId.Id is MembersDisagree or RestoredCopyDiffers)
             {
                 problems.First ??= ($"{formatter(state, exception)}. {exception?.Message}".TrimEnd(), exception);

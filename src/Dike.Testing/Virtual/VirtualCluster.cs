@@ -329,6 +329,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public void AllowStalls() => _problems.AllowsStalls = true;
 
+    public void AllowHalts() => _problems.AllowsHalts = true;
+
     public void ThrowIfBroken()
     {
         if (Agreement.Failure is { } failure)

@@ -16,6 +16,9 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
 
     public string FirstBuild { get; set; } = nameof(Wallet);
 
+    /// <summary>Further settings of each node, by its number.</summary>
+    public Func<int, string[]> SettingsOf { get; set; } = _ => [];
+
     /// <summary>Each node's heap limit in bytes, or 0 for none.</summary>
     public long HeapLimit { get; set; }
 
@@ -47,7 +50,7 @@ internal sealed class WalletCluster(CancellationToken cancellationToken) : IAsyn
     {
         string name = $"n{Nodes.Length}", data = Path.Combine(_directory.FullName, name);
         string[] own = [$"Dike:Node:Name={name}", $"Dike:Node:Listen={address}", $"Dike:Node:DataDirectory={data}"];
-        Nodes = [.. Nodes, new WalletNode([.. _shared, .. own], cancellationToken) { HeapLimit = HeapLimit }];
+        Nodes = [.. Nodes, new WalletNode([.. _shared, .. own, .. SettingsOf(Nodes.Length)], cancellationToken) { HeapLimit = HeapLimit }];
         return Nodes[^1];
     }
 

@@ -1,5 +1,7 @@
 using System.CommandLine;
+using Dike.Node;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 
 namespace Dike.Benchmarks.Deploys;
@@ -11,6 +13,9 @@ namespace Dike.Benchmarks.Deploys;
 internal static class WalletHost
 {
     public const string Verb = "wallet-host";
+
+    /// <summary>In place of a key, this asks for the health check of that name.</summary>
+    public const string CaughtUp = "dike_caught_up";
 
     public static Command Make()
     {
@@ -40,12 +45,16 @@ internal static class WalletHost
             nameof(RichWallet) => dike.AddStateMachine<RichWallet>(),
             nameof(ClosingWallet) => dike.AddStateMachine<ClosingWallet>(),
             nameof(CardWallet) => dike.AddStateMachine<CardWallet>(),
+            nameof(SharedWallet) => WithStore(dike.AddStateMachine<SharedWallet>()),
+            nameof(EditedSharedWallet) => WithStore(dike.AddStateMachine<EditedSharedWallet>()),
             _ => throw new BenchmarkException($"There is no build '{build}'."),
         });
         using IHost host = builder.Build();
         await host.StartAsync();
         _ = AnswerAsync(build, host.Services);
         await host.WaitForShutdownAsync();
+
+        DikeBuilder WithStore(DikeBuilder dike) => builder.Configuration["store"] == "RocksDb" ? dike.UseRocksDb() : dike;
     }
 
     private static async Task AnswerAsync(string build, IServiceProvider services)
@@ -62,6 +71,12 @@ internal static class WalletHost
 
         async Task<string> ReadAsync(string key)
         {
+            if (key == CaughtUp)
+            {
+                HealthReport report = await services.GetRequiredService<HealthCheckService>().CheckHealthAsync(check => check.Name == key);
+                return $"{report.Entries[key].Status}";
+            }
+
             try
             {
                 return build == nameof(RichWallet) ? $"{await client.RichWallet(key).ReadAsync()}" : $"{await client.Wallet(key).ReadAsync()}";

@@ -57,6 +57,11 @@ internal sealed class DeployScript
                 (ring.Partitions, ring.Replicas, ring.AcceptReplay) = (1, replicas, run.AcceptReplay);
             }
 
+            if (settings.StateMachines.Names.Contains("Kitty"))
+            {
+                settings.StateMachines.OptionsOf("Kitty").Partitions = 1;
+            }
+
             run.Configure?.Invoke(node, settings);
         }
 

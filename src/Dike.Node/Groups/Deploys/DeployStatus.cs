@@ -48,6 +48,7 @@ internal sealed record DeployStatus(DeployStage Stage, string Text)
         $"The log has commands of another build of {own.Sheet.Machine} (revision {logged}), and no running member has their results. "
         + (trial?.FirstChange is { } change ? $"The edit reaches {change}. " : "")
         + "The data is kept. Start any member that is down, or start the previous build once and stop it cleanly. "
+        + "If a command crashes that build, restart it until the command is quarantined. "
         + (trial?.Refusal is { } refusal
             ? $"This build cannot run those commands again, even with AcceptReplay. {refusal}"
             : "To run those commands again with this build, which may change their results, "

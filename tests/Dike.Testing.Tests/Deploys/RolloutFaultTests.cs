@@ -1,0 +1,69 @@
+using Dike.Node.Stored;
+using Dike.Testing.Virtual;
+using static Dike.Testing.Tests.Deploys.KittyScript;
+
+namespace Dike.Testing.Tests.Deploys;
+
+/// <summary>Faults in the middle of a rolling deploy.</summary>
+public sealed class RolloutFaultTests
+{
+    [Fact]
+    public Task MixedStores_AgreeOnANewField_WhileTransactionsArePrepared() => RunAsync(3, async run =>
+    {
+        run.Configure = (node, options) =>
+            options.RecordStore = node == run.Nodes[0] ? new RecordStoreSetup(_ => node.Disk.OpenRecords(), false) : null;
+        await run.RollAsync(Old, run.Nodes[0]);
+        Task rollout = run.RollAsync(Edited, run.Nodes);
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(async _ =>
+        {
+            while (!rollout.IsCompleted)
+            {
+                await run.TransferAsync(First, Second, 1);
+                await run.TransferAsync(Second, First, 1);
+            }
+        }));
+
+        await rollout;
+        Assert.Equal((300, 300), await run.BalancesAsync());
+        Assert.DoesNotContain(run.Log, line => line.Contains("different results", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public Task SecondNode_DoesNotCountAsCaughtUp_WhileTheFirstIsCutOff() => RunAsync(3, async run =>
+    {
+        await run.RollAsync(Edited, run.Nodes[0]);
+        await run.Nodes[1].StopAsync();
+        run.Cluster.Partition([run.Nodes[0]]);
+        await run.StartAsync(Edited, run.Nodes[1]);
+        await run.WaitAsync(10);
+        Assert.Contains("none of those may stop", run.Nodes[1].Shard!.Health.Lag, StringComparison.Ordinal);
+
+        run.Cluster.Network.Heal();
+        await run.Cluster.UntilAsync("the health check", () => run.Nodes[1].Shard!.Health.Lag is null);
+        run.Nodes[2].Kill();
+        Assert.Equal((300, 300), await run.BalancesAsync());
+    });
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task LastOldNode_ThatReturnsEmpty_HandsTheStateOver(bool returnsEdited) => RunAsync(3, async run =>
+    {
+        VirtualNode last = run.Nodes[2];
+        await run.RollAsync(Edited, run.Nodes[0]);
+        await run.Nodes[1].StopAsync();
+        await run.TransferAsync(First, Second, 250);
+        last.Wipe();
+        await run.StartAsync(Edited, run.Nodes[1]);
+        if (returnsEdited)
+        {
+            await run.StartAsync(Edited, last);
+            Assert.Contains("start the previous build once", await run.RefusalAsync(Second), StringComparison.Ordinal);
+        }
+
+        await run.RollAsync(Old, last);
+        await run.RollAsync(Edited, last);
+        Assert.Equal((50, 550), await run.BalancesAsync());
+        await run.Cluster.VerifyReplicasAsync();
+    });
+}
