@@ -65,7 +65,8 @@ internal sealed class BuildAdmission(NodeParts parts)
             }
         }
 
-        _stops.Write(parts.Local.Features.Active >= FeatureLevels.Revisions ? Stops : []);
+        // What a run with output gates wrote at its start also covers the groups that have halted.
+        _stops.Write(parts.Local.Features.Active >= FeatureLevels.Revisions && !parts.Options.SavesBeforeAnswering ? Stops : []);
         _checks.Save(shard.MakeReplayChecks);
     }
 }

@@ -3,6 +3,7 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Replicated;
 using Dike.Paxos;
+using Dike.Testing.Virtual;
 using Dike.Testing.Workloads;
 using static Dike.Testing.Tests.Deploys.KittyScript;
 
@@ -202,6 +203,27 @@ public sealed class KillThenEditTests
                 await pending;
                 Assert.Equal((300 + (round * 1999), 300 + round), await run.BalancesAsync());
             }
+        },
+        isDevelopment: true);
+
+    [Fact]
+    public Task Development_KeepsARestoreThatHasJustEnded() => RunAsync(
+        1,
+        async run =>
+        {
+            using var file = new MemoryStream();
+            await DikeBackup.CreateAsync(run.Client, file);
+            run.Nodes[0].Wipe();
+            await run.StartAsync(Old, run.Nodes);
+            await run.Cluster.SettleAsync();
+            var process = new VirtualProcess("operator", run.Cluster.Loop, run.Cluster.Network);
+            var client = new DikeClient(run.Cluster.CreateShell(process), process.Time);
+            file.Position = 0;
+            await DikeBackup.RestoreAsync(client, file);
+
+            await run.StartAsync(Edited, run.Nodes);
+            Assert.Equal(300, await client.Kitty("key", new DikeCallOptions { Ring = Second }).BalanceAsync());
+            Assert.Equal(1, await client.Kitty("key", new DikeCallOptions { Ring = Unused }).DepositAsync(1));
         },
         isDevelopment: true);
 

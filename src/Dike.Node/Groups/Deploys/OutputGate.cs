@@ -28,6 +28,18 @@ internal sealed class OutputGate(Replica replica, ApplyLoop loop, GroupSnapshots
 
     public void Tick() => _sinceTaken += IsBusy ? 1 : 0;
 
+    /// <summary>For an answer that does not leave through the group's outputs: whether a slot is saved. If not, it will be.</summary>
+    public bool Passes(Slot slot)
+    {
+        bool isSaved = slot <= _durable || Needs <= _durable;
+        if (!isSaved && !IsBusy)
+        {
+            _held.Enqueue((Needs, new GroupOutputs()));
+        }
+
+        return isSaved;
+    }
+
     /// <summary>Begins the snapshot that outputs wait for. All commands since the last one share it.</summary>
     public void Save(GroupOutputs outputs)
     {

@@ -166,6 +166,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),
             BackupAction.Capture => _running.Capture(request, core.Applier, nowMs),
             BackupAction.Unfence => Unfence(request, core.Applier.Transactions, core.Applier.Outbox),
+            _ when isApplied && !core.Applier.IsClosed && core.OutputGate?.Passes(through) == false => null,
             _ => isApplied ? Status(request, core.Applier) : null,
         };
     }
