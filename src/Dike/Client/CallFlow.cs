@@ -23,6 +23,7 @@ internal sealed class CallFlow(
     private readonly CallTable _calls = new();
     private readonly Dictionary<long, PendingCall> _inFlight = [];
     private readonly HashSet<PendingCall> _waiting = [];
+    private bool _cancelsWatches;
 
     public int Count => _calls.Plain + _calls.Polls - Watching;
 
@@ -38,6 +39,12 @@ internal sealed class CallFlow(
 
         var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero));
         _calls.Add(call);
+        if (_cancelsWatches && request.AwaitsChange)
+        {
+            Cancel(id, CancellationToken.None);
+            return;
+        }
+
         alarm.Set(call.Deadline);
         Place(call, now);
     }
@@ -48,6 +55,19 @@ internal sealed class CallFlow(
         {
             LoseSightOf(call);
             End(call, null, Fail.Canceled(call, cancellationToken));
+        }
+    }
+
+    /// <summary>Ends the calls that wait longer than the client's timeout. From now on, watches and event readers end instead of waiting.</summary>
+    public void CancelWaits()
+    {
+        _cancelsWatches = true;
+        foreach (long callId in _calls.Ids())
+        {
+            if (_calls.Find(callId)?.Request is KeyedRequest request && (request.AwaitsChange || request.Timeout > settings.Timeout))
+            {
+                Cancel(callId, CancellationToken.None);
+            }
         }
     }
 

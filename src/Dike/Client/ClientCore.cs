@@ -53,6 +53,9 @@ internal sealed class ClientCore
     /// <summary>The client is being disposed: every call ends now.</summary>
     public void CancelAll() => _calls.CancelAll();
 
+    /// <inheritdoc cref="CallFlow.CancelWaits"/>
+    public void CancelWaits() => _calls.CancelWaits();
+
     /// <summary>Gives a client that was created without endpoints its endpoints. Calls that waited continue.</summary>
     public void Open(IEnumerable<string> endpoints, TimeSpan now)
     {

@@ -144,6 +144,15 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="CallFlow.CancelWaits"/>
+    public void CancelWaits()
+    {
+        lock (_lock)
+        {
+            _core.CancelWaits();
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         IConnection[] connections;

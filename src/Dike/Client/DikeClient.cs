@@ -78,6 +78,9 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
     /// <inheritdoc cref="ClientCore.Open"/>
     internal void Open(IEnumerable<string> endpoints) => _shell.Open(endpoints);
 
+    /// <inheritdoc cref="CallFlow.CancelWaits"/>
+    internal void CancelWaits() => _shell.CancelWaits();
+
     /// <summary>A client that connects with its first call.</summary>
     internal static DikeClient Create(IReadOnlyList<string> endpoints, DikeClientOptions? options)
     {
