@@ -17,6 +17,11 @@ internal static partial class NodeLog
     [LoggerMessage(2101, LogLevel.Information, "Node {Node} has stopped: {Reason}")]
     public static partial void Stopped(ILogger logger, string node, string reason);
 
+    [LoggerMessage(2125, LogLevel.Warning,
+        "Node {Node} stops before its host, which has waited {Delay} for requests or services. Their calls now need other nodes. "
+        + "To give them longer, raise Dike:MaxStopDelay and the supervisor's grace period")]
+    public static partial void StopsBeforeHost(ILogger logger, string node, TimeSpan delay);
+
     [LoggerMessage(2102, LogLevel.Critical, "Node {Node} stops: its journal failed. What is on disk is not known any more; check the disk, then start the node again")]
     public static partial void StoreFailed(ILogger logger, string node, Exception error);
 

@@ -40,6 +40,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["HeartbeatInterval"] = Time(value => options.HeartbeatInterval = value),
             ["Lease"] = Time(value => options.Lease = value),
             ["LeaseDriftPercent"] = Number(value => options.LeaseDriftPercent = value),
+            ["MaxStopDelay"] = Time(value => options.MaxStopDelay = value),
             ["Rehearse"] = Switch(value => options.Rehearse = value),
             ["Clients"] = static _ => { }, // AddDikeClient reads it.
             ["Shards"] = Number(value => options.Shards = value),

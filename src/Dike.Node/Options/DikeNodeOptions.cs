@@ -70,6 +70,12 @@ public sealed class DikeNodeOptions
     public TimeSpan CollectionPause { get; set; }
 
     /// <summary>
+    /// How long the node of a stopping host waits for requests and other hosted services before it saves and stops. Halfway, the host's client
+    /// cancels its watches and long waits. Keep it well below the time after which the process is killed. 0 to 1 h. Default: 5 s.
+    /// </summary>
+    public TimeSpan MaxStopDelay { get; set; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
     /// How many threads run handlers. Each has a share of the partitions, and a slow handler holds up only that share. It can change at any
     /// restart. With 0, handlers run on the node's own loop: that saves a thread switch, but a slow one stalls the whole node. 0 to 64.
     /// Default: half the cores, from 1 to 8.

@@ -84,6 +84,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         Range("Dike:Cluster:MaxFeatureLevel", options.Cluster.MaxFeatureLevel ?? 1, 1, int.MaxValue);
         Range("Dike:BufferedInterval", options.BufferedInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));
         Range("Dike:DiskProbeInterval", options.DiskProbeInterval ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1));
+        Range("Dike:MaxStopDelay", options.MaxStopDelay, TimeSpan.Zero, TimeSpan.FromHours(1));
         Range("Dike:CollectionPause", options.CollectionPause, TimeSpan.Zero, TimeSpan.FromSeconds(1));
         Range("Dike:Client:Timeout", options.Client.Timeout, TimeSpan.FromMilliseconds(1), TimeSpan.FromHours(1));
     }
