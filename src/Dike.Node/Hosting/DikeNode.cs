@@ -100,6 +100,9 @@ public sealed class DikeNode : IAsyncDisposable
     /// <returns>A task that ends when nothing of the node runs any more and its port and directory are free.</returns>
     public async ValueTask DisposeAsync() => await StopAsync(isPlanned: true).ConfigureAwait(false);
 
+    /// <summary>Begins the planned stop. The certificates stay until disposal, because the host's client needs them for other nodes.</summary>
+    internal void BeginStop(TimeSpan left) => _ = _runtime.EndWithinAsync(left);
+
     private async Task StopAsync(bool isPlanned)
     {
         await (isPlanned ? _runtime.DisposeAsync().AsTask() : _runtime.EndAsync("aborted, as a crash would", isPlanned: false)).ConfigureAwait(false);

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Options;
 namespace Dike.Node.Hosting;
 
 /// <summary>
-/// Runs a node with its host. It starts before other hosted services and stops after them, so they can call at any time. A node that stops
-/// by itself fails the host: a process without its node would answer health checks and nothing else.
+/// Runs a node with its host. It starts before other hosted services and stops after them, unless they outlast the
+/// <see cref="StopCountdown"/>. A node that stops by itself fails the host: a process without its node would only answer health checks.
 /// </summary>
 internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
@@ -25,6 +25,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     private readonly Lazy<DikeClient> _client;
     private readonly Lazy<Task> _stop;
     private volatile DikeNode? _node;
+    private volatile StopCountdown? _countdown;
     private bool _hasLifecycle;
     private bool _isStopped;
 
@@ -57,13 +58,18 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _countdown?.Begin();
+        return Task.CompletedTask;
+    }
 
     public Task StopAsync(CancellationToken cancellationToken) => _hasLifecycle ? Task.CompletedTask : StoppedAsync(cancellationToken);
 
     public async Task StoppedAsync(CancellationToken cancellationToken)
     {
-        await DisposeAsync().AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+        // A request that outlasts the shutdown timeout has cancelled the token. That must not make Run throw.
+        await DisposeAsync().ConfigureAwait(false);
         if (_node is { Completion.IsFaulted: true } failed && !IsRemoval(failed.Completion.Exception.InnerException))
         {
             // Thrown out of the host's Run, because a Main that returns a number overrides Environment.ExitCode.
@@ -76,12 +82,14 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    /// <summary>The host's disposal waits for it even after the shutdown timeout, because the next build needs the node's snapshots.</summary>
+    /// <summary>The host waits for it even after the shutdown timeout, because the next build needs the node's snapshots.</summary>
     private async Task StopOnceAsync()
     {
         Volatile.Write(ref _isStopped, true);
-        if (_node is { } node)
+        if (_node is { } node && _countdown is { } countdown)
         {
+            countdown.End();
+            node.BeginStop(countdown.Left);
             await node.DisposeAsync().ConfigureAwait(false);
         }
 
@@ -122,18 +130,30 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         }
         catch (DikeConfigurationException error) when (error.IsRemoval)
         {
-            ILogger logger = _options.Value.LoggerFactory?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance;
-            ClusterLog.Dismissed(logger, _options.Value.Node.Name, error.Message);
+            ClusterLog.Dismissed(CreateLogger(), _options.Value.Node.Name, error.Message);
             FailHost(error);
             return;
         }
 
+        _countdown = new StopCountdown(_options.Value.MaxStopDelay, _options.Value.Platform.Time);
         _node = node;
         client.Open(OwnClients.EndpointsOf(_options.Value, node.AdvertisedAddress));
+        _ = _countdown.RunAsync(client.CancelWaits, () => StopBeforeHost(node), _lifetime.ApplicationStopping);
         _ = node.Completion.ContinueWith(
             failed => FailHost(failed.Exception!.InnerException),
             CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
     }
+
+    private void StopBeforeHost(DikeNode node)
+    {
+        if (!node.Completion.IsCompleted)
+        {
+            node.BeginStop(TimeSpan.Zero);
+            NodeLog.StopsBeforeHost(CreateLogger(), node.Name, _options.Value.MaxStopDelay);
+        }
+    }
+
+    private ILogger CreateLogger() => _options.Value.LoggerFactory?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance;
 
     private void FailHost(Exception? error)
     {

@@ -22,6 +22,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>How long it then waits for reply delegates: a caller's default deadline.</summary>
     private static readonly TimeSpan ReplyPatience = TimeSpan.FromSeconds(5);
 
+    /// <summary>What reply delegates get when the host has used up the time for the stop.</summary>
+    private static readonly TimeSpan LeastReplyPatience = TimeSpan.FromSeconds(1);
+
     private readonly DikeNodeOptions _options;
     private readonly NodeFiles _files;
     private readonly IAsyncDisposable _listener;
@@ -40,6 +43,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private Task? _ending;
     private MemberRuntime? _member;
     private Exception? _failure;
+    private TimeSpan _replyPatience = ReplyPatience;
 
     private NodeRuntime(DikeNodeOptions options, NodeFiles files, IBoundPort listener)
     {
@@ -124,6 +128,16 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
     }
 
+    /// <summary>Ends the node as planned. Reply delegates get about <paramref name="left"/>, so that the save comes before a kill.</summary>
+    public Task EndWithinAsync(TimeSpan left)
+    {
+        lock (_gate)
+        {
+            _replyPatience = TimeSpan.FromTicks(Math.Clamp(left.Ticks, LeastReplyPatience.Ticks, ReplyPatience.Ticks));
+            return DisposeAsync().AsTask();
+        }
+    }
+
     /// <summary>The part of a clean stop in which the node still runs.</summary>
     public async Task RetireAsync()
     {
@@ -131,7 +145,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         {
             // While everything still runs: a follower that is told so leads at once, one that is not waits for the election timeout first.
             await leading.HandOverAsync(HandOverTimeouts * _options.ElectionTimeout).ConfigureAwait(false);
-            await leading.Replies.DrainAsync(ReplyPatience).ConfigureAwait(false);
+            await leading.Replies.DrainAsync(_replyPatience).ConfigureAwait(false);
             if (_options.SavesAtRest && _parts.Local.Features.Active >= FeatureLevels.Revisions)
             {
                 await Task.WhenAny(leading.SaveAsync(), _failed.Task).ConfigureAwait(false);
