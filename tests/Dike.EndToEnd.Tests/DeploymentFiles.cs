@@ -19,6 +19,8 @@ internal static class DeploymentFiles
 
     public static JsonNode Container => StatefulSet["template"]!["spec"]!["containers"]![0]!;
 
+    public static JsonObject ComposeServices => Yaml("compose.yaml").Single()["services"]!.AsObject();
+
     public static JsonNode Spec(string kind, string name = "bank") =>
         Yaml("kubernetes.yaml").Single(one => $"{one["kind"]}" == kind && $"{one["metadata"]!["name"]}" == name)["spec"]!;
 
@@ -41,7 +43,7 @@ internal static class DeploymentFiles
 
     public static DeployedNode ComposeService(int index)
     {
-        (string name, JsonNode? service) = Yaml("compose.yaml").Single()["services"]!.AsObject().GetAt(index);
+        (string name, JsonNode? service) = ComposeServices.GetAt(index);
         Dictionary<string, string> settings = Image();
         foreach ((string key, JsonNode? value) in service!["environment"]!.AsObject())
         {

@@ -25,6 +25,13 @@ public sealed class DeploymentTests
     }
 
     [Fact]
+    public void Files_LimitTheMemoryOfEachNode()
+    {
+        Assert.Equal("1Gi 1G", $"{Container["resources"]!["limits"]!["memory"]} {Unit("MemoryMax")}");
+        Assert.All(ComposeServices, service => Assert.Equal("1g", $"{service.Value!["mem_limit"]}"));
+    }
+
+    [Fact]
     public void Kubernetes_LetsUnreadyPodsMeet_AndKeepsAQuorum()
     {
         JsonNode service = Spec("Service", $"{StatefulSet["serviceName"]}"), budget = Spec("PodDisruptionBudget");
@@ -32,7 +39,7 @@ public sealed class DeploymentTests
         var ports = Container["ports"]!.AsArray().ToDictionary(port => $"{port!["name"]}", port => $"{port!["containerPort"]}");
 
         Assert.Equal("3 Parallel 1", $"{StatefulSet["replicas"]} {StatefulSet["podManagementPolicy"]} {budget["maxUnavailable"]}");
-        Assert.Equal("RollingUpdate /health/caught-up", $"{StatefulSet["updateStrategy"]!["type"]} {PathOf("readinessProbe")}");
+        Assert.Equal("OnDelete /health/caught-up", $"{StatefulSet["updateStrategy"]!["type"]} {PathOf("readinessProbe")}");
         Assert.NotNull(Container["lifecycle"]!["preStop"]!["sleep"]);
         Assert.Equal("None true", $"{service["clusterIP"]} {service["publishNotReadyAddresses"]}");
         Assert.All(selectors, selector => Assert.True(JsonNode.DeepEquals(StatefulSet["template"]!["metadata"]!["labels"], selector)));

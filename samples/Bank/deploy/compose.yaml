@@ -9,6 +9,8 @@ x-node: &node
   init: true
   restart: unless-stopped
   stop_grace_period: 45s
+  # Without a limit, each node assumes that it has the whole machine.
+  mem_limit: 1g
 
 x-settings: &settings
   # Opens the dashboard without a login.

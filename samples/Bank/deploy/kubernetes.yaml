@@ -8,8 +8,8 @@ spec:
   serviceName: bank-nodes
   # Bootstrap needs all three seeds, so no pod may wait for another to be ready.
   podManagementPolicy: Parallel
-  # The next pod stops only after the last one has caught up, which is what the readiness probe checks.
-  updateStrategy: { type: RollingUpdate }
+  # Run rollout.sh after each change. RollingUpdate would stop a pod while another is down, which costs the quorum.
+  updateStrategy: { type: OnDelete }
   selector:
     matchLabels: { app: bank }
   template:
@@ -18,7 +18,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: 45
       automountServiceAccountToken: false
-      securityContext: { runAsNonRoot: true, runAsUser: 1654, fsGroup: 1654 }
+      securityContext: { runAsNonRoot: true, runAsUser: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
@@ -29,6 +29,7 @@ spec:
       containers:
         - name: bank
           image: bank:1
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           ports:
             - { name: dike, containerPort: 7400 }
             - { name: http, containerPort: 8080 }
