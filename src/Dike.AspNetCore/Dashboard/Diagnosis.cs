@@ -32,7 +32,12 @@ internal static class Diagnosis
             Severity.Critical,
             "Disk full",
             "Free some space, and the node resumes. Do not delete journal segments or snapshots.",
-            view.Nodes.Where(node => node.Shortage is not null).Select(node => $"{node.Name}: {node.Shortage}")),
+            view.Nodes.Where(node => node.Shortage is not (null or NodeStatus.DamagedStore)).Select(node => $"{node.Name}: {node.Shortage}")),
+        Make(
+            Severity.Critical,
+            "Store damaged",
+            $"The node takes no commands. {NodeStatus.DamagedStore}",
+            view.Nodes.Where(node => node.Shortage == NodeStatus.DamagedStore).Select(node => node.Name)),
     ];
 
     private static Problem[] OfDeploys(ClusterReading reading, ClusterView view, ClusterView previous) =>

@@ -39,7 +39,7 @@ function nodeBadge(node) {
     }
 
     if (node.shortage) {
-        return badge("Critical", "Disk full");
+        return badge("Critical", node.shortage.includes("is damaged") ? "Store damaged" : "Disk full");
     }
 
     return node.state === "Active" ? badge("Good", "Up") : badge("Info", node.state);

@@ -13,6 +13,8 @@ internal static class Remedies
 
     public const string TooFewMembers = "If that lasts, 'dike rebalance status' says why.";
 
+    public static string Explain(string shortage) => shortage == NodeStatus.DamagedStore ? shortage : $"{shortage.TrimEnd('.')}. {FullDisk}";
+
     public static string Halted(GroupStatus replica, string node) => string.Create(
         CultureInfo.InvariantCulture,
         $"Start a build that can run it, or copy it again with 'dike reseed {replica.Ring} {replica.Partition} {node}'.");

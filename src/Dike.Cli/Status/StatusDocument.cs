@@ -66,7 +66,7 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
         string[] ofTable = table.Version == RoutingTable.Empty.Version ? ["The node that was asked has not caught up with the directory, so it is not known which groups there should be."] : [];
         IEnumerable<string> ofNodes = nodes.Where(node => (node.Error ?? node.Shortage) is not null)
             .Select(node => node.Error is null
-                ? $"Node '{node.Name}' takes no commands: {node.Shortage!.TrimEnd('.')}. {Remedies.FullDisk}"
+                ? $"Node '{node.Name}' takes no commands: {Remedies.Explain(node.Shortage!)}"
                 : $"Node '{node.Name}' did not answer: {node.Error}")
             .Concat(nodes.SelectMany(node => node.Findings, (node, text) => $"Node '{node.Name}': {text}"));
         HashSet<int> led = [.. nodes.SelectMany(node => node.Groups).Where(replica => replica.Role == GroupRole.Leader).Select(replica => replica.Group)];

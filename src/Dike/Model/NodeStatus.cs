@@ -7,13 +7,16 @@ namespace Dike;
 /// <param name="Address">Where it listens, as <c>host:port</c>; empty while unknown.</param>
 public sealed record NodeStatus(string Name, string Address)
 {
+    /// <summary>The <see cref="Shortage"/> that free space does not end. Tools compare it, so its text must not change.</summary>
+    internal const string DamagedStore = "Its RocksDB store is damaged. Restore a backup into a new data directory.";
+
     /// <summary>Why it did not answer; null if it did. Nothing else is known of it then.</summary>
     public string? Error { get; init; }
 
     /// <summary>How often it has been started on its data directory; null if it did not answer.</summary>
     public ulong? Boot { get; init; }
 
-    /// <summary>Why it takes no commands for want of space, or null.</summary>
+    /// <summary>Why it takes no commands (a full disk or a damaged store), or null.</summary>
     public string? Shortage { get; init; }
 
     /// <summary>What keeps this node or a ring from serving, each with its remedy. A replica's own problem is in <see cref="Groups"/>.</summary>

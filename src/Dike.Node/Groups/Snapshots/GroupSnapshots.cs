@@ -259,7 +259,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         {
             // The log stays as long as it is, until the next one is due or fetched.
             _logBytesWhenFull = replica.LogBytes;
-            _taker.Failure = new($"{failure.Message} Free some space, then run 'dike snapshot'.", Slot.None);
+            string remedy = failure.InnerException is LogDamagedException ? "" : " Free some space, then run 'dike snapshot'.";
+            _taker.Failure = new(failure.Message + remedy, Slot.None);
             outputs.SnapshotNotices.Add(failure.Message);
             return false;
         }

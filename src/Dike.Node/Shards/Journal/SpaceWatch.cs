@@ -68,6 +68,11 @@ internal sealed class SpaceWatch(ShardSetup setup, NodePlaces places, NodeCore n
             return null;
         }
 
+        if (Reason == NodeStatus.DamagedStore)
+        {
+            return new Shortage($"Node '{setup.Identity.Name}' takes no commands. {Reason} Queries are answered.", hasQuorum);
+        }
+
         string full = string.Join(", ", host.Core.Members.Current.Where(member => IsFull(member)).Select(member => member.Node));
         return new Shortage($"No space is left on the disks of {full}, so commands are refused until there is some. Queries are answered.", hasQuorum);
     }

@@ -199,7 +199,8 @@ internal sealed class ClusterSide
         }
 
         long saved = (host.Core.Snapshot?.Slot ?? Slot.None).Value;
-        if (saved < input.Order.Slot && (_setup.Store.Shortage ?? host.Summary.Fault ?? host.Summary.Deploy?.Text) is { } reason)
+        string? damage = _setup.Snapshots.Shortage == NodeStatus.DamagedStore ? NodeStatus.DamagedStore : null;
+        if (saved < input.Order.Slot && (_setup.Store.Shortage ?? damage ?? host.Summary.Fault ?? host.Summary.Deploy?.Text) is { } reason)
         {
             return input.Refused("no-snapshot", reason);
         }
