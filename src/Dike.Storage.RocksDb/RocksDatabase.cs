@@ -42,6 +42,9 @@ internal sealed unsafe class RocksDatabase : IDisposable
 
     public long StoredBytes => Property("rocksdb.live-sst-files-size");
 
+    public long MemoryBytes =>
+        Property("rocksdb.block-cache-usage") + Property("rocksdb.size-all-mem-tables") + Property("rocksdb.estimate-table-readers-mem");
+
     public long Property(string name) => rocksdb_property_int(_db, name, out long value) == 0
         ? value
         : throw new IOException($"The RocksDB store '{_folder}' has no property '{name}'. Use the RocksDB package that Dike references.");

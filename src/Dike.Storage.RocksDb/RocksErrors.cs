@@ -11,6 +11,12 @@ internal static class RocksErrors
             return new DiskFullException($"There is no space for the RocksDB store '{folder}'. Free or grow the disk. {status}");
         }
 
+        // RocksDB resumes after a full disk, but not after a quota. The C libraries write "Disk quota", "Disc quota" or "Quota".
+        if (words.Contains("quota exceeded", StringComparison.OrdinalIgnoreCase))
+        {
+            return new IOException($"The RocksDB store '{folder}' has reached a disk quota: {status}. No data is lost. Raise the quota.");
+        }
+
         // RocksDB reports some files that it cannot open as corruption. Only a missing or unreadable one is lost.
         bool isLoss = Has("IO error")
             ? Has("No such file or directory") || (Has("While pread") && (Has("Input/output error") || Has("I/O error")))

@@ -51,6 +51,23 @@ internal sealed class RocksRecordStore : IRecordStore
         }
     }
 
+    public long? MemoryBytes
+    {
+        get
+        {
+            try
+            {
+                using Call call = Enter();
+                return Database.MemoryBytes;
+            }
+            catch (Exception e) when (e is ObjectDisposedException or IOException)
+            {
+                // A gauge may be collected while the node stops.
+                return null;
+            }
+        }
+    }
+
     internal RocksDatabase Database { get; }
 
     public static RocksRecordStore Open(DataDirectory directory, RocksDbOptions options) =>

@@ -107,5 +107,12 @@ public sealed class DamageTests : IDisposable
     [InlineData("IO error: While fdatasync: 000008.sst: Input/output error")]
     public void Status_OfIntactFiles_IsNoDamage(string status) => Assert.IsType<IOException>(RocksErrors.Of(status, "/No such file or directory"));
 
+    [Theory]
+    [InlineData("Disk quota exceeded")]
+    [InlineData("Disc quota exceeded")]
+    [InlineData("Quota exceeded")]
+    public void Status_OfAQuota_NamesItsRemedy(string reason) => Assert.Matches(
+        "Raise the quota", Assert.IsType<IOException>(RocksErrors.Of($"IO error: While appending to file: 8.sst: {reason}", "/records")).Message);
+
     private static void AssertLoss(Exception? error) => Assert.True(error is LogDamagedException { IsLoss: true }, $"No loss: {error}");
 }

@@ -22,8 +22,9 @@ internal static partial class NodeLog
         + "To give them longer, raise Dike:MaxStopDelay and the supervisor's grace period")]
     public static partial void StopsBeforeHost(ILogger logger, string node, TimeSpan delay);
 
-    [LoggerMessage(2102, LogLevel.Critical, "Node {Node} stops: its journal failed. What is on disk is not known any more; check the disk, then start the node again")]
-    public static partial void StoreFailed(ILogger logger, string node, Exception error);
+    [LoggerMessage(2102, LogLevel.Critical,
+        "Node {Node} stops: its {Store} failed. What is on disk is not known any more; check the disk, then start the node again")]
+    public static partial void StoreFailed(ILogger logger, string node, string store, Exception error);
 
     [LoggerMessage(2103, LogLevel.Critical, "Node {Node} stops: its shard failed. This is a bug of Dike; the log on disk is intact")]
     public static partial void ShardFailed(ILogger logger, string node, Exception error);
@@ -34,7 +35,7 @@ internal static partial class NodeLog
     [LoggerMessage(2105, LogLevel.Information, "Node {Node} waits {Milliseconds} ms before it takes part: leases were longer until now, and one that it granted may still hold")]
     public static partial void OutlivingGrants(ILogger logger, string node, long milliseconds);
 
-    [LoggerMessage(2106, LogLevel.Error, "Node {Node} takes no commands until its disk has space again; queries are answered: {Reason}")]
+    [LoggerMessage(2106, LogLevel.Error, "Node {Node} takes no commands while it cannot store them; queries are answered: {Reason}")]
     public static partial void DiskFull(ILogger logger, string node, string reason);
 
     [LoggerMessage(2107, LogLevel.Information, "Node {Node} takes commands again: its disk has space")]

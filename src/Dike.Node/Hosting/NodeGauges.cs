@@ -19,6 +19,7 @@ internal static class NodeGauges
         Create("dike.disk.free", "By", "Free space on the data directory's volume.", node => node.FreeBytes());
         Create("dike.memory.used", "By", "The process's heap after its last garbage collection.", node => node.Heap?.Used);
         Create("dike.memory.limit", "By", "The process's heap limit.", node => node.Heap?.Limit);
+        Create("dike.rocksdb.memory.used", "By", "RocksDB's caches and write buffers, outside the heap.", node => node.RocksDbBytes);
         Create("dike.idempotency.usage", "%", "The fullest idempotency table that the node leads.", node => node.Replicas?.Idempotency.Percent);
         Create("dike.watches.active", "{watch}", "Watches and event readers that wait on the node.", node => node.Watches);
         Create("dike.moves.active", "{move}", "Groups of the cluster that are changing their members.", node => node.Moves);

@@ -31,6 +31,8 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
 
     public IHeap? Heap => runtime.Parts.Options.Platform.Heap;
 
+    public long? RocksDbBytes => runtime.Member?.Records.MemoryBytes;
+
     public int Watches => runtime.Parts.Queue.Polls.Weight;
 
     public int Moves => runtime.Parts.Maps.Current?.Layout.Groups.Count(group => !group.Next.IsEmpty) ?? 0;

@@ -25,6 +25,12 @@ internal sealed class NodeRecords(NodeParts parts, ISnapshotStore snapshots) : I
     /// <inheritdoc cref="IRecordStore.Shortage"/>
     public string? Shortage => _disk is { MovesToMemory: false } ? _disk.Store.Shortage : null;
 
+    /// <inheritdoc cref="IRecordStore.MemoryBytes"/>
+    public long? MemoryBytes => _store?.MemoryBytes;
+
+    /// <summary>Whether the store has stopped the node.</summary>
+    public bool HasFailed => Volatile.Read(ref _failure) is not null;
+
     private string Folder => Path.Combine(_directory.Location, RecordStoreSetup.FolderName);
 
     /// <exception cref="LogDamagedException">Records are lost.</exception>

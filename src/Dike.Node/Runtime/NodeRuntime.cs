@@ -330,8 +330,12 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         string name = _files.Identity.Name;
         bool isMemory = error.GetBaseException() is OutOfMemoryException;
+        string store = Member?.Records.HasFailed == true ? "RocksDB store" : "journal";
         Exception reason = isStorage && !isMemory
-            ? Refusal.Storage($"Node '{name}' has stopped because its journal in '{_files.Directory.Location}' failed: {error.Message} Check the disk, then start it again.", error)
+            ? Refusal.Storage(
+                $"Node '{name}' has stopped because its {store} in '{_files.Directory.Location}' failed: {error.Message} "
+                + "Check the disk, then start it again.",
+                error)
             : error;
         bool isFirst = NoteFailure(reason);
         if (isFirst && isMemory)
@@ -340,7 +344,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
         else if (isFirst && isStorage)
         {
-            NodeLog.StoreFailed(_parts.Logger, name, error);
+            NodeLog.StoreFailed(_parts.Logger, name, store, error);
         }
         else if (isFirst)
         {

@@ -16,6 +16,9 @@ internal interface IRecordStore : IDisposable
     /// <summary>Why the node should take no more commands, or null. It is set while there is still room to compact. Cheap to ask.</summary>
     string? Shortage { get; }
 
+    /// <summary>What its caches and buffers take outside the heap, or null if it does not know. Never throws.</summary>
+    long? MemoryBytes => null;
+
     /// <summary>Null if the key is not there. A value may be empty.</summary>
     byte[]? Find(ReadOnlySpan<byte> key);
 

@@ -4,9 +4,15 @@ using Dike.Storage;
 namespace Dike.Node.Stored;
 
 /// <summary>Reports each failure of a store but a full disk, whoever meets it and whatever that caller makes of it.</summary>
+/// <remarks>
+/// Once a compaction has met damage, RocksDB refuses every change. That is passed on as a full disk, so that a node without peers keeps its
+/// changes in memory and in the journal, refuses further commands, and still answers queries.
+/// </remarks>
 internal sealed class WatchedStore(IRecordStore store, Action<Exception> onFailed) : IRecordStore
 {
-    public string? Shortage => store.Shortage;
+    private volatile LogDamagedException? _damage;
+
+    public string? Shortage => _damage is null ? store.Shortage : NodeStatus.DamagedStore;
 
     public byte[]? Find(ReadOnlySpan<byte> key) => Watch(key, [], store, static (key, _, store) => store.Find(key));
 
@@ -21,12 +27,27 @@ internal sealed class WatchedStore(IRecordStore store, Action<Exception> onFaile
 
     public void Dispose() => store.Dispose();
 
-    private void Watch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> change) =>
-        Watch(first, end, change, static (first, end, change) =>
+    private void Watch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, Action<ReadOnlySpan<byte>, ReadOnlySpan<byte>> change)
+    {
+        if (_damage is null)
         {
-            change(first, end);
-            return true;
-        });
+            try
+            {
+                Watch(first, end, change, static (first, end, change) =>
+                {
+                    change(first, end);
+                    return true;
+                });
+                return;
+            }
+            catch (LogDamagedException damage)
+            {
+                _damage = damage;
+            }
+        }
+
+        throw new DiskFullException(NodeStatus.DamagedStore, _damage);
+    }
 
     private TResult Watch<T, TResult>(
         ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, T argument, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>, T, TResult> call)
