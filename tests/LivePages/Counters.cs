@@ -20,7 +20,7 @@ internal sealed partial class Counter
     }
 
     [Command]
-    public Reply Notify() => Reply.Done.Then(_ => Task.Delay(Timeout.Infinite));
+    public Reply Notify() => Reply.Done.Then(_ => new TaskCompletionSource().Task);
 
     [Query]
     public long Read() => _value;

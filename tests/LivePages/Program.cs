@@ -18,7 +18,7 @@ app.MapGet("/{key}/live", (string key, IDikeClient client, CancellationToken abo
 app.MapGet("/{key}/twice", async (string key, IDikeClient client) =>
 {
     await client.Counter(key).AddAsync();
-    await Task.Delay(Timeout.Infinite, app.Lifetime.ApplicationStopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    await new TaskCompletionSource().Task.WaitAsync(app.Lifetime.ApplicationStopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     return await client.Counter(key).AddAsync();
 });
 

@@ -106,7 +106,8 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             ["node", "address", "boot", "replicas", "leads", "state"],
             node => node.Error is not null
                 ? [node.Name, node.Address, null, null, null, "no answer"]
-                : [node.Name, node.Address, Number(node.Boot), Number(node.Groups.Length), Number(node.Groups.Count(one => one.Role == GroupRole.Leader)),
+                : [node.Name, node.Address, Number(node.Boot), Number(node.Groups.Length),
+                    Number(node.Groups.Count(one => one.Role == GroupRole.Leader)),
                     node.Shortage switch { null => "up", NodeStatus.DamagedStore => "damaged", _ => "no space" }]);
         new RowTables(terminal, rows).Write(
             "replicas",

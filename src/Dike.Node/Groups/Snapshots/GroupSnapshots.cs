@@ -259,8 +259,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         {
             // The log stays as long as it is, until the next one is due or fetched.
             _logBytesWhenFull = replica.LogBytes;
-            string remedy = failure.InnerException is LogDamagedException ? "" : " Free some space, then run 'dike snapshot'.";
-            _taker.Failure = new(failure.Message + remedy, Slot.None);
+            _taker.Failure = new(WithRemedy(failure), Slot.None);
             outputs.SnapshotNotices.Add(failure.Message);
             return false;
         }
@@ -296,6 +295,9 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         _standsAt = outputs.Paxos.Writes.Where(write => write is SnapshotWrite).Select(write => write.Number).DefaultIfEmpty().Max();
         return isInstalled;
     }
+
+    private static string WithRemedy(Exception shortage) =>
+        shortage.InnerException is LogDamagedException ? shortage.Message : $"{shortage.Message} Free some space, then run 'dike snapshot'.";
 
     /// <summary>Writes are synced: if the log's word about the last snapshot is among them, the next one may go to the store.</summary>
     public void Synced(long writeNumber)
