@@ -41,7 +41,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         await run.CreateRingsAsync(table, options.Replicas).ConfigureAwait(false);
         await run.CloseAsync().ConfigureAwait(false);
         await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
-        await run.RequireSameBuildsAsync().ConfigureAwait(false);
+        await run.RequireSameBuildsAsync(table).ConfigureAwait(false);
         string[] others = await run.PauseOthersAsync(table).ConfigureAwait(false);
         await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
         IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
@@ -55,7 +55,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         await calls.UntilAsync(() => admin.GetRoutingTableAsync(calls.Token), routes => routes.Version > 0, "the cluster to start")
             .ConfigureAwait(false);
         RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
-        await CheckBuildsAsync([.. table.Nodes.Select(node => node.Name)], level).ConfigureAwait(false);
+        await CheckBuildsAsync(await NodesToCheckAsync(table).ConfigureAwait(false), level).ConfigureAwait(false);
         Dictionary<string, RingRoute> existing = table.Rings.ToDictionary(ring => ring.Name);
         foreach (ManifestRing ring in manifest.Rings.Where(ring => existing.ContainsKey(ring.Name)))
         {
@@ -70,6 +70,23 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         }
 
         return table;
+    }
+
+    /// <summary>The run that closed a partition has checked every node, so a run that continues it needs only those that answer.</summary>
+    private async Task<string[]> NodesToCheckAsync(RoutingTable table)
+    {
+        NodeBuild[] running = await DescribeRunningAsync(table).ConfigureAwait(false);
+        if (running.Length > 0 && running.Length < table.Nodes.Length)
+        {
+            RingPartition[] present = [.. RingPartition.AllOf(table.Rings).Intersect(_targets.Select(target => target.At))];
+            RestoreStatus[] all = await calls.Tools.ForEachAsync(present, at => calls.StatusAsync(at, BackupAction.Inspect)).ConfigureAwait(false);
+            if (all.Any(status => status.Id != 0))
+            {
+                return [.. running.Select(build => build.Node)];
+            }
+        }
+
+        return [.. table.Nodes.Select(node => node.Name)];
     }
 
     private async Task CheckBuildsAsync(string[] nodes, int level)
@@ -101,9 +118,10 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         new RestoreConversion(calls with { Id = calls.Tools.NewId() }, _builds[0].Node, _payloadBytes, take).RunAsync(reader, progress);
 
     /// <summary>After a deploy during the load, a group may have read the items with another layout than they have.</summary>
-    private async Task RequireSameBuildsAsync()
+    private async Task RequireSameBuildsAsync(RoutingTable table)
     {
-        NodeBuild[] now = await calls.Tools.ForEachAsync(_builds, DescribeAgainAsync).ConfigureAwait(false);
+        // A switch takes a majority of new builds, and opening a group takes a majority too, so one of the former answers.
+        NodeBuild[] now = await DescribeRunningAsync(table).ConfigureAwait(false);
         if (now.Except(_builds).FirstOrDefault(build => RestoreCheck.IdFor(manifest, build) != calls.Id) is { } other)
         {
             throw new ContractMismatchException(
@@ -113,16 +131,18 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         }
     }
 
-    private async Task<NodeBuild> DescribeAgainAsync(NodeBuild known)
+    private async Task<NodeBuild[]> DescribeRunningAsync(RoutingTable table) =>
+        [.. (await calls.Tools.ForEachAsync(table.Nodes, node => TryDescribeAsync(node.Name)).ConfigureAwait(false)).OfType<NodeBuild>()];
+
+    private async Task<NodeBuild?> TryDescribeAsync(string node)
     {
         try
         {
-            return (await (calls with { Timeout = RecheckTimeout }).DescribeAsync([known.Node], FeatureLevels.Initial).ConfigureAwait(false))[0];
+            return (await (calls with { Timeout = RecheckTimeout }).DescribeAsync([node], FeatureLevels.Initial).ConfigureAwait(false))[0];
         }
         catch (DikeException)
         {
-            // A switch takes a majority of new builds, and opening a group takes a majority too, so one of the former answers.
-            return known;
+            return null;
         }
     }
 
