@@ -8,7 +8,7 @@ namespace Dike.Backup;
 /// A backup of chosen rings cannot rely on the coordinators, because one in another ring may not answer. It checks instead that no chosen partition
 /// took part in another group's transaction during the captures. Fencing the coordinators that do answer only makes that likely.
 /// </remarks>
-internal sealed class BackupCut(BackupCalls calls, string[] chosen)
+internal sealed class BackupCut(BackupCalls calls, string[] chosen, UnusedRings unused)
 {
     private static readonly TimeSpan OthersTimeout = TimeSpan.FromSeconds(1);
 
@@ -18,8 +18,16 @@ internal sealed class BackupCut(BackupCalls calls, string[] chosen)
     private RingPartition[] _others = [];
     private long[] _slots = [];
 
-    public RoutingTable Narrow(RoutingTable table) =>
-        chosen.Length == 0 ? table : table with { Rings = table.Rings.RemoveAll(ring => !chosen.Contains(ring.Name)) };
+    /// <summary>The wanted rings that are <see cref="UnusedRings"/>.</summary>
+    public RingRoute[] LeftOut { get; private set; } = [];
+
+    public RoutingTable Narrow(RoutingTable table) => table with
+    {
+        Rings = table.Rings.RemoveAll(ring => (chosen.Length > 0 && !chosen.Contains(ring.Name)) || LeftOut.Any(ring.HasLayoutOf)),
+    };
+
+    /// <summary>Whether a ring that was left out may have served since the survey. It had no fence.</summary>
+    public async Task<bool> MayMissARingAsync() => (await unused.AmongAsync(LeftOut).ConfigureAwait(false)).Length < LeftOut.Length;
 
     /// <summary>Finds every leader first, so that transactions do not wait for a backup that cannot succeed.</summary>
     /// <returns>The table with the rings to back up.</returns>
@@ -33,10 +41,12 @@ internal sealed class BackupCut(BackupCalls calls, string[] chosen)
                 $"There is no ring '{missing}' to back up. The cluster has: {string.Join(", ", names.DefaultIfEmpty("none"))}.", CommandId.None);
         }
 
+        RingRoute[] leaderless = [.. Narrow(all).Rings.Where(ring => ring.Partitions.Any(partition => partition.Leader is null))];
+        LeftOut = await unused.AmongAsync(leaderless).ConfigureAwait(false);
         RoutingTable table = Narrow(all);
         _partitions = RingPartition.AllOf(table.Rings);
         await calls.Tools.ForEachAsync(_partitions, RequireLeaderAsync).ConfigureAwait(false);
-        RingPartition[] others = RingPartition.AllOf(all.Rings.Except(table.Rings));
+        RingPartition[] others = RingPartition.AllOf(all.Rings.Except(table.Rings).Except(LeftOut));
         bool[] answers = await calls.Tools.ForEachAsync(others, at => TryOtherAsync(at, BackupAction.Inspect, 0)).ConfigureAwait(false);
         _others = [.. others.Where((_, index) => answers[index])];
         return table;

@@ -13,6 +13,6 @@ public sealed record BackupInfo(string Id, DateTimeOffset CreatedAt, TimeSpan Tr
     /// <summary>After a restore: the rings whose effects and consumers are paused until an operator resumes them.</summary>
     public ImmutableArray<string> PausedRings { get; init; } = [];
 
-    /// <summary>What the operator must know about messages, effects and events, and what to do.</summary>
+    /// <summary>What the operator must know about messages, effects, events and rings that were left out, and what to do.</summary>
     public ImmutableArray<string> Notices { get; init; } = [];
 }

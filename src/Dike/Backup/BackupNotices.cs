@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Client;
 
 namespace Dike.Backup;
 
@@ -14,8 +15,18 @@ internal static class BackupNotices
     private const string Events = "Readers of events must start over, because their cursors are refused. Consumers continue where the backup has "
         + "them. What they built from later events is not undone, so check or rebuild it.";
 
-    public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, BackupOptions options) =>
-        manifest.HasOutbox && options.Rings.Count > 0 ? info with { Notices = [SomeRings] } : info;
+    public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, BackupOptions options, IEnumerable<RingRoute> leftOut)
+    {
+        IEnumerable<string> notices = leftOut.Select(ring =>
+            $"Ring '{ring.Name}' is not in this backup, because it is empty and the nodes lack its machine '{ring.Machine}'. "
+            + LostRing.HowToDelete(ring.Name));
+        if (manifest.HasOutbox && options.Rings.Count > 0)
+        {
+            notices = notices.Prepend(SomeRings);
+        }
+
+        return info with { Notices = [.. notices] };
+    }
 
     public static BackupInfo OfRestore(BackupInfo info, BackupManifest manifest, RoutingTable before, ImmutableArray<string> paused)
     {

@@ -24,7 +24,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         {
             var calls = new BackupCalls(_tools, "The backup", _tools.NewId(), cancellationToken);
             var blocks = new BackupBlocks(destination, cancellationToken);
-            var cut = new BackupCut(calls, [.. options.Rings]);
+            var cut = new BackupCut(calls, [.. options.Rings], new UnusedRings((AdminClient)admin, cancellationToken));
             RoutingTable table = await cut.SurveyAsync().ConfigureAwait(false);
             try
             {
@@ -60,7 +60,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
                 : manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys
                 : blocks.Format;
             await CopyAsync(calls, manifest, blocks).ConfigureAwait(false);
-            return BackupNotices.OfBackup(manifest.ToInfo(blocks.Position), manifest, options);
+            return BackupNotices.OfBackup(manifest.ToInfo(blocks.Position), manifest, options, cut.LeftOut);
         }
         catch (InvalidFrameException error)
         {
@@ -93,6 +93,11 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         if (!GroupsOf(table).SequenceEqual(GroupsOf(after)) || !GroupsOf(table).SequenceEqual(summaries.Select(one => one.Group)))
         {
             throw Interrupted("a ring was created or deleted");
+        }
+
+        if (await cut.MayMissARingAsync().ConfigureAwait(false))
+        {
+            throw Interrupted("a ring without a machine is no longer known to be empty");
         }
 
         NodeBuild[] builds = await calls.DescribeAsync(summaries.Select(one => one.Node).Distinct(), FeatureLevels.Initial).ConfigureAwait(false);

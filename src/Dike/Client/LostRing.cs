@@ -3,6 +3,11 @@ namespace Dike.Client;
 /// <summary>What nodes and clients say of a ring whose machine a build lacks. Most often its class was renamed.</summary>
 internal static class LostRing
 {
+    /// <summary>Ends the problem of an empty replica. A status page has no code for that, so these words are part of the protocol.</summary>
+    public const string EmptyMark = " This replica is empty.";
+
+    public static bool IsEmpty(string? problem) => problem?.EndsWith(EmptyMark, StringComparison.Ordinal) == true;
+
     public static string HowToKeep(string machine) => $"If its class was renamed, mark it [StateMachine(\"{machine}\")].";
 
     public static string HowToDelete(string ring) =>

@@ -9,18 +9,15 @@ namespace Dike.Node.Shards.Scaling;
 /// <summary>Describes a replica whose machine this build lacks. It stays on disk, and holds up a deploy only if it may have data.</summary>
 internal static class DroppedMachine
 {
-    /// <summary>Ends the problem of an empty replica. A status page has no code for that, so these words are part of the protocol.</summary>
-    private const string EmptyMark = " This replica is empty.";
-
     private const string Unregistered = "is not registered here";
 
     /// <summary>Whether a replica's problem is a <see cref="Problem"/>, which names its own remedy.</summary>
     public static bool IsCauseOf(string problem) => problem.Contains(Unregistered, StringComparison.Ordinal);
 
-    public static bool IsEmpty(string? problem) => problem?.EndsWith(EmptyMark, StringComparison.Ordinal) == true;
+    public static bool IsEmpty(string? problem) => LostRing.IsEmpty(problem);
 
     public static string Problem(string ring, string machine, bool isEmpty) => isEmpty
-        ? $"Its machine '{machine}' {Unregistered}. {HowToDelete(ring)}{EmptyMark}"
+        ? $"Its machine '{machine}' {Unregistered}. {HowToDelete(ring)}{LostRing.EmptyMark}"
         : $"Its machine '{machine}' {Unregistered}, and ring '{ring}' has data, which is kept. Start a build that has the machine. "
             + $"{LostRing.HowToKeep(machine)} {HowToDelete(ring)}";
 
