@@ -33,6 +33,9 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>This process.</summary>
     public Holder Self => self;
 
+    /// <summary>The slots to skip together with one. Only a leader asks, because its election may lengthen its log.</summary>
+    public Func<Slot, IEnumerable<Slot>> RetriesOf { get; set; } = static _ => [];
+
     public InboxPlan Inbox { get; } = new(replica, applier);
 
     public RevisionPlan Revisions { get; } = new(replica, applier, options);
@@ -201,7 +204,9 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             return;
         }
 
-        foreach (long slot in _skips)
+        // Retries come first, so that a replica knows of them before it leaves its quarantine.
+        long[] retries = [.. _skips.SelectMany(slot => RetriesOf(new Slot(slot))).Select(retry => retry.Value)];
+        foreach (long slot in retries.Union(_skips))
         {
             // Alone in its batch: see BatchCodec.SkippedSlot.
             CloseBatch(now, outputs);
