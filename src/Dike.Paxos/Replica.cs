@@ -102,6 +102,9 @@ internal sealed class Replica
     /// <summary>The decided batch that starts at <paramref name="first"/>, or null if none does or the log does not reach back so far.</summary>
     public EntryBatch? BatchAt(Slot first) => _acceptor.Log.StartingAt(first) is { } batch && batch.Last <= Decided ? batch : null;
 
+    /// <summary>Like <see cref="BatchAt"/>, but the batch need not be decided.</summary>
+    public EntryBatch? AcceptedAt(Slot first) => _acceptor.Log.StartingAt(first);
+
     /// <inheritdoc cref="Acceptor.Checkpoint"/>
     public CheckpointWrite Checkpoint(long logBytes) => _acceptor.Checkpoint(logBytes);
 

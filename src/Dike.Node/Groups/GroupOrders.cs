@@ -25,6 +25,7 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
             : null;
         if (refusal is null)
         {
+            proposer.RetriesOf = skipped => LoggedRetries.Of(skipped, replica, loop);
             proposer.AddSkip(slot);
 
             // Where all replicas are quarantined, one of them must lead, or nothing is ever decided again.

@@ -104,6 +104,12 @@ internal sealed class CommandIntake(
 
     private void Gather(CallTicket ticket, Call call, TransactionMessage? message, in Moment now, GroupOutputs outputs)
     {
+        if (message is PreparePart part && RefuseSkipped(ticket, part, Math.Max(now.UtcTicks, applier.LogTime)) is { } skipped)
+        {
+            Give(outputs, ticket, skipped);
+            return;
+        }
+
         if (message is not null && Transactions.Refuse(call, message, now.MonotonicMs) is { } refusal)
         {
             Give(outputs, ticket, Answer.Of(ticket, refusal));
@@ -120,6 +126,22 @@ internal sealed class CommandIntake(
         {
             commands.Linger();
         }
+    }
+
+    private CallResult? RefuseSkipped(CallTicket ticket, PreparePart part, long time)
+    {
+        if (applier.Skipped.HasAfter(applier.Applied))
+        {
+            return Answer.NoQuorum(ticket, "it has not reached a skipped slot yet");
+        }
+
+        // A part that has voted runs nothing, and must repeat its vote.
+        if (applier.Skipped.Parts.Refuse(part, time) is { } vote && applier.Transactions.Find(part.Id) is null)
+        {
+            return Answer.Of(ticket, vote);
+        }
+
+        return null;
     }
 
     private void Observe(Call call)

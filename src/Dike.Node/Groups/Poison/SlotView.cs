@@ -48,7 +48,7 @@ internal readonly record struct SlotView(bool IsSkipped, bool IsQuarantined, str
     }
 
     /// <summary>The decided batch with a slot behind the snapshot. Batches are found by their first slot.</summary>
-    private static EntryBatch BatchWith(Replica replica, Slot slot)
+    public static EntryBatch BatchWith(Replica replica, Slot slot)
     {
         EntryBatch? batch = replica.BatchAt(slot);
         for (Slot first = slot; batch is null; batch = replica.BatchAt(first))

@@ -16,6 +16,8 @@ internal sealed class SkippedSlots
     /// <summary>A skip whose slot this replica has executed: what it applied since is not what the others have. The slot, and that of the skip.</summary>
     public (Slot Slot, Slot By)? Overdue { get; private set; }
 
+    public SkippedParts Parts { get; } = new();
+
     /// <summary>The skipped slots that were applied so, in order: what a snapshot of <paramref name="applied"/> must say, or who restores it would take a skip for one it missed.</summary>
     public IReadOnlyList<Slot> Through(Slot applied) => [.. _known.TakeWhile(slot => slot <= applied)];
 
@@ -25,10 +27,13 @@ internal sealed class SkippedSlots
         Invariant.Require(skipped.All(slot => slot <= applied), $"skipped {skipped.Count}, applied {applied}");
         _known.RemoveWhere(slot => slot <= applied);
         _known.UnionWith(skipped);
+        Parts.ForgetUndecided();
         Overdue = null;
     }
 
     public bool Contains(Slot slot) => _known.Contains(slot);
+
+    public bool HasAfter(Slot slot) => _known.Max > slot;
 
     /// <summary>A decided skip was seen ahead of its turn: its slot, if it comes yet, is not executed.</summary>
     public void Learn(Slot slot, Slot by, Slot applied)

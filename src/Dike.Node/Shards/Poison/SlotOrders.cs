@@ -102,7 +102,11 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     }
 
     private SlotOrdered? Skip(IAnswerSink sink, OrderSlot order, GroupHost host, in Moment now) =>
-        Overloaded(order) ?? Refused(order, Begin(sink, order, host, static (orders, slot, outputs) => orders.Skip(slot, outputs), now));
+        Overloaded(order) ?? Elsewhere(order, WhyNotNow(host.Core))
+        ?? Refused(order, Begin(sink, order, host, static (orders, slot, outputs) => orders.Skip(slot, outputs), now));
+
+    /// <summary>The entry would get no slot, so the client must ask again. A quarantined leader keeps trying to hand over.</summary>
+    private static string? WhyNotNow(GroupCore core) => core.IsTransferring ? "is handing its leadership over" : null;
 
     /// <summary>
     /// Says what a group would lose if it went on without the members that are missing, or has it do so. Where replicas wait for their syncs none has forgotten anything, and none that is missing is

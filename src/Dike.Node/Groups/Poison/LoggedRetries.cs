@@ -1,0 +1,77 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups.Poison;
+
+/// <summary>
+/// Finds the retries of a transaction's part that reached the log between the crashes. Each has an id of its own, so it would crash the nodes
+/// again. They are skipped with entries of their own, which nodes of every release apply alike.
+/// </summary>
+internal static class LoggedRetries
+{
+    /// <summary>The later slots, decided or not, that repeat the part at a slot. None if this replica has survived that slot.</summary>
+    public static IEnumerable<Slot> Of(Slot skipped, Replica replica, ApplyLoop loop)
+    {
+        if (skipped <= loop.Applier.Applied)
+        {
+            return [];
+        }
+
+        UInt128? print = null;
+        List<(Slot Slot, TransactionId Id)> retries = [];
+        foreach ((Slot slot, TransactionMessage? message) in MessagesFrom(skipped, replica, loop))
+        {
+            if (slot == skipped && message is PreparePart first)
+            {
+                print = SkippedParts.PrintOf(first);
+            }
+            else if (print is null)
+            {
+                break;
+            }
+            else if (message is PreparePart part && SkippedParts.PrintOf(part) == print)
+            {
+                retries.Add((slot, part.Id));
+            }
+            else if (message is FinishPart { IsCommitted: true } finish)
+            {
+                // Another leader has survived this one, and other groups have committed it.
+                retries.RemoveAll(retry => retry.Id == finish.Id);
+            }
+        }
+
+        Invariant.Require(retries.TrueForAll(retry => retry.Slot > skipped && retry.Slot <= replica.Last), $"retries of slot {skipped}");
+        return retries.Select(retry => retry.Slot);
+    }
+
+    private static IEnumerable<(Slot, TransactionMessage?)> MessagesFrom(Slot first, Replica replica, ApplyLoop loop)
+    {
+        for (EntryBatch? batch = SlotView.BatchWith(replica, first); batch is not null; batch = replica.AcceptedAt(batch.Last + 1))
+        {
+            if (batch is not { Kind: EntryKind.Commands, Lost: null } || !loop.Log.TryRecall(batch, out EntryBatch whole, out _))
+            {
+                continue;
+            }
+
+            foreach ((int index, LogEntry entry) in BatchCodec.Decode(whole.Payload).Entries.Index())
+            {
+                if (batch.First + index >= first)
+                {
+                    yield return (batch.First + index, MessageOf(entry, loop.Applier));
+                }
+            }
+        }
+    }
+
+    private static TransactionMessage? MessageOf(LogEntry entry, Applier applier)
+    {
+        if (entry is not ({ Kind: LogEntryKind.Transaction } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag }))
+        {
+            return null;
+        }
+
+        var message = TransactionMessage.Decode(entry.Arguments.Span);
+        return message is ResumeWaiter resume ? applier.Transactions.FindWaiter(new Slot(resume.Slot))?.Message : message;
+    }
+}
