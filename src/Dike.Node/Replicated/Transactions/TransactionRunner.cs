@@ -101,6 +101,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         if (entry.Method == TransactionPart.Tag && MessageOf(entry, slot) is PreparePart part)
         {
             Table.Tombstones.Add(part.Id);
+            applier.Skipped.Parts.Add(slot, part);
         }
 
         return SkippedSlots.Outcome(slot);
