@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
+using Dike.Wire;
 
 namespace Dike.Node.Directory;
 
 /// <summary>Where one group is and should be. The group's own log is the truth about its members; its leader reports them here.</summary>
 internal sealed record GroupPlacement(int Group)
 {
-    /// <summary>A forced recovery skips more configurations than the former members could pass through by themselves.</summary>
-    private const uint RecoveryGap = 1_000_000;
+    private const uint RecoveryGap = LogHistory.RecoveryGap;
 
     /// <summary>The last configuration that a leader has reported; 0 if none has.</summary>
     public uint Configuration { get; init; }

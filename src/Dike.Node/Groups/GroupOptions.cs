@@ -57,6 +57,9 @@ internal sealed record GroupOptions
     /// <summary>The node's retention and consumers for a machine.</summary>
     public Func<string, FeedPolicy> FeedOf { get; init; } = static _ => FeedPolicy.Default;
 
+    /// <summary>The node's setting for a machine.</summary>
+    public Func<string, Durability> DurabilityOf { get; init; } = static _ => Durability.Synced;
+
     /// <summary>Goes into the cursors of event feeds.</summary>
     public Guid Cluster { get; init; }
 

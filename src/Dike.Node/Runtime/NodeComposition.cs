@@ -117,6 +117,7 @@ internal static class NodeComposition
         Barrier = new() { IsRescue = host.IsRescue },
         SavesBeforeAnswering = options.SavesBeforeAnswering,
         FeedOf = options.StateMachines.FeedOf,
+        DurabilityOf = options.StateMachines.DurabilityOf,
         Cluster = host.Membership.ClusterId,
     };
 }

@@ -37,6 +37,15 @@ internal static class LongPoll
 
             // The node hashes its own layout, so a deploy changes the hash of an equal value.
             bool isNew = last is null || !next.Value.Span.SequenceEqual(last.Value.Span);
+            if (isNew && last is not null && LogHistory.GoesBack(last, next))
+            {
+                throw new DikeCursorException(
+                    DikeCursorProblem.Replaced,
+                    $"The watch of {request.Machine}.{request.Method.Name} on key '{ErrorText.ShortKey(request.Key)}' in ring '{request.Ring}' "
+                    + "has ended, because its partition was recovered, has lost commands or was created anew. "
+                    + "The last value may show commands that are lost. Start a new watch to get the current value.");
+            }
+
             last = next;
             if (isNew)
             {

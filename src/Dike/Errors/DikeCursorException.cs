@@ -1,6 +1,6 @@
 namespace Dike;
 
-/// <summary>An event feed cannot continue from a cursor without a gap. Start over from current values.</summary>
+/// <summary>An event feed cannot continue from a cursor without a gap, or a watch would go back. Start over from current values.</summary>
 public sealed class DikeCursorException : DikeException
 {
     internal DikeCursorException(DikeCursorProblem problem, string message)

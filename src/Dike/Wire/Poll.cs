@@ -18,7 +18,8 @@ internal sealed record Poll(string Seen, int WaitMs)
 
     public bool IsFirst => Seen.Length == 0;
 
-    public static string HashOf(ReadOnlySpan<byte> value) => XxHash128.HashToUInt128(value).ToString("x32", CultureInfo.InvariantCulture);
+    public static string HashOf(ReadOnlySpan<byte> value, long seed = 0) =>
+        XxHash128.HashToUInt128(value, seed).ToString("x32", CultureInfo.InvariantCulture);
 
     public static Poll Read(ref WireReader reader) => new(reader.String(HashLength), reader.Int32());
 

@@ -226,7 +226,14 @@ internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, 
     private CallResult Run(WatchedQuery query, Moment now, GroupOutputs outputs)
     {
         CallResult result = Answer.Of(default, run(query.Call, now, outputs));
-        query.Hash = result.Status == CallStatus.Done ? Poll.HashOf(result.Value.Span) : null;
+        long seed = 0;
+        if (result.Status == CallStatus.Done && query.Call.Scan is not { ReadsEvents: true })
+        {
+            seed = applier.Breaks.SeedIn(applier.Configuration.Id);
+            result = result with { Code = applier.Breaks.CodeIn(applier.Configuration.Id) };
+        }
+
+        query.Hash = result.Status == CallStatus.Done ? Poll.HashOf(result.Value.Span, seed) : null;
         result = result with { Message = query.Hash ?? result.Message };
         query.KeptUntilMs = SweepAt(now.MonotonicMs + SweepMs);
         Keep(query, query.Hash is null ? null : result);

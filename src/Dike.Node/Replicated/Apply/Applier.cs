@@ -79,6 +79,8 @@ internal sealed class Applier
     /// <summary>The configuration in which the next slot is decided.</summary>
     public LogConfiguration Configuration { get; private set; }
 
+    public LogBreaks Breaks { get; private set; }
+
     public SnapshotSchedule Schedule { get; }
 
     public RecordTable Tables => _tables;
@@ -153,7 +155,11 @@ internal sealed class Applier
                 // They speak to the consensus core alone.
                 Invariant.Require(batch.Count == 1, $"{batch}");
                 Chain.Advance(batch.First, 0, (long)batch.Kind);
-                Configuration = batch.Kind == EntryKind.StopSign ? Next(StopSign.Of(batch)) : Configuration;
+                if (batch.Kind == EntryKind.StopSign)
+                {
+                    ApplyStopSign(StopSign.Of(batch), batch.First);
+                }
+
                 Pass(batch.First, null);
                 break;
             case EntryKind.Commands:
@@ -178,7 +184,7 @@ internal sealed class Applier
     public void ReleaseLog() => _runner.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(_tables), nameof(_runner), nameof(_transactions), nameof(_evictor))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Breaks), nameof(_tables), nameof(_runner), nameof(_transactions), nameof(_evictor))]
     public void Reset()
     {
         Evidence.Release();
@@ -189,6 +195,7 @@ internal sealed class Applier
         Version = new ActiveVersion(_type.Contract);
         Chain = new ResultChain();
         Configuration = _founding;
+        Breaks = new LogBreaks(_description.Group.Value);
         Schedule.Restore(0);
         _tables?.Release();
         _tables = new RecordTable(_type, _type.LayersOf(_description.Group.Value));
@@ -212,7 +219,15 @@ internal sealed class Applier
         MakeRunners();
     }
 
-    private static LogConfiguration Next(StopSign stopSign) => new(stopSign.Next, stopSign.Members);
+    private void ApplyStopSign(StopSign sign, Slot slot)
+    {
+        if (Breaks.Note(slot, Configuration, sign))
+        {
+            Events.NoteBreak();
+        }
+
+        Configuration = new LogConfiguration(sign.Next, sign.Members);
+    }
 
     [MemberNotNull(nameof(_runner), nameof(_transactions), nameof(_evictor))]
     private void MakeRunners()
@@ -311,6 +326,7 @@ internal sealed class Applier
             case LogEntryKind.SkipSlot:
                 Chain.Advance(slot, entry.Kind, entry.SkippedSlot);
                 Skipped.Decided(new Slot(entry.SkippedSlot), slot);
+                Skipped.Parts.Decided(new Slot(entry.SkippedSlot), LogTime);
                 break;
             case LogEntryKind.FireTimer:
                 ApplyTimer(entry, at, applied, outputs);

@@ -13,6 +13,9 @@ internal sealed class EventLog
 
     // Trimmed, for the keys of each hash bucket. Not replicated: a loaded snapshot starts all buckets at its own value.
     private long[]? _trimmedByBucket;
+
+    // The sequences on either side of the last break or loaded snapshot. Not replicated.
+    private (long Before, long After) _break;
     private long _logTime;
     private ulong _seed;
     private long _publishedBytes;
@@ -48,11 +51,27 @@ internal sealed class EventLog
     /// <summary>No later event of a key was dropped. It can be far below <see cref="Trimmed"/>, so a busy key expires few others' cursors.</summary>
     public long TrimmedOf(string key) => _trimmedByBucket?[BucketOf(key)] ?? Trimmed;
 
+    /// <summary>The log may have lost events up to now, so an earlier position needs its event as proof.</summary>
+    public void NoteBreak() => _break = (Last, long.MaxValue);
+
+    /// <summary>Whether a reader's position is surely one of this history. A position is always the sequence of an event, or 0.</summary>
+    public bool HasPassed(long sequence)
+    {
+        if (sequence == 0 || sequence == Trimmed || sequence == _break.Before || (sequence >= _break.After && sequence < Trimmed))
+        {
+            return true;
+        }
+
+        int after = Retained.IndexAfter(sequence);
+        return after > 0 && Retained[after - 1].Sequence == sequence;
+    }
+
     /// <summary>Starts from a snapshot or a backup.</summary>
     public void Restore(FeedHead head)
     {
         (Last, Trimmed, Retention, _trimmedByBucket) = (head.Last, head.Trimmed, head.Retention, null);
         SetConsumers(head.Consumers);
+        NoteBreak();
     }
 
     public ConsumerPosition? Find(string name)
@@ -82,6 +101,7 @@ internal sealed class EventLog
     public void Commit(OutboxItem draft)
     {
         Last = Math.Max(Last + 1, _logTime);
+        _break.After = Math.Min(_break.After, Last);
         Retained.Add(new StoredEvent(Last, _seed, _logTime, draft.Key, draft.Method, draft.Arguments));
         _publishedBytes += Retained[^1].Bytes;
         Trim();

@@ -7,7 +7,7 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>Answers the scans that read a group's <see cref="EventLog"/>.</summary>
-internal sealed class EventReads(Applier applier, Guid cluster)
+internal sealed class EventReads(Applier applier, Guid cluster, Durability durability = Durability.Synced)
 {
     /// <summary>By <see cref="StoredEvent.Bytes"/>. A page ends before it, unless its only event is larger.</summary>
     private const int PageBytes = 128 << 10;
@@ -16,6 +16,9 @@ internal sealed class EventReads(Applier applier, Guid cluster)
 
     /// <summary>Group numbers are never reused in a cluster, and a group takes each backup once.</summary>
     private uint Epoch => unchecked((uint)XxHash3.HashToUInt64(_group, (long)applier.Tables.Restore.Id));
+
+    /// <summary>If not, a position without an event is that of an event which was trimmed, or which a deploy has dropped.</summary>
+    private bool MayHaveLostEvents => durability != Durability.Synced || LogHistory.RecoveriesIn(applier.Configuration.Id.Value) > 0;
 
     /// <summary>The first events, within both limits, and at least one.</summary>
     public static ImmutableArray<StoredEvent> Take(IEnumerable<StoredEvent> events, int count, long bytes, out bool hasMore)
@@ -35,6 +38,12 @@ internal sealed class EventReads(Applier applier, Guid cluster)
         (EventLog log, EventRange range) = (applier.Events, Payloads.Decode(call.Arguments, EventRange.Read));
         long wanted = range.Origin == FeedOrigin.Position ? range.After.Sequence : range.Origin == FeedOrigin.End ? log.Last : log.Trimmed;
         var start = new FeedPosition(Epoch, Math.Clamp(wanted, call.Scan!.IsForKey ? log.TrimmedOf(call.Key) : log.Trimmed, log.Last));
+        if (range.Origin == FeedOrigin.Position && MayHaveLostEvents && !log.HasPassed(wanted))
+        {
+            // A start before the reader's position tells it of another history, and one after it of expiry.
+            start = start with { Sequence = log.Trimmed };
+        }
+
         if (range.Origin == FeedOrigin.Position && start != range.After)
         {
             return new EventPage(start, start.Sequence, log.Last, [], []);

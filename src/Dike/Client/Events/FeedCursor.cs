@@ -44,7 +44,8 @@ internal sealed class FeedCursor(string ring, string? key)
         {
             DikeCursorProblem.Invalid => "It is damaged, or belongs to another key or ring. Pass a cursor of this feed unchanged.",
             DikeCursorProblem.Expired => $"It is too old for the machine's EventRetention or MaxEventBytes, so events may be missing. {advice}",
-            DikeCursorProblem.Replaced => $"It is from before the ring was restored, recovered or created anew, or of another cluster. {advice}",
+            DikeCursorProblem.Replaced =>
+                $"It is from before the ring lost commands or was restored, recovered or created anew, or of another cluster. {advice}",
         });
     }
 }
