@@ -74,7 +74,7 @@ internal sealed class GroupCore
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
         _leadership = new Leadership(_replica, Members);
         _deliveries = new Deliveries(_commands, _applier, _leadership);
-        _reader = new Reader(_replica, _applier, _leadership) { Events = new(_applier, options.Cluster) };
+        _reader = new Reader(_replica, _applier, _leadership) { Events = new(_applier, options.Cluster, options.DurabilityOf(Machine)) };
         _referrals = new Referrals(_commands, _deliveries, _reader, _leadership);
         Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start);
         Deploy.Takeover.Expect(recovered);
