@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dike.Cli;
 using Dike.Testing.Simulation;
+using Dike.Testing.Tests.Events;
 
 namespace Dike.Testing.Tests.Cli;
 
@@ -74,6 +75,39 @@ public sealed class RecoverCommandTests
     }
 
     /// <summary>A member of several does not start without the document, and there is nobody left from whom it could come back.</summary>
+    [Fact]
+    public async Task Recover_FromALaggingNode_RefusesOldCursors_AndEndsWatches()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        using var cli = new RecordedCommandLine(_ => null);
+        await using var nodes = new ThreeNodes(cli) { Configure = options => options.StateMachines.Add<Bell>(bells => bells.Partitions = 1) };
+        await nodes.StartAsync();
+        await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, "status", "--node", nodes.AddressOf(0));
+        await nodes.Client.Bell("a").RingAsync(1, "", token);
+        await nodes.StopAsync(0);
+        await nodes.ClientOf(1).Bell("a").RingAsync(5, "", token);
+        string lost = await nodes.ClientOf(1).BellEvents("a").GetCursorAsync(token);
+        await using DikeClient outside = await DikeClient.ConnectAsync([nodes.AddressOf(1)], new DikeClientOptions(), token);
+        await using IAsyncEnumerator<int> watch = outside.Bell("a").WatchTimesAsync(token).GetAsyncEnumerator(token);
+        await watch.MoveNextAsync();
+        await nodes.StopAsync(1);
+        await nodes.StopAsync(2);
+
+        Assert.Equal(ExitCode.Done, await cli.RunAsync("recover", "--unsafe", "--apply", nodes.DirectoryOf(0)));
+        await nodes.StartAsync(0);
+        await nodes.ClientOf(0).Bell("a").RingAsync(1, "", token);
+
+        await Assert.ThrowsAsync<DikeCursorException>(async () => await nodes.ClientOf(0).BellEvents("a").ReadAsync(lost, token).FirstAsync(token));
+
+        // The watch ends only at the deadline of its poll.
+        if (Tier.Pick(quick: false, full: true))
+        {
+            await nodes.WipeAsync(1);
+            await nodes.WipeAsync(2);
+            await Assert.ThrowsAnyAsync<DikeException>(() => watch.MoveNextAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(2), token));
+        }
+    }
+
     [Fact]
     public async Task Recover_ApplyWithoutTheListOfBoots_MakesItAnew()
     {
