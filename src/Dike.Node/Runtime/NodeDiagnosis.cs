@@ -7,6 +7,9 @@ namespace Dike.Node.Runtime;
 /// <summary>What is wrong with a node as a whole, and what to do, for its status, health checks and log. Safe from any thread.</summary>
 internal sealed class NodeDiagnosis(NodeParts parts)
 {
+    private const string HostWaits = " A call made while its host starts waits for that, so its web server may not listen yet. "
+        + "If the rollout waits for an HTTP probe, replace those nodes by hand, or move the call from StartAsync to a BackgroundService.";
+
     /// <summary>Longer than nodes need to find each other after a change of address.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -60,7 +63,8 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         from ring in RingDeclaration.AllOf(parts.Options.StateMachines)
         let lacking = parts.Builds.Lacking(ring.Name)
         where lacking.Length > 0 && ring.FindIn(parts.Routes()) is null
-        select $"It creates the ring '{ring.Name}' once every node has that machine. Deploy the build to {string.Join(", ", lacking)}.";
+        select $"It creates the ring '{ring.Name}' once every node has that machine. Deploy the build to {string.Join(", ", lacking)}."
+            + (parts.Rings.HoldsHostStart ? HostWaits : "");
 
     private string? MissingRings()
     {

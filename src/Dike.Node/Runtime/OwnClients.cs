@@ -20,7 +20,8 @@ internal static class OwnClients
     }
 
     /// <summary>A client for a node that does not listen yet. Calls wait until it is opened.</summary>
-    public static DikeClient CreateUnopened(DikeNodeOptions options, Func<Guid> clusterId, int maxInFlight, Func<bool>? waitsLong = null)
+    public static DikeClient CreateUnopened(
+        DikeNodeOptions options, Func<Guid> clusterId, int maxInFlight, Func<bool>? waitsLong = null, IStartupCalls? startup = null)
     {
         var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
         {
@@ -28,6 +29,7 @@ internal static class OwnClients
             MaxWatches = options.Client.MaxWatches,
             StrictArguments = options.Client.StrictArguments,
             WaitsLong = waitsLong,
+            Startup = startup,
             Tls = () => options.Certificates,
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],
         };

@@ -50,7 +50,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             ToolRequest { Node: { } node } => PlaceAtMember(call, -1, [node], now),
             StatusRequest status => PlaceAtMember(call, -1, [status.Node], now),
             ClusterRequest { Order: { IsForReplica: true } order } => PlaceAtMember(call, -1, [order.Node], now),
-            RingRequest ring when routes.Ring(ring.Ring) is null => Missing(call, ring.Ring, ring.Machine),
+            RingRequest ring when routes.Ring(ring.Ring) is null => MissingForHost(call, ring.Ring, ring.Machine, now),
             _ => PlaceAnywhere(call, now),
         };
     }
@@ -125,7 +125,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
     {
         if (routes.Ring(request.Ring) is not RingRoute ring)
         {
-            return Missing(call, request.Ring, request.Machine);
+            return MissingForHost(call, request.Ring, request.Machine, now);
         }
 
         if (ring.Machine != request.Machine)
@@ -174,6 +174,22 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
         PartitionRoute partition = ring.Partitions[index];
         return PlaceAtMember(call, partition.Group, routes.Candidates(partition), now);
+    }
+
+    private Placement MissingForHost(PendingCall call, string ring, string machine, TimeSpan now)
+    {
+        // A caller that has shortened its timeout expects to handle it.
+        if (settings.Startup is { } startup && call.Request.Timeout >= settings.Timeout && startup.Hold(ring, now - call.Start))
+        {
+            if (startup.IsHostStopping)
+            {
+                return new Placement(PlacementKind.Fail, Error: Fail.Canceled(call, CancellationToken.None));
+            }
+
+            call.RestartTimeout(now);
+        }
+
+        return Missing(call, ring, machine);
     }
 
     private Placement Missing(PendingCall call, string ring, string machine)

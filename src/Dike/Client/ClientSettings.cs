@@ -25,6 +25,9 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     /// <summary>Whether a call that begins now, and has no timeout of its own, gets <see cref="MaxTimeout"/>.</summary>
     public Func<bool>? WaitsLong { get; init; }
 
+    /// <summary>Null unless the client is that of a node's host.</summary>
+    public IStartupCalls? Startup { get; init; }
+
     /// <summary>The certificates for the next connection, or null for plaintext. A node's own clients share the node's.</summary>
     public Func<TlsContext?> Tls { get; init; } = static () => null;
 

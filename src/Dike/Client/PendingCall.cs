@@ -17,7 +17,10 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
 
     public CallRequest Request { get; } = request;
 
-    public TimeSpan Deadline { get; } = deadline;
+    public TimeSpan Deadline { get; private set; } = deadline;
+
+    /// <summary>When it began. Not for a poll that awaits a change.</summary>
+    public TimeSpan Start => _retries?.Start ?? Deadline - Request.Timeout;
 
     public bool IsCommand => Request is KeyedRequest { Method.IsQuery: false };
 
@@ -105,6 +108,12 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         SessionRestarts++;
     }
 
+    public void RestartTimeout(TimeSpan now)
+    {
+        Retry.Start = Start;
+        Deadline = now + Request.Timeout;
+    }
+
     public bool WasTried(string node) => _retries?.Tried.Contains(node) ?? false;
 
     public void Tried(string node, string note)
@@ -174,6 +183,8 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         public HashSet<string>? Halted { get; set; }
 
         public (NodeLink Link, string Reason, bool IsLeader)? Unfit { get; set; }
+
+        public TimeSpan? Start { get; set; }
 
         public int UnfitNodes { get; set; }
 
