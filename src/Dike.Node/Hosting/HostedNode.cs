@@ -17,9 +17,6 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     // EX_CONFIG of sysexits.h. A supervisor can tell it from failures that a restart may cure.
     private const int RemovedExitCode = 78;
 
-    // Background services and the code after StartAsync make their first calls when the host has already started.
-    private static readonly TimeSpan StartupTail = TimeSpan.FromSeconds(2);
-
     private readonly IOptions<DikeNodeOptions> _options;
     private readonly IHostApplicationLifetime _lifetime;
     private readonly Lazy<DikeClient> _client;
@@ -108,16 +105,9 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 
         // The node's start loads the certificates again, and the client uses those.
         options.Certificates?.Dispose();
-        Func<bool>? waitsLong = options.Cluster.WaitForRestore ? WhileStartingUnrestored(options.Platform.Time) : null;
-        return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, options.Client.MaxInFlight, waitsLong);
-    }
-
-    /// <summary>A call at startup that times out usually ends the process, and with it the node that the restore needs.</summary>
-    private Func<bool> WhileStartingUnrestored(TimeProvider time)
-    {
-        long startedAt = 0;
-        _lifetime.ApplicationStarted.Register(() => Volatile.Write(ref startedAt, time.GetTimestamp()));
-        return () => _node?.RestoreGate?.IsShut != false && (Volatile.Read(ref startedAt) == 0 || time.GetElapsedTime(startedAt) < StartupTail);
+        var startup = new StartupCalls(_lifetime, options.Platform.Time, () => _node?.Monitor.Rings);
+        Func<bool>? waitsLong = options.Cluster.WaitForRestore ? () => _node?.RestoreGate?.IsShut != false && startup.Include(TimeSpan.Zero) : null;
+        return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, options.Client.MaxInFlight, waitsLong, startup);
     }
 
     private async Task StartNodeAsync(CancellationToken cancellationToken)

@@ -20,6 +20,8 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
     /// <summary>Null before the node has joined.</summary>
     public ReplicaHealth? Replicas => runtime.Member?.Shard.Health;
 
+    public DeclaredRings Rings => runtime.Parts.Rings;
+
     /// <inheritdoc cref="DeclaredRings.Obstacle"/>
     public string? RingObstacle => runtime.Parts.Rings.Obstacle;
 

@@ -1,0 +1,84 @@
+using Dike.Node.Hosting;
+using Dike.Node.Tests.Running;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+
+namespace Dike.Node.Tests.Hosting;
+
+/// <summary>The rollout of a build that calls its new machine while its host starts.</summary>
+public sealed class StartupDeployTests
+{
+    [Fact]
+    public async Task CallsInStartAsync_OutlastTheirTimeout_WhileTheHealthCheckDrivesTheRollout()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        using IHost first = Build(cluster, 0), second = Build(cluster, 1), third = Build(cluster, 2);
+        IHost[] hosts = [first, second, third];
+        List<Task> starts = [];
+        foreach (IHost host in hosts)
+        {
+            await cluster.StopNodeAsync(starts.Count);
+            starts.Add(host.StartAsync());
+            await Eventually.TrueAsync(() => CaughtUpHealthCheck.Judge(NodeOf(host)).Status == HealthStatus.Healthy, "dike_caught_up");
+            if (host == first)
+            {
+                // The node's own client has the same timeout, but does not wait for a deploy.
+                await Assert.ThrowsAsync<DikeUnavailableException>(() => NodeOf(host)!.Client.Faucet("k").PourAsync(1));
+                Assert.False(starts[0].IsCompleted);
+            }
+        }
+
+        await Task.WhenAll(starts).WaitAsync(TestCluster.Bound);
+    }
+
+    [Fact]
+    public async Task WaitingCall_IsNamedByStatus_AndEndsWhenTheHostStops()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await cluster.StopNodeAsync(0);
+        using IHost host = Build(cluster, 0);
+        Task start = host.StartAsync();
+        await Eventually.GetAsync(
+            () => cluster.Client.Admin.GetStatusAsync(),
+            nodes => nodes.SelectMany(node => node.Warnings).Any(text => text.Contains("BackgroundService", StringComparison.Ordinal)),
+            "the warning");
+        IDikeClient client = host.Services.GetRequiredService<IDikeClient>();
+        await Assert.ThrowsAsync<DikeUnavailableException>(() => client.Faucet("k", TestCluster.InVain).PourAsync(1).WaitAsync(TestCluster.Bound));
+
+        host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start.WaitAsync(TestCluster.Bound));
+    }
+
+    private static DikeNode? NodeOf(IHost host) => host.Services.GetRequiredService<HostedNode>().Node;
+
+    private static IHost Build(TestCluster cluster, int index)
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
+        {
+            ["Dike:Node:Name"] = TestCluster.NameOf(index),
+            ["Dike:Node:Listen"] = cluster.Addresses[index],
+            ["Dike:Node:DataDirectory"] = cluster.DirectoryOf(index),
+            ["Dike:Client:Timeout"] = "10s",
+            ["Dike:Cluster:Seeds:0"] = cluster.Addresses[0],
+            ["Dike:Cluster:Seeds:1"] = cluster.Addresses[1],
+            ["Dike:Cluster:Seeds:2"] = cluster.Addresses[2],
+        });
+        builder.AddDike(dike => dike.AddStateMachine<Tally>().AddStateMachine<Faucet>(machine => machine.Partitions = 1));
+        builder.Services.AddHostedService<Seeder>();
+        return builder.Build();
+    }
+
+    /// <summary>It passes no token, like much code in applications.</summary>
+    private sealed class Seeder(IDikeClient dike) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => Task.WhenAll(
+            dike.Faucet("k").PourAsync(1, CancellationToken.None),
+            dike.TransactAsync(transaction => transaction.Faucet("k").Pour(1), new() { IdempotencyKey = "seed" }, CancellationToken.None));
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
