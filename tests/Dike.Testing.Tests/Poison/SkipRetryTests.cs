@@ -1,3 +1,4 @@
+using Dike.Node.Groups;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Poison;
@@ -31,6 +32,31 @@ public sealed class SkipRetryTests
 
         Assert.True(await call is CommandRejectedException { RejectionCode: "skipped" } or DikeAbortedException, (await call).Message);
         await AssertServesAsync(cluster, client);
+    });
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public Task Repeats_ThatAreLoggedAlready_AreSkippedToo(int nodes) => RunAsync(nodes, async (cluster, client) =>
+    {
+        // Parts that are too large for an attempt get no "busy" vote, so several reach the log before the first one runs.
+        IEnumerable<string> keys = Enumerable.Range(0, 100).Select(number => $"{number,200}").Where(key => KeyRing.PartitionOf(key, 2) == 0);
+        Task calls = Task.WhenAll(keys.Take(4).Select(key => Assert.ThrowsAnyAsync<DikeException>(() => client.TransactAsync(transaction =>
+        {
+            for (int left = 100; left > 0; left--)
+            {
+                transaction.Mine(key).Step(false);
+            }
+
+            transaction.Mine(Second).Step(true);
+        }))));
+
+        await CrashAndSkipAsync(cluster, client, group: 2);
+
+        await calls;
+        await AssertServesAsync(cluster, client);
+        GroupCore replica = cluster.Nodes[0].ReplicaOf(2)!;
+        Assert.InRange(replica.Applier.Skipped.Through(replica.Applied).Count, 2, int.MaxValue);
     });
 
     [Fact]
