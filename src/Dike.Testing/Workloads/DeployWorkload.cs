@@ -18,7 +18,16 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
     /// <summary>Then stamps may change, but entries must stay, and replicas agree.</summary>
     private bool AcceptsReplay => Seed % 8 == 2 || IsPicky(Seed);
 
-    protected override Task OperateAsync(SimulationContext run) => _deployer.RunAsync(run);
+    protected override Task OperateAsync(SimulationContext run)
+    {
+        if (ChangesMembership && BuildsOf(Seed)[^1].Contract.Version > 1)
+        {
+            // Only the members hold a version back, so a replica that is leaving or joining may meet one that its build lacks.
+            run.Cluster.AllowStalls();
+        }
+
+        return _deployer.RunAsync(run);
+    }
 
     protected override Task CallAsync(SimulationContext run)
     {

@@ -133,6 +133,12 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
         await Task.WhenAll(nodes.Select(async node =>
         {
             await run.Cluster.Loop.DelayAsync(run.Cluster.Loop.Jitter(3 * Poll)).ConfigureAwait(false);
+            if (!run.Cluster.Nodes.Contains(node))
+            {
+                // The operator who has given it up waits for it to learn that.
+                return;
+            }
+
             await (kills ? Task.CompletedTask : node.StopAsync()).ConfigureAwait(false);
 
             // Other faults must wait for it, or they would wipe a second disk before the first has healed.
