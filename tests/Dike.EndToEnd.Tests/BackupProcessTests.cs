@@ -76,7 +76,8 @@ public sealed class BackupProcessTests
         await using DikeNode node = await StartAsync(directory, "node", listener);
         await node.Client.Admin.CreateRingAsync(nameof(BankAccount), 1, 1, "other", Token);
         await node.Client.Admin.CreateRingAsync(nameof(BankAccount), 1, 1, "chosen", Token);
-        var cut = new BackupCut(new BackupCalls(ToolChannel.Of(node.Client.Admin), "The backup", 1, Token), ["chosen"]);
+        var unused = new UnusedRings((AdminClient)node.Client.Admin, Token);
+        var cut = new BackupCut(new BackupCalls(ToolChannel.Of(node.Client.Admin), "The backup", 1, Token), ["chosen"], unused);
         await cut.SurveyAsync();
         await cut.FenceAsync(300);
 

@@ -1,5 +1,7 @@
+using Dike.Node;
 using Dike.Node.Stored;
 using Dike.Testing.Virtual;
+using Dike.Testing.Workloads;
 using static Dike.Testing.Tests.Deploys.KittyScript;
 
 namespace Dike.Testing.Tests.Deploys;
@@ -42,6 +44,28 @@ public sealed class RolloutFaultTests
         await run.Cluster.UntilAsync("the health check", () => run.Nodes[1].Shard!.Health.Lag is null);
         run.Nodes[2].Kill();
         Assert.Equal((300, 300), await run.BalancesAsync());
+    });
+
+    [Fact]
+    public Task CommandThatCrashesTheLastOldNode_IsNotTriedByTheOthers() => RunAsync(3, async run =>
+    {
+        run.Cluster.AllowHalts();
+        await run.RollAsync(Unrelated, run.Nodes[0]);
+        await run.Nodes[1].StopAsync();
+        Task<int> crashing = run.In(First).DepositAsync(13);
+        for (int restarts = 0; run.Nodes[2].ReplicaOf(First)?.QuarantineReason is null; restarts++)
+        {
+            Assert.InRange(restarts, 0, 10);
+            await run.WaitAsync(0.3);
+            await run.StartAsync(Old, run.Nodes[2]);
+            await run.WaitAsync(2);
+        }
+
+        await run.StartAsync(Unrelated, run.Nodes[1]);
+        Assert.Contains("crashes the process, and is the same in this build", await run.RefusalAsync(First), StringComparison.Ordinal);
+        await Assert.ThrowsAnyAsync<DikeException>(() => crashing);
+
+        static void Unrelated(StateMachineCollection machines) => machines.Add<Wallet>().Add(EditedBuild.Of<Kitty, CappedKitty>("Give"));
     });
 
     [Theory]

@@ -32,7 +32,7 @@ internal sealed class GroupDeploy
             StartedClean = start.Stop is not null && replica.Snapshot is not null,
             IsSuperseded = options.Barrier?.IsRescue == true,
         };
-        Takeover = new Takeover(replica, loop, snapshots, leadership, Peers, _standby, options);
+        Takeover = new Takeover(replica, loop, snapshots, leadership, Peers, _standby, options) { AcceptsReplay = start.AcceptsReplay };
     }
 
     public DeployPeers Peers { get; }
@@ -179,7 +179,7 @@ internal sealed class GroupDeploy
             Needs = _standby.Needs,
             MigratedHash = Active.MigratedHash,
             IsClean = Stop is { } stop && stop.Applied <= Applied && stop.Covers(_loop.Gate.Needed),
-            AcceptsReplay = _start.AcceptsReplay && Takeover.Trial.Verdict is { Refusal: null },
+            AcceptsReplay = _start.AcceptsReplay && Takeover.Trial.Verdict is { IsAcceptable: true },
             Quarantined = _loop.Accused,
             IsHeld = Takeover.Plan is null || Takeover.Hold is not null,
             Revision = _standby.HasMajority ? Active.Build.Own : null,

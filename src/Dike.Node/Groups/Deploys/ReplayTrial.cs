@@ -12,8 +12,8 @@ namespace Dike.Node.Groups;
 /// </summary>
 /// <param name="applier">The copy.</param>
 /// <param name="start">The slot after which the replay would begin.</param>
-/// <param name="quarantined">The slot that has crashed the previous build here, or none.</param>
-internal sealed class ReplayTrial(Applier applier, Slot start, Slot quarantined)
+/// <param name="scope">How far it may go.</param>
+internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
 {
     /// <summary>How much later than a command that crashed its leader another one can have got a slot.</summary>
     private const long InFlightTicks = TimeSpan.TicksPerSecond;
@@ -41,6 +41,10 @@ internal sealed class ReplayTrial(Applier applier, Slot start, Slot quarantined)
                 Apply(batch);
             }
         }
+        catch (OperationCanceledException) when (_firstChange is not null && !scope.IsAccepted)
+        {
+            return verdict with { FirstChange = _firstChange };
+        }
         catch (GroupHaltedException halt)
         {
             return verdict with { FirstChange = _firstChange ?? $"slot {halt.Slot}", Refusal = $"A dry run has failed. {halt.Message.TrimEnd('.')}" };
@@ -48,6 +52,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, Slot quarantined)
 
         return verdict with
         {
+            IsComplete = true,
             FirstChange = _firstChange,
             SoleChange = _soleChange,
             Refusal = _audit?.FindTorn() is { } torn ? $"It could leave {torn} applied in only some of its partitions" : null,
@@ -116,9 +121,16 @@ internal sealed class ReplayTrial(Applier applier, Slot start, Slot quarantined)
 
         TransactionMessage? message = MessageOf(logged);
         bool isChanged = IsChanged(logged, message, replayed);
-        if (slot == quarantined && !isChanged)
+        if (slot == scope.Quarantined && !isChanged)
         {
             throw new GroupHaltedException(slot, $"{Describe(logged)} crashes the process, and is the same in this build.");
+        }
+
+        if (isChanged && !scope.IsAccepted && !(scope.IsHotfix && slot == scope.Quarantined))
+        {
+            // The verdict is clear, and what follows may crash the process.
+            _firstChange ??= $"slot {slot}, {Describe(logged)}";
+            throw new OperationCanceledException();
         }
 
         if (isChanged && _audit is null)
@@ -176,3 +188,8 @@ internal sealed class ReplayTrial(Applier applier, Slot start, Slot quarantined)
         };
     }
 }
+
+/// <param name="Quarantined">A slot that has crashed the previous build on some member, or none.</param>
+/// <param name="IsHotfix">Whether it has done so here, so that changed code may run it.</param>
+/// <param name="IsAccepted">Whether an operator lets changed code run every slot.</param>
+internal readonly record struct TrialScope(Slot Quarantined, bool IsHotfix, bool IsAccepted);

@@ -14,4 +14,9 @@ internal sealed record ReplayVerdict(ulong Build)
 
     /// <summary>Why not even an operator may accept the replay, or null.</summary>
     public string? Refusal { get; init; }
+
+    /// <summary>Whether the trial has reached the end of the log.</summary>
+    public bool IsComplete { get; init; }
+
+    public bool IsAcceptable => IsComplete && Refusal is null;
 }

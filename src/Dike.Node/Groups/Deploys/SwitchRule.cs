@@ -42,7 +42,7 @@ internal static class SwitchRule
             return null;
         }
 
-        return KeepsResults(trial, reports, members) || (trial.Refusal is null && Array.Exists(ready, one => one.AcceptsReplay))
+        return KeepsResults(trial, reports, members) || (trial.IsAcceptable && Array.Exists(ready, one => one.AcceptsReplay))
             ? new RevisionChange(RevisionChangeKind.Replay, log.Applied, next)
             : null;
     }

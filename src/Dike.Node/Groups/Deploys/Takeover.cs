@@ -22,6 +22,10 @@ internal sealed class Takeover(
     private int _stuckTicks;
     private int _awaitedTicks;
     private DeployStatus? _blocks;
+    private bool _wantsTrial;
+
+    /// <summary>Whether this node has the setting.</summary>
+    public bool AcceptsReplay { get; init; }
 
     public DeployBarrier Barrier { get; } = options.Barrier ?? new();
 
@@ -53,6 +57,8 @@ internal sealed class Takeover(
     private bool IsOrphaned => !loop.Gate.IsOpen && !peers.HasApplier;
 
     private bool HasAllReports => peers.Members.Count() == replica.Members.Length;
+
+    private bool IsAccepted => AcceptsReplay || peers.Members.Any(one => one.Build == Own.Id && one.AcceptsReplay);
 
     private bool NeedsReplay => Applied < loop.Taken && !(loop.Gate.IsUniform && HasAllReports && peers.Members.All(one => one.IsClean));
 
@@ -91,9 +97,12 @@ internal sealed class Takeover(
 
         bool hasBestState = peers.Members.All(one => !(one.Snapshot?.Slot > Applied));
         bool isLevel = HasAllReports && peers.Members.All(one => one.Applied == Applied);
-        if (NeedsReplay && peers.Own?.Role == DeployRole.Waits && hasBestState && (isLevel || HasSettled))
+        _wantsTrial = NeedsReplay && peers.Own?.Role == DeployRole.Waits && hasBestState && (isLevel || _stuckTicks >= _graceTicks);
+        if (_wantsTrial)
         {
-            Trial.Begin(outputs);
+            bool isHotfix = loop.Accused != Slot.None;
+            Slot quarantined = isHotfix ? loop.Accused : peers.Members.Select(one => one.Quarantined).FirstOrDefault(slot => slot > Applied);
+            Trial.Begin(new TrialScope(quarantined, isHotfix, IsAccepted), outputs);
         }
 
         // The leader trusts only its own trial, because another member's log may be shorter.
@@ -129,12 +138,12 @@ internal sealed class Takeover(
         }
 
         ReplayVerdict? trial = Trial.Verdict;
-        if (NeedsReplay && trial is null && _stuckTicks < _graceTicks)
+        if (NeedsReplay && trial is null && (_wantsTrial || _stuckTicks < _graceTicks))
         {
             return DeployStatus.Switching;
         }
 
-        if (NeedsReplay && RisksResults && (trial?.Refusal is not null || !peers.Members.Any(one => one.AcceptsReplay)))
+        if (NeedsReplay && RisksResults && (trial?.Refusal is not null || !IsAccepted))
         {
             bool isFinal = _stuckTicks >= _graceTicks || peers.Members.Count(one => one.Applied == Applied) == replica.Members.Length;
             return DeployStatus.NeedsOldCode(loop.Gate.Rescuer!, Own, trial, isFinal ? DeployStage.Refused : DeployStage.Switching);

@@ -8,17 +8,19 @@ namespace Dike.Node.Groups;
 /// <summary>Gives a <see cref="ReplayTrial"/> its copy of the state and its log, and keeps the verdict until either changes.</summary>
 internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshots snapshots)
 {
-    private (Slot Applied, Slot LastWork) _tried;
+    private (Slot Applied, Slot LastWork, TrialScope Scope) _tried;
+    private TrialScope _scope;
     private ReplayVerdict? _verdict;
     private bool _isLoading;
 
     /// <summary>Null until all decided commands were tried on the present state.</summary>
     public ReplayVerdict? Verdict => _tried == Position ? _verdict : null;
 
-    private (Slot Applied, Slot LastWork) Position => (loop.Applier.Applied, loop.LastWork);
+    private (Slot Applied, Slot LastWork, TrialScope Scope) Position => (loop.Applier.Applied, loop.LastWork, _scope);
 
-    public void Begin(GroupOutputs outputs)
+    public void Begin(TrialScope scope, GroupOutputs outputs)
     {
+        _scope = scope;
         if (Verdict is not null || _isLoading)
         {
             return;
@@ -60,7 +62,7 @@ internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshot
         try
         {
             SnapshotRecovery.Restore(copy, state);
-            _verdict = new ReplayTrial(copy, loop.Applier.Applied, loop.Accused).Run(ReadLog(copy.Applied + 1));
+            _verdict = new ReplayTrial(copy, loop.Applier.Applied, _scope).Run(ReadLog(copy.Applied + 1));
             _tried = Position;
             if (copy.Applied >= loop.Accused)
             {
