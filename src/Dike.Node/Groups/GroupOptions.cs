@@ -19,7 +19,7 @@ internal sealed record GroupOptions
     public InFlightBudget? Switches { get; init; }
 
     /// <summary>Null where a group runs without a node.</summary>
-    public DeployBarrier? Barrier { get; init; }
+    public IDeployBarrier? Barrier { get; init; }
 
     /// <summary>Whether each replica has an <see cref="OutputGate"/>.</summary>
     public bool SavesBeforeAnswering { get; init; }

@@ -17,7 +17,7 @@ internal sealed class BuildAdmission(NodeParts parts)
     /// <inheritdoc cref="ShardSetup.Stops"/>
     public Dictionary<GroupId, CleanStop> Stops { get; private set; } = [];
 
-    /// <inheritdoc cref="DeployBarrier.IsRescue"/>
+    /// <inheritdoc cref="IDeployBarrier.IsRescue"/>
     public bool IsRescue { get; private set; }
 
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>

@@ -64,6 +64,6 @@ internal sealed class MemberEnvironment
     /// <inheritdoc cref="ShardSetup.Stops"/>
     public Dictionary<GroupId, CleanStop> Stops { get; init; } = [];
 
-    /// <inheritdoc cref="DeployBarrier.IsRescue"/>
+    /// <inheritdoc cref="IDeployBarrier.IsRescue"/>
     public bool IsRescue { get; init; }
 }

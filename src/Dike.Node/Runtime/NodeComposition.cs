@@ -114,7 +114,7 @@ internal static class NodeComposition
     {
         ClusterLevel = () => host.Features.Active,
         Switches = new(SwitchBytes),
-        Barrier = new() { IsRescue = host.IsRescue },
+        Barrier = new DeployBarrier { IsRescue = host.IsRescue },
         SavesBeforeAnswering = options.SavesBeforeAnswering,
         FeedOf = options.StateMachines.FeedOf,
         DurabilityOf = options.StateMachines.DurabilityOf,

@@ -47,7 +47,7 @@ internal sealed class StoredRevisions
 
     public bool HasUnguardedData => _unguarded.Count > 0;
 
-    /// <inheritdoc cref="DeployBarrier.IsRescue"/>
+    /// <inheritdoc cref="IDeployBarrier.IsRescue"/>
     public bool IsRescue => _groups.Exists(stored => stored is { IsStranded: true, IsForeign: false });
 
     /// <summary>The groups whose logs this build will not apply.</summary>

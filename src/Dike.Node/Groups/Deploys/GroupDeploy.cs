@@ -215,7 +215,8 @@ internal sealed class GroupDeploy
         return hasSpare ? DeployStatus.Standby : DeployStatus.NoSpare;
     }
 
-    private DeployStatus FindRefusal() => Takeover.Barrier.IsRescue ? DeployStatus.SwitchedAlready(Latest!) : DeployStatus.CannotMigrate(Active);
+    private DeployStatus FindRefusal() =>
+        Takeover.Barrier is { IsRescue: true } ? DeployStatus.SwitchedAlready(Latest!) : DeployStatus.CannotMigrate(Active);
 
     /// <summary>A node that has lost its disk may run the only build that applies the log, and can hand the state over only as a member.</summary>
     private bool ReplacesLostMembers(ImmutableArray<Member> next)

@@ -46,7 +46,7 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     /// <summary>Whether the group's revision has a call's commands and reads their arguments.</summary>
     public bool Covers(Call call) => Active.Current is { } current && (current == Active.Build.Own || IsKnownTo(current, call));
 
-    /// <summary>What a call must wait for because it would log this build's revision; see <see cref="DeployBarrier"/>.</summary>
+    /// <summary>What a call must wait for because it would log this build's revision; see <see cref="IDeployBarrier"/>.</summary>
     public DeployStatus? FindHold(Call call) =>
         options.Barrier is { IsClosed: true } barrier && (Active.Current is null ? barrier.Concerns(applier.Contract.Name) : !Covers(call))
             ? barrier.Await()

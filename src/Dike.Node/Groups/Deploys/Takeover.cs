@@ -7,7 +7,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// A deploy in which no member applies the log, so that there is no handover. Each replica works out whether its group can switch all the same,
-/// and keeps its node's <see cref="DeployBarrier"/> closed until then.
+/// and keeps its node's <see cref="IDeployBarrier"/> closed until then.
 /// </summary>
 internal sealed class Takeover(
     Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Leadership leadership, DeployPeers peers, Standby standby, GroupOptions options)
@@ -27,7 +27,7 @@ internal sealed class Takeover(
     /// <summary>Whether this node has the setting.</summary>
     public bool AcceptsReplay { get; init; }
 
-    public DeployBarrier Barrier { get; } = options.Barrier ?? new();
+    public IDeployBarrier? Barrier => options.Barrier;
 
     public TrialRunner Trial { get; } = new(replica, loop, snapshots);
 
@@ -79,7 +79,7 @@ internal sealed class Takeover(
         {
             _awaitedTicks = 0;
         }
-        else if (IsBlocking && Barrier.IsAwaited)
+        else if (IsBlocking && Barrier is { IsAwaited: true })
         {
             _awaitedTicks++;
         }
@@ -111,7 +111,7 @@ internal sealed class Takeover(
         if (Plan?.To == Own)
         {
             Block(null);
-            Hold = Barrier.Await();
+            Hold = Barrier?.Await();
         }
     }
 
@@ -158,7 +158,7 @@ internal sealed class Takeover(
         {
             GroupDescription group = loop.Applier.Description;
             _blocks = status;
-            Barrier.Set(group.Group.Value, loop.Applier.Contract.Name, status is null ? null : DeployStatus.HeldBy(group, status));
+            Barrier?.Set(group.Group.Value, loop.Applier.Contract.Name, status is null ? null : DeployStatus.HeldBy(group, status));
         }
     }
 }

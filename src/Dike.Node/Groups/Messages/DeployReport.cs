@@ -51,7 +51,7 @@ internal sealed record DeployReport(DeployRole Role, ulong Build) : GroupMessage
     /// <summary>Whether its build may replay the commands of another.</summary>
     public bool AcceptsReplay { get; init; }
 
-    /// <summary>Whether its node is not ready for a switch without a handover; see <see cref="DeployBarrier"/>.</summary>
+    /// <summary>Whether its node is not ready for a switch without a handover; see <see cref="IDeployBarrier"/>.</summary>
     public bool IsHeld { get; init; }
 
     /// <summary>Its build's revision, once a majority has that build. The leader may have another, and needs it for the log.</summary>

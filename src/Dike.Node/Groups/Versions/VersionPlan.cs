@@ -13,7 +13,7 @@ internal sealed class VersionPlan(MachineContract contract)
     /// <summary>What the members' builds can apply; null until the group is told.</summary>
     public MemberVersions? Support { get; set; }
 
-    public DeployBarrier? Barrier { get; init; }
+    public IDeployBarrier? Barrier { get; init; }
 
     /// <summary>Whether a version is due, and waits for the barrier: the previous build could not serve the group afterwards.</summary>
     public bool IsHeld { get; private set; }

@@ -1,10 +1,9 @@
-namespace Dike.Node.Groups;
+using Dike.Node.Groups;
 
-/// <summary>
-/// The replicas of a node that no member serves, and that this build cannot take over yet. While there is one, no other group moves to this
-/// build without a handover, so that the previous build can still serve them all. Safe from any thread.
-/// </summary>
-internal sealed class DeployBarrier
+namespace Dike.Node.Shards;
+
+/// <summary>The barrier of a node. It locks, because groups also take turns on the apply shards.</summary>
+internal sealed class DeployBarrier : IDeployBarrier
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, DeployStatus> _blockers = [];
@@ -12,15 +11,12 @@ internal sealed class DeployBarrier
     private volatile bool _isClosed;
     private volatile bool _isAwaited;
 
-    /// <summary>Whether this build seems to have been started again for commands that a later build could not take over.</summary>
     public bool IsRescue { get; init; }
 
     public bool IsClosed => _isClosed;
 
-    /// <summary>Whether a group has had to wait since the barrier closed.</summary>
     public bool IsAwaited => _isAwaited;
 
-    /// <summary>Whether a replica of a machine has closed the barrier in this run, which shows that this build changes the machine.</summary>
     public bool Concerns(string machine)
     {
         lock (_gate)
@@ -29,7 +25,6 @@ internal sealed class DeployBarrier
         }
     }
 
-    /// <summary>What a group that is ready must wait for, or null.</summary>
     public DeployStatus? Await()
     {
         lock (_gate)
@@ -39,9 +34,6 @@ internal sealed class DeployBarrier
         }
     }
 
-    /// <param name="group">The replica's group.</param>
-    /// <param name="machine">Its machine.</param>
-    /// <param name="reason">The status of the groups that wait for it; null if none has to.</param>
     public void Set(int group, string machine, DeployStatus? reason)
     {
         lock (_gate)
