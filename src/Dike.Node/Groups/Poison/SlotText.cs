@@ -49,7 +49,8 @@ internal static class SlotText
     {
         string place = string.Create(CultureInfo.InvariantCulture, $"--node {applier.Description.Address} {applier.Description.Group} {slot}");
         return $"The process died more than once while it applied slot {slot}: {Describe(batch, EntryAt(batch, slot), applier)}. The slot is not tried again. "
-            + $"Deploy a build that fixes that command, or have the slot skipped, so that it counts as rejected on all replicas: 'dike skip {place}'. "
+            + "Deploy a build that fixes that command, or have the slot skipped, "
+            + $"so that it counts as rejected on all replicas: 'dike skip {place}'. "
             + $"If something else has killed the process, have it tried again: 'dike retry {place}'. A replica does so once by itself when another member shows that it has applied it.";
     }
 
