@@ -57,6 +57,19 @@ public sealed class KillThenEditTests
         Assert.Contains("Kitty.Withdraw on key 'key'", await run.RefusalAsync(First), StringComparison.Ordinal);
     });
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void CompleteTrial_ThatReachedChangedCode_IsReplayedOnlyIfAccepted(bool isAccepted)
+    {
+        Revision build = BuildRevision.Of(new MachineType<CappedKitty>()).Own!;
+        var trial = new ReplayVerdict(build.Id) { FirstChange = "a deposit", IsComplete = true };
+        var report = new DeployReport(DeployRole.Waits, build.Id) { Applied = new Slot(5), Revision = build, AcceptsReplay = isAccepted };
+        var log = new SwitchPosition(new Slot(5), new Slot(9), Slot.None, IsUniform: true);
+
+        Assert.Equal(isAccepted, SwitchRule.Decide([report], 1, log, hasWaited: true, trial) is { Kind: RevisionChangeKind.Replay });
+    }
+
     [Fact]
     public void Hotfix_NeedsEveryMemberToHaveCrashedAtThatSlot()
     {
