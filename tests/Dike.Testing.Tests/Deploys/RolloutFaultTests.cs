@@ -1,5 +1,7 @@
 using Dike.Node;
+using Dike.Node.Groups;
 using Dike.Node.Stored;
+using Dike.Paxos;
 using Dike.Testing.Virtual;
 using Dike.Testing.Workloads;
 using static Dike.Testing.Tests.Deploys.KittyScript;
@@ -67,6 +69,18 @@ public sealed class RolloutFaultTests
 
         static void Unrelated(StateMachineCollection machines) => machines.Add<Wallet>().Add(EditedBuild.Of<Kitty, CappedKitty>("Give"));
     });
+
+    [Fact]
+    public void Replica_CatchesUpWithALaterLeader_WhoseLogIsShorter()
+    {
+        var leadership = new Leadership(null!, null!);
+        foreach (long last in (long[])[76, 75, 90])
+        {
+            leadership.OnReceived(new Effects { Synchronised = new Slot(last) });
+        }
+
+        Assert.Equal((false, true), (leadership.HasPassedStart(new Slot(74)), leadership.HasPassedStart(new Slot(75))));
+    }
 
     [Theory]
     [InlineData(false)]

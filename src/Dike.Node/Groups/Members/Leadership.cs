@@ -60,7 +60,7 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     {
         if (effects.Synchronised > Slot.None)
         {
-            _caughtUpAt ??= effects.Synchronised;
+            NoteLeadersLog(effects.Synchronised);
         }
     }
 
@@ -79,7 +79,7 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
         _epoch = epoch;
         if (epoch is not null)
         {
-            _caughtUpAt ??= replica.Last;
+            NoteLeadersLog(replica.Last);
         }
 
         return ends;
@@ -115,4 +115,7 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
         string reason = StoppedReason ?? (IsLeader ? "This node leads the group but reaches no quorum" : "No leader is known");
         return Answer.NoQuorum(ticket, $"{reason}. Members: {_peers.Describe()}.") with { Code = NeedsOperator ? CallResult.HaltedCode : "" };
     }
+
+    /// <summary>The next leader may drop the undecided end of a log, and an idle group would never reach that slot again.</summary>
+    private void NoteLeadersLog(Slot last) => _caughtUpAt = _caughtUpAt < last ? _caughtUpAt : last;
 }
