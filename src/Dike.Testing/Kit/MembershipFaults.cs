@@ -100,7 +100,9 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
                 break;
             case 3 when await TryAsync(Cluster.Admin.ReseedAsync(partition.Ring, partition.Partition, Pick(partition.Members))).ConfigureAwait(false):
                 Note($"reseed group {partition.Group}");
-                if (isReplicated && node is not null)
+
+                // The other operator may have taken or removed the node while the order was under way.
+                if (isReplicated && node is not null && Free.Contains(node))
                 {
                     await HoldAsync(node, _ => LoseDiskInReseedAsync(node, partition)).ConfigureAwait(false);
                 }
