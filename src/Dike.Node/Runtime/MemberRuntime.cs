@@ -246,6 +246,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         {
             Scheduler = options.Platform.DiskScheduler,
             Records = disk,
+            Orphans = [.. files.ListGroups().Except(recovered.Keys)],
         };
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
         var reads = new EntryReads(parts.Queue, options.Platform.DiskScheduler, error => onFailed(error, false));

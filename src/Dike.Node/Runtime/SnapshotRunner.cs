@@ -29,6 +29,9 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
     public NodeRecords? Records { get; init; }
 
     /// <inheritdoc/>
+    public IReadOnlyList<GroupId> Orphans { get; init; } = [];
+
+    /// <inheritdoc/>
     public string? Shortage => Records?.Shortage;
 
     /// <summary>

@@ -47,6 +47,15 @@ public sealed class SnapshotFiles : ISnapshotStore
     /// <summary>Why packs could not be read when the store was opened. Nobody knows which snapshots they hold.</summary>
     internal IReadOnlyList<LogDamagedException> DamagedPacks => _damagedPacks;
 
+    /// <summary>The groups that have a snapshot.</summary>
+    internal GroupId[] ListGroups()
+    {
+        lock (_gate)
+        {
+            return [.. _index.All.Select(name => name.Group).Distinct()];
+        }
+    }
+
     /// <summary>Opens the snapshots of a data directory.</summary>
     /// <param name="directory">The directory; stays open while the store is used.</param>
     /// <returns>The store.</returns>

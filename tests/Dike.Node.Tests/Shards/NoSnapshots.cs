@@ -9,6 +9,8 @@ namespace Dike.Node.Tests.Shards;
 /// <summary>The snapshots of nodes whose logs stay short: there are none, and none are taken.</summary>
 internal sealed class NoSnapshots : ISnapshotRunner
 {
+    public IReadOnlyList<GroupId> Orphans { get; init; } = [];
+
     public RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine)
     {
         Assert.True(snapshot is null, $"no snapshot was expected: group {group} at {snapshot?.Slot}");

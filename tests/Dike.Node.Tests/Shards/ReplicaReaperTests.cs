@@ -25,4 +25,19 @@ public sealed class ReplicaReaperTests
 
         Assert.Equal((isDeleted, isDeleted), (reaper.Sweep(), setup.Recovered[GroupId.Directory].IsTombstone));
     }
+
+    [Fact]
+    public async Task SnapshotWithoutALog_IsDeletedOnceTheMapPlacesItsGroupElsewhere()
+    {
+        await using var store = new MemoryLogStore();
+        ShardSetup setup = PlainSetup.Of(store) with { Snapshots = new NoSnapshots { Orphans = [GroupId.Directory] } };
+        var opener = new GroupOpener(setup, new(setup.Membership), (_, error) => Assert.Fail(error.Message));
+        var reaper = new ReplicaReaper(setup, new GroupTable(), opener, new TurnJournal(store, 0));
+        Assert.False(reaper.Sweep());
+
+        reaper.Follow(ClusterMap.Of(Layouts.Directory(3, 1)));
+
+        Assert.True(reaper.Sweep());
+        Assert.True(setup.Recovered[GroupId.Directory].IsTombstone);
+    }
 }

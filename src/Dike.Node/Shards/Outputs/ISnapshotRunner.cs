@@ -11,6 +11,9 @@ internal interface ISnapshotRunner
     /// <summary>Why the records on disk have too little space, or null.</summary>
     string? Shortage => null;
 
+    /// <summary>The groups that had a snapshot but no log at the start: a crash can take a learner's first record and leave its file.</summary>
+    IReadOnlyList<GroupId> Orphans => [];
+
     /// <summary>
     /// Builds the state that a group's log starts behind, and drops the snapshots behind that one, which the log does not name. At the opening of the group only.
     /// </summary>

@@ -28,6 +28,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
         _map = map;
         IEnumerable<int> here = groups.All.Select(host => host.Description.Group.Value)
             .Concat(setup.Recovered.Where(pair => !pair.Value.IsTombstone).Select(pair => pair.Key.Value))
+            .Concat(setup.Snapshots.Orphans.Where(group => !setup.Recovered.ContainsKey(group)).Select(group => group.Value))
             .Concat(opener.NotOpened);
         foreach (int group in here)
         {
