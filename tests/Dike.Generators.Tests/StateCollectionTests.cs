@@ -184,7 +184,7 @@ public sealed class StateCollectionTests
         ];
         var prepare = new PreparePart(id, id, new CommandId(1, 2, 1), new GroupAddress("ring", "M", "other"), [.. steps])
         {
-            Kind = random.Next(2) == 0 ? TransactionMessageKind.Prepare : TransactionMessageKind.PrepareWithValues,
+            Kind = random.Next(2) == 0 ? SystemCommandKind.Prepare : SystemCommandKind.PrepareWithValues,
         };
         ApplyToAll(replicas, TransactionPart.Tag, prepare.Encode().ToArray());
 

@@ -271,7 +271,7 @@ internal sealed class GroupCore
     {
         Enter(now);
         _submitting = ticket;
-        TransactionMessage? message = null;
+        SystemCommand? message = null;
         if ((DeliveryIntake.Unwrap(ref call, _applier, _options) ?? CallCheck.Mismatch(call, _applier.Contract, _options, out message)) is { } reason)
         {
             outputs.Answers.Add((ticket, _intake.Refuse(ticket, reason)));

@@ -86,7 +86,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
     }
 
     private static object OrderOf(Call call) => call.Scan is { } scan ? $"{scan.Kind} of '{ErrorText.ShortKey(call.Key)}'"
-        : call.Arguments.Span[0] == (byte)TransactionMessageKind.ConsumerOrder ? Payloads.Decode(call.Arguments[1..], ConsumerOrder.Read)
+        : call.Arguments.Span[0] == (byte)SystemCommandKind.ConsumerOrder ? Payloads.Decode(call.Arguments[1..], ConsumerOrder.Read)
         : Payloads.Decode(call.Arguments[1..], OutboxOrder.Read);
 
     // The groups of a ring have consecutive numbers, which are never reused.
@@ -130,7 +130,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
     // The coordinator forwards the parts with the node role, so all of them are checked here.
     private string? RefuseTransaction(Principal caller, Call call, string? calledRing)
     {
-        foreach ((int index, TransactionPart part) in ((BeginTransaction)TransactionMessage.Decode(call.Arguments.Span)).Parts.Index())
+        foreach ((int index, TransactionPart part) in ((BeginTransaction)SystemCommand.Decode(call.Arguments.Span)).Parts.Index())
         {
             // The first part runs in the called group, whatever its address says. A claim runs nothing.
             (string? ring, string machine) = index == 0 && call.Extras is not { IsClaim: true }

@@ -197,7 +197,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     {
         var output = new ArrayBufferWriter<byte>(UsualCommandBytes * _commands.Count);
         var writer = new WireWriter(output);
-        writer.Byte((byte)(_results is not null ? TransactionMessageKind.BeginWithValues : TransactionMessageKind.Begin));
+        writer.Byte((byte)(_results is not null ? SystemCommandKind.BeginWithValues : SystemCommandKind.Begin));
         writer.Int32(parts.Length);
         foreach ((_, List<KeyedRequest> commands) in parts)
         {

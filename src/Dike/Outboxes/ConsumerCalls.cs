@@ -46,7 +46,7 @@ internal sealed class ConsumerCalls(IDikeAdmin admin, string? ring, Cancellation
         }
 
         OutboxChange change = await _calls
-            .OrderAsync(TransactionMessageKind.ConsumerOrder, new ConsumerOrder(action, name, eventId).Write, (at, _) => rings.Contains(at))
+            .OrderAsync(SystemCommandKind.ConsumerOrder, new ConsumerOrder(action, name, eventId).Write, (at, _) => rings.Contains(at))
             .ConfigureAwait(false);
         return new DikeConsumerChange(named, (int)change.Entries, [.. change.Problems, .. PartitionProblem.TextsOf(unknown)]);
     }

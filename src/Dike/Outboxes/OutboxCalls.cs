@@ -23,12 +23,12 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
     }
 
     public Task<OutboxChange> OrderAsync(OutboxAction action, OutboxEntryId? id = null) => OrderAsync(
-        TransactionMessageKind.OutboxOrder,
+        SystemCommandKind.OutboxOrder,
         new OutboxOrder(action, (OutboxLists)filter.Parts, id?.Sequence ?? 0, filter.PeerRing ?? "").Write,
         (_, group) => id is null || group == id.Value.Group);
 
     /// <summary>Sends an order to the partitions that <paramref name="selects"/> chooses by ring and group, and adds up their results.</summary>
-    public async Task<OutboxChange> OrderAsync(TransactionMessageKind kind, Action<WireWriter> order, Func<string, int, bool> selects)
+    public async Task<OutboxChange> OrderAsync(SystemCommandKind kind, Action<WireWriter> order, Func<string, int, bool> selects)
     {
         (long entries, int partitions) = (0, 0);
         byte[] arguments = [(byte)kind, .. Payloads.Encode(order).Span];

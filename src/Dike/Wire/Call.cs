@@ -105,7 +105,7 @@ internal sealed record Call(
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }
 
-        if (Method == TransactionPart.Tag && Arguments.Span is [(byte)TransactionMessageKind.Described, ..])
+        if (Method == TransactionPart.Tag && Arguments.Span is [(byte)SystemCommandKind.Described, ..])
         {
             return "only the node that takes a transaction describes its layout";
         }

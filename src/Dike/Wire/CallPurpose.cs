@@ -33,14 +33,14 @@ internal static class CallPurposes
     /// <summary>Reads only the first byte. Whether the rest is valid, the group checks.</summary>
     public static CallPurpose Of(uint method, ReadOnlySpan<byte> arguments) => method != TransactionPart.Tag
         ? CallPurpose.Application
-        : (TransactionMessageKind)(arguments.IsEmpty ? 0 : arguments[0]) switch
+        : (SystemCommandKind)(arguments.IsEmpty ? 0 : arguments[0]) switch
         {
-            TransactionMessageKind.Begin or TransactionMessageKind.BeginWithValues or TransactionMessageKind.Described => CallPurpose.Transaction,
-            TransactionMessageKind.Finish or TransactionMessageKind.Abandon => CallPurpose.GroupDecision,
-            TransactionMessageKind.Ask => CallPurpose.GroupQuestion,
-            TransactionMessageKind.Messages => CallPurpose.Messages,
-            TransactionMessageKind.Results => CallPurpose.Results,
-            TransactionMessageKind.OutboxOrder or TransactionMessageKind.ConsumerOrder => CallPurpose.OutboxOrder,
+            SystemCommandKind.Begin or SystemCommandKind.BeginWithValues or SystemCommandKind.Described => CallPurpose.Transaction,
+            SystemCommandKind.Finish or SystemCommandKind.Abandon => CallPurpose.GroupDecision,
+            SystemCommandKind.Ask => CallPurpose.GroupQuestion,
+            SystemCommandKind.Messages => CallPurpose.Messages,
+            SystemCommandKind.Results => CallPurpose.Results,
+            SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder => CallPurpose.OutboxOrder,
             _ => CallPurpose.GroupWork,
         };
 }

@@ -43,7 +43,7 @@ public sealed class CallMigrationTests
         byte[] values = [0, 0, 0, 0, 0, 0, 0, 0, (byte)Receipt(4).Length, 0, 0, 0, .. Receipt(4)];
         Assert.Equal(values, Retry(Prepare(4)));
         Apply(Command(5, new FinishPart(Foreign, Foreign, IsCommitted: true)));
-        Apply(LogEntry.Transaction(new ResumeWaiter(3), default));
+        Apply(LogEntry.OfLeader(new ResumeWaiter(3), default));
         Assert.Equal(Goods, Assert.Single(_applier.Timers.All).Arguments.ToArray());
         foreach (MachineType build in new[] { Old, New, Old })
         {
@@ -65,7 +65,7 @@ public sealed class CallMigrationTests
 
         PreparedTransaction prepared = Assert.Single(_applier.Transactions.Prepared);
         Assert.Equal(Old.Schema.Text, _applier.Tables.Layouts.Find(prepared.Layout));
-        Apply(LogEntry.Transaction(new DecideTransaction(prepared.Id, StoredResult.Done(Slot.None, gathered)), default));
+        Apply(LogEntry.OfLeader(new DecideTransaction(prepared.Id, StoredResult.Done(Slot.None, gathered)), default));
         Assert.Equal(Values(), Retry(Begin()));
     }
 
@@ -78,7 +78,7 @@ public sealed class CallMigrationTests
         SwitchTo(New);
 
         Apply(Command(3, new FinishPart(Foreign, Foreign, IsCommitted: false)));
-        Apply(LogEntry.Transaction(new ResumeWaiter(2), default));
+        Apply(LogEntry.OfLeader(new ResumeWaiter(2), default));
 
         Assert.Equal(Values(), Retry(Begin()));
     }
@@ -95,7 +95,7 @@ public sealed class CallMigrationTests
         Assert.Equal(Begin().Arguments.ToArray(), entry.Arguments.ToArray());
         Apply(entry);
         var decision = new DecideTransaction(_applier.Transactions.Prepared.Single().Id, StoredResult.Done(Slot.None, gathered));
-        Assert.True(migration.TryConvert(LogEntry.Transaction(decision, default), out entry));
+        Assert.True(migration.TryConvert(LogEntry.OfLeader(decision, default), out entry));
         Apply(entry);
         Assert.Throws<MigrationException>(() => Retry(Begin()));
     }
@@ -152,7 +152,7 @@ public sealed class CallMigrationTests
     private static Call Command(ulong sequence, TransactionStep step) =>
         new(1, 1, "Store", step.Method, false, Consistency.Linearizable, new CommandId(1, 1, sequence), 0, 1, 1, step.Key, step.Arguments);
 
-    private static Call Command(ulong sequence, TransactionMessage message) =>
+    private static Call Command(ulong sequence, SystemCommand message) =>
         Command(sequence, new TransactionStep(TransactionPart.Tag, "k", message.Encode()));
 
     private static TransactionStep Step(string method, byte[] arguments) =>
@@ -164,13 +164,13 @@ public sealed class CallMigrationTests
         sequence,
         new PreparePart(Foreign, Foreign, default, Address, [Step("Hand", Goods), Step("PutLater", [.. Goods, 9, 0, 0, 0]), Step("Put", Goods)])
         {
-            Kind = TransactionMessageKind.PrepareWithValues,
+            Kind = SystemCommandKind.PrepareWithValues,
         });
 
     private Call Begin()
     {
         var part = new TransactionPart(Address, [Step("Put", Goods)]);
-        return Command(1, new BeginTransaction([part, part]) { Kind = TransactionMessageKind.BeginWithValues });
+        return Command(1, new BeginTransaction([part, part]) { Kind = SystemCommandKind.BeginWithValues });
     }
 
     private byte[] Receipt(long total) => [2, 1, 0, 0, 0, .. Goods, .. BitConverter.GetBytes(total)];

@@ -150,7 +150,7 @@ public sealed class FirstUndoTests
                         LogEntry.Command(_caller.Send(new PreparePart(id, id, default, Transact.AddressOf("9a"), [Transact.Step(_walk, key, 5)]), key), default),
                         walk,
                         LogEntry.Command(_caller.Send(new FinishPart(id, id, random.Next(4) == 0), key), default),
-                        LogEntry.Transaction(new ResumeWaiter(next.Value + 1), default));
+                        LogEntry.OfLeader(new ResumeWaiter(next.Value + 1), default));
                     break;
                 case 4:
                     Snapshot();

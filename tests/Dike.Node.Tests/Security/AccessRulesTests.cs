@@ -97,9 +97,9 @@ public sealed class AccessRulesTests : IDisposable
             transaction,
             transaction with { Group = 0, Method = 1 },
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
-            .. Enum.GetValues<TransactionMessageKind>()
-                .Except([TransactionMessageKind.Begin, TransactionMessageKind.BeginWithValues, TransactionMessageKind.Described])
-                .Where(kind => kind is not (TransactionMessageKind.OutboxOrder or TransactionMessageKind.ConsumerOrder))
+            .. Enum.GetValues<SystemCommandKind>()
+                .Except([SystemCommandKind.Begin, SystemCommandKind.BeginWithValues, SystemCommandKind.Described])
+                .Where(kind => kind is not (SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder))
                 .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];
 
@@ -139,8 +139,8 @@ public sealed class AccessRulesTests : IDisposable
         await using RawCaller shop = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
         await shop.AskAsync(RawCaller.ClientHello(TestAuthority.ClientToken));
 
-        OutboxMessage[] orders = [new OrderMessage(new(OutboxAction.Pause)), new ConsumerOrderMessage(new(ConsumerAction.Remove, "search"))];
-        foreach (OutboxMessage order in orders)
+        SystemCommand[] orders = [new OrderMessage(new(OutboxAction.Pause)), new ConsumerOrderMessage(new(ConsumerAction.Remove, "search"))];
+        foreach (SystemCommand order in orders)
         {
             Frame? answer = await shop.AskAsync(Transaction("Tally") with { Arguments = order.Encode() });
             Assert.Matches("role Admin", Assert.IsType<AccessDenied>(answer).Reason);

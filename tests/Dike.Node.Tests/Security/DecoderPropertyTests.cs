@@ -54,10 +54,10 @@ public sealed class DecoderPropertyTests
     {
         var part = new TransactionPart(new("ring", "machine", "key"), [new(1, "key", new byte[8])]);
         byte[] begin = new BeginTransaction([part, part]).Encode().ToArray();
-        Assert.IsType<BeginTransaction>(TransactionMessage.Decode(begin));
-        foreach (TransactionMessageKind kind in Enum.GetValues<TransactionMessageKind>())
+        Assert.IsType<BeginTransaction>(SystemCommand.Decode(begin));
+        foreach (SystemCommandKind kind in Enum.GetValues<SystemCommandKind>())
         {
-            CheckMutations([(byte)kind, .. begin[1..]], body => TransactionMessage.Decode(body));
+            CheckMutations([(byte)kind, .. begin[1..]], body => SystemCommand.Decode(body));
         }
     }
 

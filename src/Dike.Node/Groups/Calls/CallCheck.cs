@@ -10,7 +10,7 @@ internal static class CallCheck
     public static string? Mismatch(Call call, MachineContract contract, GroupOptions options) => Mismatch(call, contract, options, out _);
 
     /// <summary>The same, with the message of a call that has one, so that it is decoded once.</summary>
-    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, out TransactionMessage? message)
+    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, out SystemCommand? message)
     {
         message = null;
         if (call.Machine != contract.Name)
@@ -65,9 +65,9 @@ internal static class CallCheck
     public static IEnumerable<Call> CommandsOf(Call call) => call.Purpose == CallPurpose.Application
         ? [call]
         : call.Extras is { IsClaim: true } ? []
-        : TransactionMessage.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
+        : SystemCommand.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
 
-    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options, out TransactionMessage? message)
+    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options, out SystemCommand? message)
     {
         message = null;
         bool isDelivery = call.Purpose is CallPurpose.Messages or CallPurpose.Results;
@@ -80,11 +80,8 @@ internal static class CallCheck
 
         try
         {
-            message = TransactionMessage.Decode(call.Arguments.Span);
-            if (call.IsQuery
-                ? message is not AskCoordinator
-                : message is not (BeginTransaction { Plan: null } or PreparePart or FinishPart or AbandonTransaction
-                    or Delivery or OrderMessage or ConsumerOrderMessage))
+            message = SystemCommand.Decode(call.Arguments.Span);
+            if (call.IsQuery ? message is not AskCoordinator : !message.IsCallable)
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
             }

@@ -24,7 +24,7 @@ internal sealed class CommandIntake(
     public required TransactionDriver Transactions { get; init; }
 
     /// <summary>Takes a command in: answers it, lets it join what waits already, or gathers it for the end of the turn.</summary>
-    public void Submit(CallTicket ticket, Call call, TransactionMessage? message, Shortage? shortage, Moment now, GroupOutputs outputs)
+    public void Submit(CallTicket ticket, Call call, SystemCommand? message, Shortage? shortage, Moment now, GroupOutputs outputs)
     {
         long deadlineMs = now.MonotonicMs + call.TimeoutMs;
         if (call.CommandId.Sequence <= call.AnsweredUpTo)
@@ -102,7 +102,7 @@ internal sealed class CommandIntake(
         return commands.Limit(call, reader.Waiting + deliveries.Waiting);
     }
 
-    private void Gather(CallTicket ticket, Call call, TransactionMessage? message, in Moment now, GroupOutputs outputs)
+    private void Gather(CallTicket ticket, Call call, SystemCommand? message, in Moment now, GroupOutputs outputs)
     {
         if (message is PreparePart part && RefuseSkipped(ticket, part, Math.Max(now.UtcTicks, applier.LogTime)) is { } skipped)
         {
@@ -110,7 +110,7 @@ internal sealed class CommandIntake(
             return;
         }
 
-        if (message is not null && Transactions.Refuse(call, message, now.MonotonicMs) is { } refusal)
+        if (message is TransactionMessage step && Transactions.Refuse(call, step, now.MonotonicMs) is { } refusal)
         {
             Give(outputs, ticket, Answer.Of(ticket, refusal));
             return;
@@ -156,7 +156,7 @@ internal sealed class CommandIntake(
         {
             { Purpose: CallPurpose.Application } => (applier.Contract.Find(call.Method)!.Name, call.CommandId),
             { Extras.IsClaim: true } => ("ReserveKey", call.CommandId),
-            _ when TransactionMessage.Decode(call.Arguments.Span) is PreparePart part => ("Prepare", part.CommandId),
+            _ when SystemCommand.Decode(call.Arguments.Span) is PreparePart part => ("Prepare", part.CommandId),
             _ => (TransactionPart.Command.Name, call.CommandId),
         };
         commands.Telemetry?.Gathered(call, operation, origin);
@@ -227,7 +227,7 @@ internal sealed class CommandIntake(
     }
 
     /// <summary>What fills the limits may be waiting for just this.</summary>
-    private bool FreesKeys(TransactionMessage? message) => message is FinishPart finish
+    private bool FreesKeys(SystemCommand? message) => message is FinishPart finish
         ? applier.Transactions.Find(finish.Id) is not null
         : message is AbandonTransaction && !applier.Transactions.IsIdle;
 

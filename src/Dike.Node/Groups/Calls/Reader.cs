@@ -220,7 +220,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         return result;
     }
 
-    private static TransactionId TransactionOf(Call question) => ((AskCoordinator)TransactionMessage.Decode(question.Arguments.Span)).Id;
+    private static TransactionId TransactionOf(Call question) => ((AskCoordinator)SystemCommand.Decode(question.Arguments.Span)).Id;
 
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {

@@ -59,9 +59,9 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
         };
     }
 
-    private static TransactionMessage? MessageOf(in LogEntry entry) =>
-        entry is { Kind: LogEntryKind.Transaction } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag, Stamp: not { IsClaim: true } }
-            ? TransactionMessage.Decode(entry.Arguments.Span)
+    private static SystemCommand? MessageOf(in LogEntry entry) =>
+        entry is { Kind: LogEntryKind.Leader } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag, Stamp: not { IsClaim: true } }
+            ? SystemCommand.Decode(entry.Arguments.Span)
             : null;
 
     private void LookAhead(IReadOnlyList<EntryBatch> log)
@@ -119,7 +119,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
             return;
         }
 
-        TransactionMessage? message = MessageOf(logged);
+        SystemCommand? message = MessageOf(logged);
         bool isChanged = IsChanged(logged, message, replayed);
         if (slot == scope.Quarantined && !isChanged)
         {
@@ -157,7 +157,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
         string Describe(LogEntry entry) => SlotText.Describe(batch, entry, applier);
     }
 
-    private bool IsChanged(LogEntry logged, TransactionMessage? message, LogEntry replayed) => logged.Kind switch
+    private bool IsChanged(LogEntry logged, SystemCommand? message, LogEntry replayed) => logged.Kind switch
     {
         // Its states are in the layout of the build that logged it.
         LogEntryKind.Restore => true,
@@ -171,7 +171,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
         _ => SlotText.RunsHandlers(logged) && (_changesAll || !MethodsOf(logged, message).All(_sameCommands.Contains)),
     };
 
-    private IEnumerable<uint> MethodsOf(LogEntry entry, TransactionMessage? message)
+    private IEnumerable<uint> MethodsOf(LogEntry entry, SystemCommand? message)
     {
         HeldCommand? held = entry.Kind switch
         {

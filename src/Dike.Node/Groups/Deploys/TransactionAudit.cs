@@ -19,7 +19,7 @@ internal sealed class TransactionAudit(TransactionTable table, Slot since)
     private string? _torn;
 
     /// <summary>Takes a message before it is applied, or one that waits for its keys.</summary>
-    public void Note(TransactionMessage? message, CommandId id, Slot slot, string name)
+    public void Note(SystemCommand? message, CommandId id, Slot slot, string name)
     {
         switch (message)
         {

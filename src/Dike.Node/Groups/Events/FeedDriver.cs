@@ -15,9 +15,9 @@ internal sealed class FeedDriver(Applier applier, FeedPolicy policy)
     /// <inheritdoc cref="ConsumerRun.NextDueMs"/>
     public long? NextDueMs => policy.IsMissingFrom(applier.Events) ? 0 : _runs.Min(run => run.NextDueMs);
 
-    public FeedMessage[] Entries =>
+    public FeedCommand[] Entries =>
     [
-        .. OwesSettings ? [new ConfigureFeed(policy.Retention, [.. policy.Consumers.Select(one => one.Name)])] : Array.Empty<FeedMessage>(),
+        .. OwesSettings ? [new ConfigureFeed(policy.Retention, [.. policy.Consumers.Select(one => one.Name)])] : Array.Empty<FeedCommand>(),
         .. _runs.Select(run => run.Unlogged).OfType<Consumed>(),
     ];
 

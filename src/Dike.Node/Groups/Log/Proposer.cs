@@ -158,7 +158,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             if (step.Action == BackupAction.Open && (hasConsumers || !applier.Type.Effects.IsEmpty))
             {
                 // A trial restore must not send mail.
-                Add(LogEntry.Transaction(new OrderMessage(new OutboxOrder(OutboxAction.Pause)), self), null, now, outputs);
+                Add(LogEntry.OfLeader(new OrderMessage(new OutboxOrder(OutboxAction.Pause)), self), null, now, outputs);
             }
 
             Add(LogEntry.Restore(step.Encode()), null, now, outputs);
@@ -222,7 +222,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     {
         if (call.Purpose is CallPurpose.Messages or CallPurpose.Results)
         {
-            foreach (Letter letter in ((Delivery)TransactionMessage.Decode(call.Arguments.Span)).Letters)
+            foreach (Letter letter in ((Delivery)SystemCommand.Decode(call.Arguments.Span)).Letters)
             {
                 Add(LogEntry.Receive(self, letter.Step.Key), null, now, outputs);
             }

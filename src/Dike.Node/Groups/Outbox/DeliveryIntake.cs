@@ -18,7 +18,7 @@ internal static class DeliveryIntake
 
         try
         {
-            var delivery = (Delivery)TransactionMessage.Decode(call.Arguments.Span);
+            var delivery = (Delivery)SystemCommand.Decode(call.Arguments.Span);
             if (delivery.Group != applier.Description.Group.Value)
             {
                 return $"The messages are for group {delivery.Group}, whose ring has been replaced.";

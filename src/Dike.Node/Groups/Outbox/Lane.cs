@@ -20,7 +20,7 @@ internal sealed record DeliveryCall(GroupAddress To, Lane Lane, Delivery Deliver
 /// A leader's queue for one target group. One batch is under way at a time, and it always starts at the oldest message. So order holds, and a
 /// group that does not answer holds up only its own lane.
 /// </summary>
-internal sealed class Lane(TransactionMessageKind kind, string ownRing, int group, int maxBytes)
+internal sealed class Lane(SystemCommandKind kind, string ownRing, int group, int maxBytes)
 {
     private const int MaxLetters = 1_024;
     private const int LetterBytes = 64;

@@ -101,7 +101,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
         if (!target.Lanes.TryGetValue(partition, out Lane? lane))
         {
             int to = target.Route?.Partitions[partition].Group ?? 0;
-            target.Lanes[partition] = lane = new Lane(TransactionMessageKind.Messages, group.Ring, to, options.MaxDeliveryBytes);
+            target.Lanes[partition] = lane = new Lane(SystemCommandKind.Messages, group.Ring, to, options.MaxDeliveryBytes);
         }
 
         lane.Add(parcel);

@@ -98,7 +98,7 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
 
     public void Answered(DeliveryCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
-        if (call.Delivery.Kind == TransactionMessageKind.Results)
+        if (call.Delivery.Kind == SystemCommandKind.Results)
         {
             call.Lane.Answered(call.Delivery, result, nowMs);
         }
@@ -140,10 +140,10 @@ internal sealed class OutboxDriver(Replica replica, Applier applier, Proposer pr
             return false;
         }
 
-        OutboxMessage[] messages =
+        SystemCommand[] messages =
             [.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp, .. term.Feed.Entries];
         Slot last = replica.Last;
-        proposer.ProposeOwn([.. messages.Select(message => LogEntry.Transaction(message, proposer.Self))], now, outputs);
+        proposer.ProposeOwn([.. messages.Select(message => LogEntry.OfLeader(message, proposer.Self))], now, outputs);
         term.AcknowledgeAtMs = now.MonotonicMs + AcknowledgeMs;
         if (replica.Last > last)
         {

@@ -22,7 +22,7 @@ internal sealed class ResultLanes(GroupDescription group, GroupOptions options)
         (OutboxItem effect, MethodContract command) = (attempt.Effect, attempt.Policy.Handler.Result!);
         if (Find(effect.Method) is not { } lane)
         {
-            _lanes.Add((effect.Method, lane = new Lane(TransactionMessageKind.Results, group.Ring, group.Group.Value, options.MaxDeliveryBytes)));
+            _lanes.Add((effect.Method, lane = new Lane(SystemCommandKind.Results, group.Ring, group.Group.Value, options.MaxDeliveryBytes)));
         }
 
         lane.Add(new Parcel(

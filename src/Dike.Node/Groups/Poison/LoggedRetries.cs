@@ -20,7 +20,7 @@ internal static class LoggedRetries
 
         UInt128? print = null;
         List<(Slot Slot, TransactionId Id)> retries = [];
-        foreach ((Slot slot, TransactionMessage? message) in MessagesFrom(skipped, replica, loop))
+        foreach ((Slot slot, SystemCommand? message) in MessagesFrom(skipped, replica, loop))
         {
             if (slot == skipped && message is PreparePart first)
             {
@@ -45,7 +45,7 @@ internal static class LoggedRetries
         return retries.Select(retry => retry.Slot);
     }
 
-    private static IEnumerable<(Slot, TransactionMessage?)> MessagesFrom(Slot first, Replica replica, ApplyLoop loop)
+    private static IEnumerable<(Slot, SystemCommand?)> MessagesFrom(Slot first, Replica replica, ApplyLoop loop)
     {
         for (EntryBatch? batch = SlotView.BatchWith(replica, first); batch is not null; batch = replica.AcceptedAt(batch.Last + 1))
         {
@@ -64,14 +64,14 @@ internal static class LoggedRetries
         }
     }
 
-    private static TransactionMessage? MessageOf(LogEntry entry, Applier applier)
+    private static SystemCommand? MessageOf(LogEntry entry, Applier applier)
     {
-        if (entry is not ({ Kind: LogEntryKind.Transaction } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag }))
+        if (entry is not ({ Kind: LogEntryKind.Leader } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag }))
         {
             return null;
         }
 
-        var message = TransactionMessage.Decode(entry.Arguments.Span);
+        var message = SystemCommand.Decode(entry.Arguments.Span);
         return message is ResumeWaiter resume ? applier.Transactions.FindWaiter(new Slot(resume.Slot))?.Message : message;
     }
 }

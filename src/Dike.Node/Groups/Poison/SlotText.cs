@@ -17,7 +17,7 @@ internal static class SlotText
     public static bool RunsHandlers(LogEntry? entry) => entry switch
     {
         { Kind: LogEntryKind.Command, Method: TransactionPart.Tag } message =>
-            TransactionMessage.Decode(message.Arguments.Span) is BeginTransaction or PreparePart,
+            SystemCommand.Decode(message.Arguments.Span) is BeginTransaction or PreparePart,
         _ => entry is { Kind: LogEntryKind.Command or LogEntryKind.FireTimer or LogEntryKind.Receive } || Resumed(entry) is not null,
     };
 
@@ -55,12 +55,12 @@ internal static class SlotText
     }
 
     private static Slot? Resumed(LogEntry? entry) =>
-        entry is { Kind: LogEntryKind.Transaction } own && TransactionMessage.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;
+        entry is { Kind: LogEntryKind.Leader } own && SystemCommand.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;
 
     private static string NameOf(MachineContract machine, uint method, string key, ReadOnlyMemory<byte> arguments) => method != TransactionPart.Tag
         ? $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)} on key '{PlainText.Escape(key)}'"
-        : TransactionMessage.Decode(arguments.Span) is OutboxMessage work ? $"an outbox entry of kind {work.Kind}"
-        : TransactionMessage.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
+        : SystemCommand.Decode(arguments.Span) is not TransactionMessage and var work ? $"an outbox entry of kind {work.Kind}"
+        : SystemCommand.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
             ? $"a transaction with {string.Join(", ", steps.Select(step => NameOf(machine, step.Method, step.Key, default)))}"
             : "the decision of a transaction";
 }

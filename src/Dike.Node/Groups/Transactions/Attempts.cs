@@ -137,7 +137,7 @@ internal sealed class Attempts(Applier applier, PendingCommands commands, BusyKe
         {
             var prepare = new PreparePart(id, Oldest, attempt.Command.Call.CommandId, parts[0].Address, parts[part].Steps)
             {
-                Kind = attempt.Begin.WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
+                Kind = attempt.Begin.WantsValues ? SystemCommandKind.PrepareWithValues : SystemCommandKind.Prepare,
             };
             outputs.Calls.Add(new TransactionCall(id, part - 1, parts[part].Address, prepare) { DirectTimeoutMs = attempt.TimeoutMs });
         }

@@ -50,7 +50,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         bool isAttempt = message is PreparePart { Id.IsAttempt: true };
         if (!IsFast)
         {
-            bool needsLevel = isAttempt || Sessionless.Is(call.CommandId) || message.Kind >= TransactionMessageKind.Voted;
+            bool needsLevel = isAttempt || Sessionless.Is(call.CommandId) || message.Kind >= SystemCommandKind.Voted;
             return needsLevel ? StoredResult.TooEarly(default) : null;
         }
 
@@ -209,7 +209,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         {
             // It may have changed twice in this turn.
             drive.ProposedThrough = replica.Last + 1;
-            _entries.Add(LogEntry.Transaction(wanted, proposer.Self));
+            _entries.Add(LogEntry.OfLeader(wanted, proposer.Self));
             _proposing.Add(drive);
         }
     }
@@ -236,12 +236,12 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     {
         foreach (Waiter waiter in CollectionsMarshal.AsSpan(waiters))
         {
-            _entries.Add(LogEntry.Transaction(new ResumeWaiter(waiter.Slot.Value), proposer.Self));
+            _entries.Add(LogEntry.OfLeader(new ResumeWaiter(waiter.Slot.Value), proposer.Self));
         }
 
         if (_forgets.TakeDue(sharesRound: _entries.Count > 0 || replica.Last > _last, now.MonotonicMs, _proposing) is { } forget)
         {
-            _entries.Add(LogEntry.Transaction(forget, proposer.Self));
+            _entries.Add(LogEntry.OfLeader(forget, proposer.Self));
         }
 
         bool proposes = _entries.Count > 0;

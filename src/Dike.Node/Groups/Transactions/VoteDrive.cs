@@ -127,8 +127,8 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         var prepare = new PreparePart(Transaction.Id, decidedBelow, Transaction.CommandId, Transaction.Address, Transaction.Others[part].Steps)
         {
             Kind = part == Agent
-                ? WantsValues ? TransactionMessageKind.CommitWithValues : TransactionMessageKind.Commit
-                : WantsValues ? TransactionMessageKind.PrepareWithValues : TransactionMessageKind.Prepare,
+                ? WantsValues ? SystemCommandKind.CommitWithValues : SystemCommandKind.Commit
+                : WantsValues ? SystemCommandKind.PrepareWithValues : SystemCommandKind.Prepare,
             ValueRoom = _valueRoom,
         };
         Invariant.Require(!prepare.RunsLast || _votes == _values.Length - 1, $"the last agent of {Transaction.Id} is asked after {_votes} votes");

@@ -29,7 +29,6 @@ internal sealed class Applier
     private readonly IHandlerNotes? _notes;
     private RecordTable _tables;
     private CommandRunner _runner;
-    private TransactionRunner _transactions;
     private Evictor _evictor;
     private Slot _batch;
     private Slot _batchEnd;
@@ -94,6 +93,8 @@ internal sealed class Applier
     public EventLog Events => _tables.Events;
 
     public TransactionTable Transactions => _tables.Transactions;
+
+    public TransactionRunner TransactionRunner { get; private set; }
 
     public StateTable States => _tables.States;
 
@@ -184,7 +185,7 @@ internal sealed class Applier
     public void ReleaseLog() => _runner.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Breaks), nameof(_tables), nameof(_runner), nameof(_transactions), nameof(_evictor))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Breaks), nameof(_tables), nameof(_runner), nameof(TransactionRunner), nameof(_evictor))]
     public void Reset()
     {
         Evidence.Release();
@@ -229,11 +230,11 @@ internal sealed class Applier
         Configuration = new LogConfiguration(sign.Next, sign.Members);
     }
 
-    [MemberNotNull(nameof(_runner), nameof(_transactions), nameof(_evictor))]
+    [MemberNotNull(nameof(_runner), nameof(TransactionRunner), nameof(_evictor))]
     private void MakeRunners()
     {
         _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes) { Level = () => _tables.Level };
-        _transactions = new TransactionRunner(this, _runner);
+        TransactionRunner = new TransactionRunner(this, _runner);
         _evictor = new Evictor(_type, States, Transactions);
     }
 
@@ -334,7 +335,7 @@ internal sealed class Applier
             case LogEntryKind.Receive:
                 ApplyReceived(entry, at, applied, outputs);
                 break;
-            case LogEntryKind.Transaction:
+            case LogEntryKind.Leader:
                 ApplyOwn(entry, at, applied, outputs);
                 break;
             case LogEntryKind.Restore:
@@ -480,25 +481,52 @@ internal sealed class Applier
         }
     }
 
-    /// <summary>What a leader has proposed about transactions. A command that comes out of the queue has a slot of its own, like every other.</summary>
+    /// <summary>Applies a leader's entry. A command that leaves the lock queue runs in that entry's slot.</summary>
     private void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        TransactionMessage message = TransactionRunner.MessageOf(entry, at.Slot);
-        if (message is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter, LogTime))
+        var command = SystemCommand.DecodeDecided(entry, at.Slot);
+        if (command is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter, LogTime))
         {
             Transactions.Remove(waiter);
             Sessions.EndWait(waiter.CommandId, Execute(waiter.ToCommand(_description.Group, at.Slot, entry.Holder), waiter, at, applied, outputs));
         }
         else
         {
-            Chain.Advance(at.Slot, entry.Kind, _transactions.Apply(message, at.Slot, applied, outputs) ? (long)message.Kind : 0);
+            Chain.Advance(at.Slot, entry.Kind, command.Apply(new SystemContext(this, at, null, applied, outputs)) ? (long)command.Kind : 0);
         }
     }
 
     private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        bool runsNow = !Skipped.Contains(at.Slot) && entry.Method != TransactionPart.Tag && !Transactions.IsLocked(entry.Key) && !IsClosed;
-        CommandOutcome outcome = runsNow ? _runner.Run(entry, held, at) : PassOver(entry, held as Waiter, at, applied, outputs);
+        bool runsNow = false;
+        CommandOutcome outcome;
+        if (IsClosed)
+        {
+            // It was proposed before the leader had applied the entry that closed the group.
+            _runner.Pass(at.Slot);
+            outcome = new(StoredResult.Aborted(at.Slot, RestoreTable.ClosedReason), null, null);
+        }
+        else if (Skipped.Contains(at.Slot))
+        {
+            _runner.Pass(at.Slot);
+            outcome = TransactionRunner.Skip(entry, at.Slot);
+        }
+        else if (entry.Method == TransactionPart.Tag)
+        {
+            _runner.Pass(at.Slot);
+            var context = new SystemContext(this, at, held as Waiter, applied, outputs);
+            outcome = new((context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot)).Execute(entry, context), null, null);
+        }
+        else if (Transactions.IsLocked(entry.Key))
+        {
+            _runner.Pass(at.Slot);
+            outcome = new(TransactionRunner.Enqueue(entry, at), null, null);
+        }
+        else
+        {
+            runsNow = true;
+            outcome = _runner.Run(entry, held, at);
+        }
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
@@ -528,19 +556,6 @@ internal sealed class Applier
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
         outcome.Output.Commit(_tables, applied);
         return result;
-    }
-
-    /// <summary>A command that is skipped, waits for a lock, or is about a transaction.</summary>
-    private CommandOutcome PassOver(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        _runner.Pass(at.Slot);
-        if (IsClosed)
-        {
-            // It was proposed before the leader had applied the entry that closed the group.
-            return new CommandOutcome(StoredResult.Aborted(at.Slot, RestoreTable.ClosedReason), null, null);
-        }
-
-        return Skipped.Contains(at.Slot) ? _transactions.Skip(entry, at.Slot) : new CommandOutcome(_transactions.Run(entry, waiter, at, applied, outputs), null, null);
     }
 
     private void Pass(Slot slot, UInt128? stateHash)

@@ -109,7 +109,7 @@ internal sealed class EventLog
 
     /// <summary>A leader's entries may be decided twice or late, and then change nothing.</summary>
     /// <returns>Whether it has changed something.</returns>
-    public bool Apply(FeedMessage message)
+    public bool Apply(FeedCommand message)
     {
         bool hasChanged = message switch
         {

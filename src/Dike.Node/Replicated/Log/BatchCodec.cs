@@ -62,7 +62,7 @@ internal static class BatchCodec
         LogEntryKind.FireTimer => FireTimerBytes,
         LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
         LogEntryKind.Receive => TransactionBytes + Encoding.UTF8.GetByteCount(entry.Key),
-        LogEntryKind.Transaction => TransactionBytes + entry.Arguments.Length,
+        LogEntryKind.Leader => TransactionBytes + entry.Arguments.Length,
         LogEntryKind.Restore or LogEntryKind.Revision => sizeof(byte) + sizeof(uint) + entry.Arguments.Length,
     };
 
@@ -108,7 +108,7 @@ internal static class BatchCodec
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
                 LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
                 LogEntryKind.Receive => WriteReceive(writer, entry),
-                LogEntryKind.Transaction => WriteTransaction(writer, entry),
+                LogEntryKind.Leader => WriteTransaction(writer, entry),
                 LogEntryKind.Restore or LogEntryKind.Revision => WriteArguments(writer, entry),
             };
         }
@@ -150,7 +150,7 @@ internal static class BatchCodec
                 LogEntryKind.SkipSlot => ReadSkipSlot(ref reader),
                 LogEntryKind.FireTimer => ReadFireTimer(ref reader),
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
-                LogEntryKind.Transaction => LogEntry.Transaction(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
+                LogEntryKind.Leader => LogEntry.OfLeader(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
                 LogEntryKind.Receive => LogEntry.Receive(new Holder(reader.UInt64(), reader.UInt64()), reader.String(KeyRing.MaxKeyBytes)),
                 LogEntryKind.Restore => ReadRestore(ref reader),
                 LogEntryKind.Revision when count == 1 => LogEntry.Revision(reader.Bytes(int.MaxValue)),

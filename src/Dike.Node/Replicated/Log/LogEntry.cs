@@ -24,8 +24,8 @@ internal enum LogEntryKind : byte
     /// <summary>A snapshot is due behind this batch, on every replica: a node needs the log cut.</summary>
     TakeSnapshot = 6,
 
-    /// <summary>What a leader says by itself about a transaction, or about a command that waits for one: its arguments are a <see cref="TransactionMessage"/>.</summary>
-    Transaction = 7,
+    /// <summary>A <see cref="SystemCommand"/> that a leader logs by itself, so that no caller waits for it.</summary>
+    Leader = 7,
 
     /// <summary>Its arguments are a <see cref="RestoreStep"/>. Needs <see cref="FeatureLevels.Restore"/>.</summary>
     Restore = 8,
@@ -47,7 +47,7 @@ internal enum LogEntryKind : byte
 /// <param name="Number">The number of a <see cref="LogEntryKind.StateCheck"/>; of other kinds what their properties say.</param>
 /// <param name="CommandId">Session and sequence.</param>
 /// <param name="AnsweredUpTo">All sequences of the session up to it have been answered to the caller.</param>
-/// <param name="Holder">The process that holds the caller's request; of a <see cref="LogEntryKind.FireTimer"/> or <see cref="LogEntryKind.Transaction"/> the one that has proposed it. It runs the reply delegates.</param>
+/// <param name="Holder">The process that holds the caller's request; of a <see cref="LogEntryKind.FireTimer"/> or <see cref="LogEntryKind.Leader"/> the one that has proposed it. It runs the reply delegates.</param>
 /// <param name="Method">The tag of the method.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Arguments">The serialized arguments; a slice of the batch's payload.</param>
@@ -97,9 +97,9 @@ internal readonly record struct LogEntry(
 
     public static LogEntry TakeSnapshot(long bytesSinceDue) => new(LogEntryKind.TakeSnapshot, (ulong)bytesSinceDue, default, 0, default, 0, "", default);
 
-    public static LogEntry Transaction(TransactionMessage message, Holder holder) => Transaction(holder, message.Encode());
+    public static LogEntry OfLeader(SystemCommand command, Holder holder) => OfLeader(holder, command.Encode());
 
-    public static LogEntry Transaction(Holder holder, ReadOnlyMemory<byte> message) => new(LogEntryKind.Transaction, 0, default, 0, holder, 0, "", message);
+    public static LogEntry OfLeader(Holder holder, ReadOnlyMemory<byte> command) => new(LogEntryKind.Leader, 0, default, 0, holder, 0, "", command);
 
     public static LogEntry Restore(ReadOnlyMemory<byte> step) => new(LogEntryKind.Restore, 0, default, 0, default, 0, "", step);
 

@@ -107,14 +107,14 @@ internal sealed class CallMigration
         {
             converted = entry.Kind switch
             {
-                LogEntryKind.Command when entry.Method == TransactionPart.Tag && TransactionMessage.Decode(entry.Arguments.Span) is Delivery batch =>
+                LogEntryKind.Command when entry.Method == TransactionPart.Tag && SystemCommand.Decode(entry.Arguments.Span) is Delivery batch =>
                     entry with { Arguments = (batch with { Letters = [.. batch.Letters.SelectMany(ConvertOrDrop)] }).Encode() },
                 LogEntryKind.Command => entry with { Arguments = Convert(new(entry.Method, entry.Key, entry.Arguments), "logged call") },
 
                 // A decision does not say which commands its values belong to.
-                LogEntryKind.Transaction when _changesResults
-                    && TransactionMessage.Decode(entry.Arguments.Span) is DecideTransaction { Result.Value.IsEmpty: false } decision =>
-                    LogEntry.Transaction(decision with { Result = decision.Result with { ValueLayout = LayoutTable.Lost } }, entry.Holder),
+                LogEntryKind.Leader when _changesResults
+                    && SystemCommand.Decode(entry.Arguments.Span) is DecideTransaction { Result.Value.IsEmpty: false } decision =>
+                    LogEntry.OfLeader(decision with { Result = decision.Result with { ValueLayout = LayoutTable.Lost } }, entry.Holder),
                 _ => entry,
             };
             return true;
@@ -230,7 +230,7 @@ internal sealed class CallMigration
     private TransactionStep ConvertVotes(TransactionStep call)
     {
         if (call.Method != TransactionPart.Tag
-            || TransactionMessage.Decode(call.Arguments.Span) is not BeginTransaction begin
+            || SystemCommand.Decode(call.Arguments.Span) is not BeginTransaction begin
             || begin.Plan is not GatheredVotes { Result.Status: CallStatus.Done } votes)
         {
             return call;

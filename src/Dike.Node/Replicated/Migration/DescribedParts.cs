@@ -15,7 +15,7 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
     {
         const int Head = sizeof(byte) + sizeof(int);
         arguments = method == TransactionPart.Tag ? CommitPlan.Strip(arguments) : arguments;
-        bool isDescribed = method == TransactionPart.Tag && arguments is [(byte)TransactionMessageKind.Described, ..];
+        bool isDescribed = method == TransactionPart.Tag && arguments is [(byte)SystemCommandKind.Described, ..];
         layout = isDescribed ? arguments.Slice(Head, BinaryPrimitives.ReadInt32LittleEndian(arguments[1..])) : [];
         return isDescribed ? arguments[(Head + layout.Length)..] : arguments;
     }
@@ -30,7 +30,7 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
                 return transaction;
             }
 
-            var begin = (BeginTransaction)TransactionMessage.Decode(transaction.Arguments.Span);
+            var begin = (BeginTransaction)SystemCommand.Decode(transaction.Arguments.Span);
             string layout = string.Concat(begin.Parts.Where(part => part.Address.Machine != transaction.Machine)
                 .SelectMany(part => part.Steps, (part, step) => SignatureOf(part.Address.Machine, step.Method))
                 .Distinct().Order(StringComparer.Ordinal));

@@ -19,8 +19,8 @@ internal readonly record struct Letter(long Sequence, string Sender, Transaction
 /// <param name="Outbox">The <see cref="OutboxHead.Id"/> that they started under.</param>
 /// <param name="Ring">The sender's ring.</param>
 /// <param name="Letters">In their order.</param>
-internal sealed record Delivery(TransactionMessageKind Kind, int Group, ulong Outbox, string Ring, ImmutableArray<Letter> Letters)
-    : OutboxMessage(Kind)
+internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox, string Ring, ImmutableArray<Letter> Letters)
+    : OutboxCommand(Kind)
 {
     /// <summary>One for each method. The receiving leader converts the arguments, and logs none of these.</summary>
     public ImmutableArray<Signature> Signatures { get; init; } = [];
@@ -30,12 +30,15 @@ internal sealed record Delivery(TransactionMessageKind Kind, int Group, ulong Ou
 
     public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Select(letter => letter.Step)];
 
-    public static Delivery Read(TransactionMessageKind kind, ref WireReader reader) =>
+    public static Delivery Read(SystemCommandKind kind, ref WireReader reader) =>
         new(kind, reader.Int32(), reader.UInt64(), reader.String(FrameLimits.MaxNameBytes), reader.List(ReadLetter))
         {
             Signatures = reader.List(Signature.Read),
             Traces = reader.List(static (ref item) => (item.Int64(), CallExtras.ReadTrace(ref item))),
         };
+
+    /// <summary>Each message runs at a slot of its own.</summary>
+    public override IEnumerable<LogEntry> FollowUps(Holder leader) => Letters.Select(letter => LogEntry.Receive(leader, letter.Step.Key));
 
     protected override void Write(WireWriter writer)
     {

@@ -7,11 +7,11 @@ namespace Dike.Node.Replicated;
 internal static class OutboxRules
 {
     /// <returns>How many items it concerned.</returns>
-    public static int Apply(OutboxMessage message, OutboxTable table, Slot slot)
+    public static int Apply(OutboxCommand message, OutboxTable table, Slot slot)
     {
         switch (message)
         {
-            case Delivery { Kind: TransactionMessageKind.Messages } delivery:
+            case Delivery { Kind: SystemCommandKind.Messages } delivery:
                 return ReceiveMessages(delivery, table, slot);
             case Delivery delivery:
                 return delivery.Letters.Count(letter => ReceiveResult(letter, delivery.Outbox, table));

@@ -9,12 +9,12 @@ namespace Dike.Node.Replicated;
 /// How a leader wants a transaction committed, if not by plain two-phase commit. It is logged before the caller's bytes, as a kind, a length and
 /// the fields, and is no part of the command's print.
 /// </summary>
-internal abstract record CommitPlan(TransactionMessageKind Kind)
+internal abstract record CommitPlan(SystemCommandKind Kind)
 {
     private const int Head = sizeof(byte) + sizeof(int);
     private const int UsualBytes = 48;
 
-    public static bool IsKind(byte kind) => (TransactionMessageKind)kind is TransactionMessageKind.Voted or TransactionMessageKind.Delegated;
+    public static bool IsKind(byte kind) => (SystemCommandKind)kind is SystemCommandKind.Voted or SystemCommandKind.Delegated;
 
     /// <summary>Checked arguments without their plan.</summary>
     public static ReadOnlySpan<byte> Strip(ReadOnlySpan<byte> arguments) =>
@@ -23,7 +23,7 @@ internal abstract record CommitPlan(TransactionMessageKind Kind)
     /// <exception cref="InvalidFrameException">The bytes are no plan.</exception>
     public static CommitPlan Read(ref WireReader reader)
     {
-        bool isVoted = reader.Byte() == (byte)TransactionMessageKind.Voted;
+        bool isVoted = reader.Byte() == (byte)SystemCommandKind.Voted;
         int length = reader.Count(sizeof(byte));
         int end = reader.Remaining - length;
         CommitPlan plan = isVoted
@@ -51,7 +51,7 @@ internal abstract record CommitPlan(TransactionMessageKind Kind)
 /// <summary>All other groups have voted, so the entry that runs the coordinator's part also decides.</summary>
 /// <param name="Attempt">What they have prepared.</param>
 /// <param name="Result">Done with their values in order, or the first rejection.</param>
-internal sealed record GatheredVotes(TransactionId Attempt, StoredResult Result) : CommitPlan(TransactionMessageKind.Voted)
+internal sealed record GatheredVotes(TransactionId Attempt, StoredResult Result) : CommitPlan(SystemCommandKind.Voted)
 {
     public override void Write(WireWriter writer)
     {
@@ -63,7 +63,7 @@ internal sealed record GatheredVotes(TransactionId Attempt, StoredResult Result)
 /// <summary>One of the other groups runs last and commits at once, so its keys are never locked: the last agent optimization.</summary>
 /// <param name="Part">Its place among the <see cref="PreparedTransaction.Others"/>.</param>
 /// <param name="Group">Its number, which tells if its ring has been deleted.</param>
-internal sealed record Delegation(int Part, int Group) : CommitPlan(TransactionMessageKind.Delegated)
+internal sealed record Delegation(int Part, int Group) : CommitPlan(SystemCommandKind.Delegated)
 {
     public override void Write(WireWriter writer)
     {

@@ -9,7 +9,7 @@ internal static class Sessionless
     public static bool Is(in CommandId id) => id.SessionStart == 0;
 
     /// <summary>None if the message needs a session.</summary>
-    public static CommandId IdOf(TransactionMessage message) => message switch
+    public static CommandId IdOf(SystemCommand message) => message switch
     {
         PreparePart { Id.IsAttempt: true } part => IdOf(part.Id, 1),
         FinishPart finish => IdOfFinish(finish.Id),

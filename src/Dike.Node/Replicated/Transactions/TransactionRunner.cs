@@ -14,56 +14,38 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
 
     private TransactionTable Table => applier.Transactions;
 
-    /// <exception cref="GroupHaltedException">Another build has written it.</exception>
-    public static TransactionMessage MessageOf(in LogEntry entry, Slot slot)
-    {
-        try
-        {
-            return TransactionMessage.Decode(entry.Arguments.Span);
-        }
-        catch (InvalidFrameException error)
-        {
-            throw new GroupHaltedException(slot, $"{error.Message}. It was decided, so another build wrote it: start this node with the build that the other members run.", error);
-        }
-    }
+    /// <summary>Puts a command whose keys are locked into the lock queue.</summary>
+    public StoredResult Enqueue(in LogEntry entry, in Occasion at) =>
+        Table.TryAdd(new Waiter(at.Slot, at.LogTime, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
+            ? StoredResult.Waiting(at.Slot)
+            : StoredResult.Aborted(at.Slot, $"a transaction holds its key, and the queue of group {applier.Description.Group} is full");
 
-    /// <summary>What a command comes to that is about a transaction, or on a locked key.</summary>
-    /// <param name="entry">The command.</param>
-    /// <param name="waiter">The same, if it comes out of the queue.</param>
-    /// <param name="at">Where in the log.</param>
-    /// <param name="applied">Takes what other commands come to by it.</param>
-    /// <param name="outputs">What is to be done.</param>
-    public StoredResult Run(in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    /// <inheritdoc cref="SystemCommand.Execute"/>
+    public StoredResult Run(TransactionMessage message, in LogEntry entry, in SystemContext context)
     {
-        TransactionMessage? message = entry.Method == TransactionPart.Tag ? waiter?.Message ?? MessageOf(entry, at.Slot) : null;
         if (message is not BeginTransaction { Plan: GatheredVotes votes } begin)
         {
-            return Run(message, entry, waiter, at, applied, outputs);
+            return Dispatch(message, entry, context);
         }
 
         // A participant that was told "abandoned" has dropped its part, so the transaction starts over. In the queue, Abandon sees to that.
-        bool isAbandoned = waiter is null && Table.HasSeen(votes.Attempt);
+        bool isAbandoned = context.Waiter is null && Table.HasSeen(votes.Attempt);
         StoredResult result = isAbandoned
-            ? Run(entry with { Arguments = CommitPlan.Strip(entry.Arguments.Span).ToArray() }, waiter, at, applied, outputs)
-            : Run(begin, entry, waiter, at, applied, outputs);
+            ? Dispatch(begin with { Plan = null }, entry with { Arguments = CommitPlan.Strip(entry.Arguments.Span).ToArray() }, context)
+            : Dispatch(begin, entry, context);
         if (Table.Find(votes.Attempt) is null && (isAbandoned || result.Status != CallStatus.Waiting) && applier.Holds(entry.Holder))
         {
-            outputs.UnusedVotes.Add(begin);
+            context.Outputs.UnusedVotes.Add(begin);
         }
 
         return result;
     }
 
-    private StoredResult Run(
-        TransactionMessage? message, in LogEntry entry, Waiter? waiter, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private StoredResult Dispatch(TransactionMessage message, in LogEntry entry, in SystemContext context)
     {
+        (_, Occasion at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
         switch (message)
         {
-            case FeedMessage order:
-                return StoredResult.Done(at.Slot, Encode(applier.Events.Apply(order) ? 1 : 0));
-            case OutboxMessage work:
-                int count = OutboxRules.Apply(work, applier.Outbox, at.Slot);
-                return StoredResult.Done(at.Slot, work is OrderMessage ? Encode(count) : default);
             case FinishPart finish:
                 Finish(finish, applied, outputs);
                 return StoredResult.Done(at.Slot, default);
@@ -79,11 +61,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
                 return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
             case PreparePart { Id.IsAttempt: true } when Table.Blocks(message):
                 return new BusyVote(applier.Description.Group.Value, IsHot: false).ToResult(at.Slot);
-            case null:
             case BeginTransaction or PreparePart when waiter is null && Table.Blocks(message):
-                return Table.TryAdd(new Waiter(at.Slot, at.LogTime, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
-                    ? StoredResult.Waiting(at.Slot)
-                    : StoredResult.Aborted(at.Slot, $"a transaction holds its key, and the queue of group {applier.Description.Group} is full");
+                return Enqueue(entry, at);
             case BeginTransaction { Parts.Length: > 1 } or PreparePart when Table.IsFull:
                 return StoredResult.Aborted(at.Slot, $"group {applier.Description.Group} has as many prepared transactions as it may");
             case BeginTransaction begin:
@@ -98,7 +77,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
     /// <summary>What a command comes to that an operator has skipped. A part of a transaction stays refused: each new leader of its coordinator asks for it again, and it would end processes again.</summary>
     public CommandOutcome Skip(in LogEntry entry, Slot slot)
     {
-        if (entry.Method == TransactionPart.Tag && MessageOf(entry, slot) is PreparePart part)
+        if (entry.Method == TransactionPart.Tag && SystemCommand.DecodeDecided(entry, slot) is PreparePart part)
         {
             Table.Tombstones.Add(part.Id);
             applier.Skipped.Parts.Add(slot, part);
@@ -140,16 +119,10 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
                 return all.Ids.Sum(id => Forget(id) ? 1 : 0) > 0;
             case FinishPart finish:
                 return Finish(finish, applied, outputs);
-            case FeedMessage feed:
-                return applier.Events.Apply(feed);
-            case OutboxMessage work:
-                return OutboxRules.Apply(work, applier.Outbox, slot) > 0;
             default:
                 return false;
         }
     }
-
-    private static ReadOnlyMemory<byte> Encode(int count) => Payloads.Encode(writer => writer.Int32(count));
 
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {

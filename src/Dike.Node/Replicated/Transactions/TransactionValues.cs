@@ -11,7 +11,7 @@ internal static class TransactionValues
 
     /// <summary>Whether the call begins such a transaction, which the first release cannot apply.</summary>
     public static bool AreAskedBy(Call call) =>
-        call is { Purpose: CallPurpose.Transaction, Arguments.Span: [(byte)TransactionMessageKind.BeginWithValues, ..] };
+        call is { Purpose: CallPurpose.Transaction, Arguments.Span: [(byte)SystemCommandKind.BeginWithValues, ..] };
 
     public static byte[] Join(IEnumerable<ReadOnlyMemory<byte>> parts) => [.. parts.SelectMany(values => values.ToArray())];
 

@@ -15,7 +15,9 @@ namespace Dike.Node.Replicated;
 internal sealed record Waiter(Slot Slot, long Since, CommandId CommandId, string Key, uint Method, ReadOnlyMemory<byte> Arguments) : HeldCommand(Key, Method, Arguments)
 {
     /// <summary>Null for a plain command.</summary>
-    public TransactionMessage? Message { get; } = Method == TransactionPart.Tag ? TransactionMessage.Decode(Arguments.Span) : null;
+    public TransactionMessage? Message { get; } = Method == TransactionPart.Tag
+        ? SystemCommand.Decode(Arguments.Span) as TransactionMessage ?? throw new InvalidFrameException("a waiting command is no transaction")
+        : null;
 
     /// <summary>The attempt that other groups hold their locks for while it waits, or null.</summary>
     public TransactionId? Attempt => Message is BeginTransaction { Plan: GatheredVotes votes } ? votes.Attempt : null;

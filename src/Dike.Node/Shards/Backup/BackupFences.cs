@@ -66,7 +66,7 @@ internal sealed class BackupFences
     {
         try
         {
-            return TransactionMessage.Decode(call.Arguments.Span) is BeginTransaction { Parts.Length: > 1 };
+            return SystemCommand.Decode(call.Arguments.Span) is BeginTransaction { Parts.Length: > 1 };
         }
         catch (InvalidFrameException)
         {

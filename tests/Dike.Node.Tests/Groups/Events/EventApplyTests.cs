@@ -160,7 +160,7 @@ public sealed class EventApplyTests
 
     private void Run(TransactionStep step) => Apply(LogEntry.Command(CallOf(step), Self));
 
-    private void Log(TransactionMessage message) => Apply(LogEntry.Transaction(message, Self));
+    private void Log(SystemCommand message) => Apply(LogEntry.OfLeader(message, Self));
 
     private void Apply(LogEntry entry)
     {

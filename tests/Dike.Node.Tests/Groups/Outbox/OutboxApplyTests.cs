@@ -204,7 +204,7 @@ public sealed class OutboxApplyTests
     {
         TransactionStep step = Step(method, 1);
         var address = new GroupAddress("boxes", "Postbox", "key");
-        TransactionMessage[] parts =
+        SystemCommand[] parts =
             [new BeginTransaction([new(address, [step])]), new PreparePart(Transaction, default, default, address, [step])];
 
         Assert.All(
@@ -215,7 +215,7 @@ public sealed class OutboxApplyTests
     [Fact]
     public void Delivery_ForTheGroupOfAReplacedRing_IsRefused()
     {
-        var stale = new Delivery(TransactionMessageKind.Messages, Group: 2, 77, "far", [new Letter(1, "from", Step("Take", 1))]);
+        var stale = new Delivery(SystemCommandKind.Messages, Group: 2, 77, "far", [new Letter(1, "from", Step("Take", 1))]);
         Call call = CallOf(new TransactionStep(0, "key", stale.Encode()));
 
         Assert.Contains("replaced", DeliveryIntake.Unwrap(ref call, _applier, new()), StringComparison.Ordinal);
@@ -226,8 +226,8 @@ public sealed class OutboxApplyTests
     {
         Array.ForEach([1, 2, 3], number => Run(Step("Post", number)));
         long[] effects = [.. Table.Effects.All.Select(effect => effect.Sequence)];
-        Apply(LogEntry.Transaction(new GiveUp(effects[0], "declined"), Self));
-        Apply(LogEntry.Transaction(new Acknowledge([Table.Messages.Oldest!.Sequence]), Self));
+        Apply(LogEntry.OfLeader(new GiveUp(effects[0], "declined"), Self));
+        Apply(LogEntry.OfLeader(new Acknowledge([Table.Messages.Oldest!.Sequence]), Self));
         Run(new OrderMessage(new OutboxOrder(OutboxAction.Pause)));
         Prepare(Step("Post", 4), Step("Recall", 4));
         Deliver((1, 1));
@@ -257,21 +257,21 @@ public sealed class OutboxApplyTests
     private void Deliver(params (long Sequence, int Number)[] letters)
     {
         IEnumerable<Letter> all = letters.Select(letter => new Letter(letter.Sequence, "from", Step("Take", letter.Number)));
-        Run(new Delivery(TransactionMessageKind.Messages, 1, 77, "far", [.. all]));
+        Run(new Delivery(SystemCommandKind.Messages, 1, 77, "far", [.. all]));
         Apply([.. letters.Select(_ => LogEntry.Receive(Self, "key"))]);
     }
 
     private void End(OutboxItem effect, int number)
     {
         var letter = new Letter(effect.Sequence, $"{effect.EffectId:N}", Step("Take", number));
-        Run(new Delivery(TransactionMessageKind.Results, 1, Table.Head.Id, "boxes", [letter]));
+        Run(new Delivery(SystemCommandKind.Results, 1, Table.Head.Id, "boxes", [letter]));
         Apply(LogEntry.Receive(Self, "key"));
     }
 
     private Call CallOf(TransactionStep step) =>
         new(1, 1, "Postbox", step.Method, false, Consistency.Linearizable, new CommandId(Start, 1, ++_calls), 0, 1, 1000, step.Key, step.Arguments);
 
-    private void Run(TransactionMessage message) => Assert.Equal(CallStatus.Done, Run(new TransactionStep(0, "key", message.Encode())).Status);
+    private void Run(SystemCommand message) => Assert.Equal(CallStatus.Done, Run(new TransactionStep(0, "key", message.Encode())).Status);
 
     private StoredResult Run(TransactionStep step)
     {

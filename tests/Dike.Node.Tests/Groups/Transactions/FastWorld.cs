@@ -25,7 +25,7 @@ public abstract class FastWorld
 
     /// <summary>Adds 1 to the first key, 2 to the second and so on, and returns their sums.</summary>
     private protected Call AddWithValues(params string[] keys) => Client.Send(
-        Begin([.. keys.Select((key, index) => Step(Ledger.Add, key, index + 1))]) with { Kind = TransactionMessageKind.BeginWithValues }, keys[0]);
+        Begin([.. keys.Select((key, index) => Step(Ledger.Add, key, index + 1))]) with { Kind = SystemCommandKind.BeginWithValues }, keys[0]);
 
     private protected static long[] ValuesOf(CallResult result) =>
         [.. result.Value.ToArray().Chunk(sizeof(int) + sizeof(long)).Select(value => BitConverter.ToInt64(value, sizeof(int)))];

@@ -286,10 +286,10 @@ public sealed class TransactionApplyTests
             new DecideTransaction(First, StoredResult.Rejected(new Slot(3), "code", "message")), new ForgetTransaction(First), new ResumeWaiter(0x1234),
         ];
 
-        byte[] payload = BatchCodec.Encode(new BatchHeader(3, Start, 42, 1, 3), [.. all.Select(message => LogEntry.Transaction(message, Self))]);
+        byte[] payload = BatchCodec.Encode(new BatchHeader(3, Start, 42, 1, 3), [.. all.Select(message => LogEntry.OfLeader(message, Self))]);
 
         GoldenFile.Matches("Transactions/Messages.hex", payload);
-        Assert.Equal(all.Select(message => message.Encode().ToArray()), BatchCodec.Decode(payload).Entries.Select(entry => TransactionMessage.Decode(entry.Arguments.Span).Encode().ToArray()));
+        Assert.Equal(all.Select(message => message.Encode().ToArray()), BatchCodec.Decode(payload).Entries.Select(entry => SystemCommand.Decode(entry.Arguments.Span).Encode().ToArray()));
     }
 
     /// <summary>Others may have had the stack for it, so it is no vote.</summary>
@@ -299,7 +299,7 @@ public sealed class TransactionApplyTests
 
     [Fact]
     public void Apply_AMessageOfAnotherBuild_Halts() =>
-        Assert.Contains("kind 99", Assert.Throws<GroupHaltedException>(() => Apply(LogEntry.Transaction(Self, new byte[] { 99 }))).Message, StringComparison.Ordinal);
+        Assert.Contains("kind 99", Assert.Throws<GroupHaltedException>(() => Apply(LogEntry.OfLeader(Self, new byte[] { 99 }))).Message, StringComparison.Ordinal);
 
     private static Applier Make(MachineType type) => new(
         new GroupDescription(new GroupId(1), "ledger", 0, [], new ReplicaId(1)), type, Self, founding: new LogConfiguration(new ConfigurationId(1), [new Member(new ReplicaId(1), 1, "node-1", 100)]));
@@ -348,7 +348,7 @@ public sealed class TransactionApplyTests
 
     private StoredResult Send(TransactionMessage message) => Apply(LogEntry.Command(_caller.Send(message), Self));
 
-    private void Propose(TransactionMessage message) => Apply(LogEntry.Transaction(message, Self));
+    private void Propose(TransactionMessage message) => Apply(LogEntry.OfLeader(message, Self));
 
     /// <returns>What the last command so far has come to.</returns>
     private StoredResult Apply(LogEntry entry)

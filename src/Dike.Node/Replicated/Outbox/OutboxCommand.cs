@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The system commands about messages and effects. <see cref="OutboxRules"/> applies them.</summary>
+internal abstract record OutboxCommand(SystemCommandKind Kind) : SystemCommand(Kind)
+{
+    public override bool IsCallable => this is Delivery or OrderMessage;
+
+    public static OutboxCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
+    {
+        (SystemCommandKind.Messages or SystemCommandKind.Results) and var kind => Delivery.Read(kind, ref reader),
+        SystemCommandKind.Acknowledge => new Acknowledge(reader.List(static (ref item) => item.Int64())),
+        SystemCommandKind.GiveUp => new GiveUp(reader.Int64(), reader.String(int.MaxValue)),
+        SystemCommandKind.OutboxOrder => new OrderMessage(OutboxOrder.Read(ref reader)),
+        _ => null,
+    };
+
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context)
+    {
+        int count = OutboxRules.Apply(this, context.Applier.Outbox, context.At.Slot);
+        return StoredResult.Done(context.At.Slot, this is OrderMessage ? EncodeCount(count) : default);
+    }
+
+    public override bool Apply(in SystemContext context) => OutboxRules.Apply(this, context.Applier.Outbox, context.At.Slot) > 0;
+}
+
+/// <summary>From the group's leader: these messages have arrived, or these effects without a result command have succeeded.</summary>
+internal sealed record Acknowledge(ImmutableArray<long> Sequences) : OutboxCommand(SystemCommandKind.Acknowledge)
+{
+    protected override void Write(WireWriter writer) => writer.List(Sequences, writer.Int64);
+}
+
+/// <summary>From the group's leader: an effect has ended and no command can be told, so it becomes a dead letter.</summary>
+internal sealed record GiveUp(long Sequence, string Reason) : OutboxCommand(SystemCommandKind.GiveUp)
+{
+    protected override void Write(WireWriter writer)
+    {
+        writer.Int64(Sequence);
+        writer.String(Reason);
+    }
+}
+
+/// <summary>From an operator, or from the leader that ends a restore.</summary>
+internal sealed record OrderMessage(OutboxOrder Order) : OutboxCommand(SystemCommandKind.OutboxOrder)
+{
+    protected override void Write(WireWriter writer) => Order.Write(writer);
+}

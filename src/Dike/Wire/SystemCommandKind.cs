@@ -1,0 +1,37 @@
+namespace Dike.Wire;
+
+/// <summary>The first byte of a call to Dike itself, not to a machine. Ordinals of the wire and of the log: never reused.</summary>
+internal enum SystemCommandKind : byte
+{
+    Begin = 1,
+    Prepare = 2,
+    Finish = 3,
+    Ask = 4,
+    Decide = 5,
+    Forget = 6,
+    Resume = 7,
+    BeginWithValues = 8,
+    PrepareWithValues = 9,
+
+    /// <summary>Only in logs: the layout of the parts of other machines, then a Begin. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
+    Described = 10,
+
+    // The outbox and events. These need FeatureLevels.Outbox.
+    Messages = 11,
+    Results = 12,
+    Acknowledge = 13,
+    GiveUp = 14,
+    OutboxOrder = 15,
+    ConfigureFeed = 16,
+    Consumed = 17,
+    ConsumerOrder = 18,
+
+    // These need FeatureLevels.FastTransactions. The first two are only in logs, before a Begin and its layout.
+    Voted = 19,
+    Delegated = 20,
+    Commit = 21,
+    CommitWithValues = 22,
+    Abandon = 23,
+    Restart = 24,
+    ForgetAll = 25,
+}
