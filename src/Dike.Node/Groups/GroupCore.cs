@@ -3,6 +3,7 @@ using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Groups.Snapshots;
+using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Groups.Versions;
 using Dike.Node.Replicated;
@@ -33,7 +34,7 @@ internal sealed class GroupCore
     private readonly Referrals _referrals;
     private readonly Progress _progress;
     private readonly GroupOrders _orders;
-    private readonly TransactionDriver _transactions;
+    private readonly TransactionJob _transactions;
     private readonly LeaderTurn _turn;
     private readonly GroupTelemetry? _telemetry;
     private CallTicket? _submitting;
@@ -82,7 +83,7 @@ internal sealed class GroupCore
         OutputGate = savesFirst ? new OutputGate(_replica, _loop, _snapshots, _leadership) : null;
         Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
         Members.Keeper.Refuse = Deploy.Refuse;
-        _transactions = new TransactionDriver(_replica, _applier, _proposer, _commands, options);
+        _transactions = new TransactionJob(_replica, _applier, _proposer, _commands, options);
         _intake = new CommandIntake(_applier, _commands, _deliveries, _reader, _leadership, options)
         {
             Deploy = Deploy,
@@ -95,8 +96,17 @@ internal sealed class GroupCore
             Move = new StoreMove(_replica, _loop, _snapshots, _proposer),
         };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
-        Outbox = new OutboxDriver(_replica, _applier, _proposer, options);
-        _turn = new LeaderTurn(_proposer, _transactions, Outbox, _progress, _referrals, _leadership, Resting);
+        Outbox = new OutboxJob(_replica, _applier, _proposer, options);
+        Feed = new FeedJob(_replica, _applier, _proposer, options.FeedOf(Machine));
+        _proposer.Jobs =
+        [
+            _transactions,
+            new InboxJob(_replica, _applier, _proposer),
+            new TimerJob(_replica, _applier, _proposer, options),
+            Outbox,
+            Feed,
+        ];
+        _turn = new LeaderTurn(_proposer, _progress, _referrals, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
         _applier.Activity = _telemetry?.Activity;
@@ -117,9 +127,11 @@ internal sealed class GroupCore
     /// <summary>Null unless outputs wait for a snapshot.</summary>
     public OutputGate? OutputGate { get; }
 
-    public OutboxDriver Outbox { get; }
+    public OutboxJob Outbox { get; }
 
-    public TransactionDriver Transactions => _transactions;
+    public FeedJob Feed { get; }
+
+    public TransactionJob Transactions => _transactions;
 
     public Watches Watches => _reader.Watches;
 
@@ -133,7 +145,7 @@ internal sealed class GroupCore
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
-        && !_transactions.IsBusy && !Outbox.IsBusy && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true };
+        && !Array.Exists(_proposer.Jobs, static job => job.IsBusy) && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true };
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
@@ -142,8 +154,8 @@ internal sealed class GroupCore
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
     public bool HasOpenTransactions => !_applier.Transactions.IsIdle;
 
-    /// <inheritdoc cref="Proposer.HasDueTimer"/>
-    public bool HasDueTimer(in Moment now) => _proposer.HasDueTimer(now);
+    /// <inheritdoc cref="LeaderJob.IsDue"/>
+    public bool HasDueTimer(in Moment now) => _proposer.HasDueWork(now);
 
     /// <summary>The log time at which the next timer is due, or null.</summary>
     public long? NextTimerDue => _applier.Timers.NextDue;
@@ -308,27 +320,27 @@ internal sealed class GroupCore
         Leave();
     }
 
-    /// <inheritdoc cref="TransactionDriver.Answered"/>
+    /// <inheritdoc cref="LeaderJob.Answered"/>
     public void CallEnded(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         Enter();
-        if (call is DeliveryCall delivery)
+        foreach (LeaderJob job in _proposer.Jobs)
         {
-            Outbox.Answered(delivery, result, nowMs, outputs);
-        }
-        else
-        {
-            _transactions.Answered((TransactionCall)call, result, nowMs, outputs);
+            job.Answered(call, result, nowMs, outputs);
         }
 
         Leave();
     }
 
     /// <summary>One of <see cref="GroupOutputs.Attempts"/> has ended.</summary>
-    public void EffectEnded(EffectAttempt attempt, AttemptOutcome outcome, Moment now, GroupOutputs outputs)
+    public void EffectEnded(WorkAttempt attempt, AttemptOutcome outcome, Moment now, GroupOutputs outputs)
     {
         Enter();
-        Outbox.Ended(attempt, outcome, now, outputs);
+        foreach (LeaderJob job in _proposer.Jobs)
+        {
+            job.Ended(attempt, outcome, now, outputs);
+        }
+
         Leave();
     }
 
@@ -498,7 +510,7 @@ internal sealed class GroupCore
         _loop.Halted(outputs);
         _snapshots.Drop(outputs);
         Deploy.Halt();
-        Outbox.Stop(outputs);
+        Array.ForEach(_proposer.Jobs, job => job.Stop(outputs));
         _telemetry?.Halt();
     }
 

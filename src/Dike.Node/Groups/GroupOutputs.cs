@@ -56,9 +56,9 @@ internal sealed class GroupOutputs : ApplyOutputs
     /// <summary>What is to be said to other groups. <see cref="GroupCore.CallEnded"/> is told of each.</summary>
     public List<GroupCall> Calls { get; } = [];
 
-    public List<EffectAttempt> Attempts { get; } = [];
+    public List<WorkAttempt> Attempts { get; } = [];
 
-    public List<EffectAttempt> CancelledAttempts { get; } = [];
+    public List<WorkAttempt> CancelledAttempts { get; } = [];
 
     /// <summary>Transactions that wait for a group which does not answer, for the node's log.</summary>
     public List<string> StuckTransactions { get; } = [];

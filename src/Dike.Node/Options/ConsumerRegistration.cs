@@ -13,7 +13,7 @@ internal static class ConsumerRegistration
         List<ConsumerPolicy> known, MachineContract machine, string name, DikeConsumerOptions options, Func<DikeEvent[], EffectContext, Task> consume)
     {
         string? problem = !ConsumerOrder.IsName(name) ? "its name needs 1 to 64 ASCII letters, digits, '-', '_' or '.'"
-            : known.Exists(other => other.Name == name) ? "the machine has another consumer of that name. Give each its own"
+            : known.Exists(other => other.Consumer == name) ? "the machine has another consumer of that name. Give each its own"
             : machine.Events.IsEmpty ? "the machine has no events. Declare them with [Publishes<T>]"
             : options.MaxBatchSize is < 1 or > 65_536 ? "MaxBatchSize must be 1 to 65,536"
             : options.MaxConcurrency < 1 ? "MaxConcurrency must be 1 or more"
@@ -31,9 +31,7 @@ internal static class ConsumerRegistration
             MaxRetryDelay = TextOf(options.MaxRetryDelay),
             MaxConcurrency = options.MaxConcurrency,
         };
-        var method = new MethodContract(0, $"consumer:{name}", IsQuery: false, Consistency.Linearizable, "");
-        var handler = EffectHandler.WithoutValue(method, retries, static (ref _, _) => throw new InvalidOperationException("no batch"), null, null);
-        known.Add(new ConsumerPolicy(name, options.MaxBatchSize, new EffectPolicy(machine, handler), consume));
+        known.Add(new ConsumerPolicy(machine, name, retries) { MaxBatchSize = options.MaxBatchSize, ConsumeAsync = consume });
     }
 
     /// <summary>Its awaits keep the synchronization context, by which a virtual node holds the batch on its thread.</summary>

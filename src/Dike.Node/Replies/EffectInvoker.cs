@@ -23,11 +23,11 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
     private readonly IServiceProvider _services = options.Services ?? ReplyRunner.NoServices.Instance;
     private readonly NodePlatform _platform = options.Platform;
-    private readonly ConcurrentDictionary<(EffectPolicy, Type, bool), long> _nextLineMs = new();
-    private readonly ConcurrentDictionary<EffectPolicy, int> _abandoned = new();
+    private readonly ConcurrentDictionary<(AttemptPolicy, Type, bool), long> _nextLineMs = new();
+    private readonly ConcurrentDictionary<AttemptPolicy, int> _abandoned = new();
 
     /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
-    public async Task<AttemptOutcome?> TryAsync(EffectAttempt attempt, RingActivity? activity, Task cancelled)
+    public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, RingActivity? activity, Task cancelled)
     {
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
@@ -60,16 +60,21 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         {
             Instrumentation.SetError(span, error.GetType().FullName);
             tags.Add(Instrumentation.ErrorTag, error.GetType().FullName);
-            activity?.Exceptions.Add(attempt.Policy.Handler.Method.Name, attempt.Consume is null ? attempt.Effect.Key : "", error);
+            activity?.Exceptions.Add(attempt.Policy.Method.Name, attempt is EffectAttempt ? attempt.Key : "", error);
         }
 
-        HandlerKind kind = attempt.Consume is null ? HandlerKind.Effect : HandlerKind.Consumer;
-        activity?.Count(attempt.Policy.Handler.Method, kind, null, error is null ? CallStatus.Done : CallStatus.Failed, start);
+        HandlerKind kind = attempt is EffectAttempt ? HandlerKind.Effect : HandlerKind.Consumer;
+        activity?.Count(attempt.Policy.Method, kind, null, error is null ? CallStatus.Done : CallStatus.Failed, start);
         Duration.Record(_platform.Time.GetElapsedTime(start).TotalSeconds, tags);
-        return error is not null ? Fail(attempt, error) : End(attempt, done, null);
+        if (error is not null)
+        {
+            return Fail(attempt, error);
+        }
+
+        return attempt is EffectAttempt effect ? End(effect, done, null) : new AttemptOutcome(null, IsFinal: true);
     }
 
-    private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(EffectAttempt attempt, Task cancelled)
+    private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(WorkAttempt attempt, Task cancelled)
     {
         using var source = new CancellationTokenSource();
         CancellationToken token = source.Token;
@@ -86,10 +91,10 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         _ = CountAsAbandonedAsync(attempt.Policy, body);
         Exception? inCallback = Cancel(source);
-        return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Handler.Options.Timeout}.", inCallback));
+        return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Options.Timeout}.", inCallback));
     }
 
-    private async Task CountAsAbandonedAsync(EffectPolicy effect, Task body)
+    private async Task CountAsAbandonedAsync(AttemptPolicy effect, Task body)
     {
         _abandoned.AddOrUpdate(effect, 1, static (_, count) => count + 1);
         await body.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -110,16 +115,16 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
     }
 
     /// <summary>Its awaits keep the synchronization context, by which a virtual node holds the attempt on its thread.</summary>
-    private async Task<(Task? Done, Exception? Error)> InvokeAsync(EffectAttempt attempt, CancellationToken token)
+    private async Task<(Task? Done, Exception? Error)> InvokeAsync(WorkAttempt attempt, CancellationToken token)
     {
         try
         {
             AsyncServiceScope? scope = _services.GetService<IServiceScopeFactory>()?.CreateAsyncScope();
             try
             {
-                (OutboxItem effect, ILogger own) = (attempt.Effect, loggers.CreateLogger(attempt.Policy.Machine.Name));
-                var context = new EffectContext(scope?.ServiceProvider ?? _services, effect.EffectId, effect.Key, attempt.Number, own, token);
-                Task task = attempt.Consume?.Invoke(context) ?? attempt.Policy.Handler.InvokeAsync(effect.Arguments.Span, context);
+                ILogger own = loggers.CreateLogger(attempt.Policy.Machine.Name);
+                var context = new EffectContext(scope?.ServiceProvider ?? _services, attempt.Id, attempt.Key, attempt.Number, own, token);
+                Task task = attempt.RunAsync(context);
                 await task.ConfigureAwait(true);
                 return (task, null);
             }
@@ -165,18 +170,18 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         static AttemptOutcome Unstored(string why) => new(OutboxTable.Shorten($"It ran, but its result cannot be stored: {why}"), IsFinal: true);
     }
 
-    private AttemptOutcome Fail(EffectAttempt attempt, Exception error)
+    private AttemptOutcome Fail(WorkAttempt attempt, Exception error)
     {
         long nowMs = _platform.MonotonicMs;
-        bool isFinal = (error is PermanentEffectException && attempt.Consume is null) || nowMs >= attempt.GiveUpAtMs;
-        (EffectPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal);
+        bool isFinal = attempt is EffectAttempt effect && (error is PermanentEffectException || nowMs >= effect.GiveUpAtMs);
+        (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal);
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {
-            (OutboxItem effect, string next) = (attempt.Effect, isFinal ? "it gives up" : "it will be retried");
-            OutboxLog.EffectFailed(logger, options.Node.Name, attempt.Number, attempt.Policy.Name, effect.EffectId, effect.Key, next, error);
+            string next = isFinal ? "it gives up" : "it will be retried";
+            OutboxLog.EffectFailed(logger, options.Node.Name, attempt.Number, attempt.Policy.Name, attempt.Id, attempt.Key, next, error);
         }
 
         string text = OutboxTable.Shorten(error is PermanentEffectException ? error.Message : $"{error.GetType()}: {error.Message}");
-        return isFinal ? End(attempt, null, text) : new AttemptOutcome(text, IsFinal: false);
+        return isFinal ? End((EffectAttempt)attempt, null, text) : new AttemptOutcome(text, IsFinal: false);
     }
 }

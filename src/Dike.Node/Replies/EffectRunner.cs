@@ -10,10 +10,10 @@ namespace Dike.Node.Replies;
 internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform, ShardQueue queue, NodeTelemetry telemetry) : IEffectRunner
 {
     private readonly Lock _lock = new();
-    private readonly Dictionary<EffectPolicy, Gate> _gates = [];
-    private readonly Dictionary<EffectAttempt, TaskCompletionSource> _cancellations = [];
+    private readonly Dictionary<AttemptPolicy, Gate> _gates = [];
+    private readonly Dictionary<WorkAttempt, TaskCompletionSource> _cancellations = [];
 
-    public void Run(GroupId group, EffectAttempt attempt)
+    public void Run(GroupId group, WorkAttempt attempt)
     {
         lock (_lock)
         {
@@ -24,7 +24,7 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
         }
     }
 
-    public void Cancel(EffectAttempt attempt)
+    public void Cancel(WorkAttempt attempt)
     {
         lock (_lock)
         {
@@ -38,7 +38,7 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
 
     private void StartNext(Gate gate)
     {
-        while (gate.Free > 0 && gate.Waiting.TryDequeue(out (GroupId Group, EffectAttempt Attempt) next))
+        while (gate.Free > 0 && gate.Waiting.TryDequeue(out (GroupId Group, WorkAttempt Attempt) next))
         {
             if (_cancellations.TryGetValue(next.Attempt, out TaskCompletionSource? cancellation))
             {
@@ -48,7 +48,7 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
         }
     }
 
-    private async Task RunAsync(Gate gate, GroupId group, EffectAttempt attempt, Task cancelled)
+    private async Task RunAsync(Gate gate, GroupId group, WorkAttempt attempt, Task cancelled)
     {
         // The group must hear of the attempt even if the host's logger or a trace listener throws.
         AttemptOutcome? outcome = new("the node could not run it", IsFinal: false);
@@ -74,7 +74,7 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
 
     private sealed class Gate
     {
-        public Queue<(GroupId Group, EffectAttempt Attempt)> Waiting { get; } = new();
+        public Queue<(GroupId Group, WorkAttempt Attempt)> Waiting { get; } = new();
 
         public int Free { get; set; }
     }

@@ -151,7 +151,7 @@ internal sealed class ClusterPump : IAsyncDisposable
     private bool Step()
     {
         _burst = _cluster.Loop.HasWork ? _burst + 1 : 1;
-        if (_burst % LongestBurst == 0 && _cluster.Replicas.Any(replica => replica.Outbox.IsBusy))
+        if (_burst % LongestBurst == 0 && _cluster.Replicas.Any(replica => replica.Outbox.IsBusy || replica.Feed.IsBusy))
         {
             Continue();
             _operation = _operation.IsCompleted && _operations.TryDequeue(out Func<Task>? next) ? next() : _operation;

@@ -13,11 +13,11 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
 
     /// <summary>The next event of each registered consumer that has one, as an item whose peer is the consumer.</summary>
     public static IEnumerable<PendingWork> OfConsumers(GroupCore leader, bool ignoresPaused) =>
-        from consumer in leader.Outbox.FeedPolicy.Consumers
-        let position = leader.Applier.Events.Find(consumer.Name) ?? new(consumer.Name)
+        from consumer in leader.Feed.Policy.Consumers
+        let position = leader.Applier.Events.Find(consumer.Consumer) ?? new(consumer.Consumer)
         where position.State == DikeConsumerState.Running && !(ignoresPaused && leader.Applier.Outbox.Head.IsPaused)
         from next in leader.Applier.Events.Retained.After(position.Through).Take(1)
-        let item = new OutboxItem(WorkKind.Event, next.Key, next.Type, default) { Sequence = next.Sequence, PeerKey = consumer.Name }
+        let item = new OutboxItem(WorkKind.Event, next.Key, next.Type, default) { Sequence = next.Sequence, PeerKey = consumer.Consumer }
         select new PendingWork(leader.Description.Ring, leader.Description.Partition, leader, item);
 
     public override string ToString() => $"Ring '{Ring}', partition {Partition}: " + (
@@ -29,7 +29,7 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
     private static string DescribeConsumer(GroupCore leader, OutboxItem next) => $"consumer '{next.PeerKey}', at an event of key '{next.Key}'. " + (
         leader.Applier.Outbox.Head.IsPaused
             ? "It is paused with the effects, as after a restore. Call Client.Admin.ResumeEffectsAsync()."
-            : $"Last error: {leader.Outbox.Feed?.Find(next.PeerKey)?.Error ?? "none."}");
+            : $"Last error: {leader.Feed.Find(next.PeerKey)?.Error ?? "none."}");
 
     private static string Describe(GroupCore leader, OutboxItem item)
     {

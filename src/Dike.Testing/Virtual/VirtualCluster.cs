@@ -94,7 +94,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     /// <summary>The time until an effect is tried again: zero or less while outbox work is under way, and null if none is to come.</summary>
     public TimeSpan? UntilOutboxWork => Attempts.Age is not null ? TimeSpan.Zero
-        : Nodes.Min(node => node.Replicas.Min(replica => replica.Outbox.NextDueMs) - node.Process?.MonotonicMs) * TimeSpan.FromMilliseconds(1);
+        : Nodes.Min(node => node.Replicas.SelectMany(one => new[] { one.Outbox.NextDueMs, one.Feed.NextDueMs }).Min() - node.Process?.MonotonicMs)
+            * TimeSpan.FromMilliseconds(1);
 
     /// <summary>Enough for an election.</summary>
     public TimeSpan Failover => 4 * Settings.ElectionTimeout;

@@ -21,7 +21,7 @@ internal sealed class CommandIntake(
 
     public required RevisionPlan Revisions { get; init; }
 
-    public required TransactionDriver Transactions { get; init; }
+    public required TransactionJob Transactions { get; init; }
 
     /// <summary>Takes a command in: answers it, lets it join what waits already, or gathers it for the end of the turn.</summary>
     public void Submit(CallTicket ticket, Call call, SystemCommand? message, Shortage? shortage, Moment now, GroupOutputs outputs)
@@ -117,6 +117,7 @@ internal sealed class CommandIntake(
         }
 
         PendingCommand pending = commands.Gather(ticket, call, now.MonotonicMs + call.TimeoutMs);
+        pending.Command = message;
         Observe(call);
         if (message is BeginTransaction { Parts.Length: > 1 } begin && call.Extras is not { IsClaim: true } && !IsRepeat(call, now.UtcTicks))
         {

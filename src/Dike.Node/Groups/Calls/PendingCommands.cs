@@ -26,6 +26,9 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>Whether it was proposed here: from then on its end is not ours to say.</summary>
     public bool HasSlot { get; set; }
 
+    /// <summary>The decoded arguments, unless it is a command of the machine.</summary>
+    public SystemCommand? Command { get; set; }
+
     /// <summary>What is logged before the arguments of a transaction, or null.</summary>
     public CommitPlan? Plan { get; set; }
 
@@ -35,6 +38,11 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>Who wants the answer: the first sender and its retries. Inherited, to save an object per command.</summary>
     public TicketList Tickets => this;
 }
+
+/// <summary>A gathered command that got no slot.</summary>
+/// <param name="Pending">The command and who waits for it.</param>
+/// <param name="IsExpired">Its deadline has passed; otherwise this replica does not lead.</param>
+internal readonly record struct Unproposed(PendingCommand Pending, bool IsExpired);
 
 /// <summary>
 /// The commands that wait on this node, by id: a retry of one that waits joins it and costs nothing. Owned by the <see cref="GroupCore"/>; nothing of it is

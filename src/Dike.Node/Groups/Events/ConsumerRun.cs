@@ -11,7 +11,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
     private const int MaxBatchBytes = 4 << 20;
 
     private readonly EventLog _log = applier.Events;
-    private EffectAttempt? _attempt;
+    private ConsumerBatch? _attempt;
     private long _through;
     private long _logged;
     private long _dueMs;
@@ -32,20 +32,20 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
     public bool IsUnderWay => _attempt is not null || _through > _logged;
 
     /// <summary>The entry that logs the position, or null.</summary>
-    public Consumed? Unlogged => _through > _logged ? new(policy.Name, _through) : null;
+    public Consumed? Unlogged => _through > _logged ? new(policy.Consumer, _through) : null;
 
     /// <summary>The monotonic time of its next step, or null if it has none.</summary>
     public long? NextDueMs => IsUnderWay ? 0 : HasWork(policy, applier) ? _dueMs : null;
 
     public static bool HasWork(ConsumerPolicy policy, Applier applier) => !applier.Outbox.Head.IsPaused
-        && applier.Events.Find(policy.Name) is { State: DikeConsumerState.Running } logged && applier.Events.Retained.HasAfter(logged.Through);
+        && applier.Events.Find(policy.Consumer) is { State: DikeConsumerState.Running } logged && applier.Events.Retained.HasAfter(logged.Through);
 
     public void Logged() => _logged = _through;
 
     public void Advance(long nowMs, GroupOutputs outputs)
     {
         // The log is ahead when a term begins, and after an operator's skip.
-        (long logged, bool hasWork) = (_log.Find(policy.Name)?.Through ?? 0, HasWork(policy, applier));
+        (long logged, bool hasWork) = (_log.Find(policy.Consumer)?.Through ?? 0, HasWork(policy, applier));
         if (logged > _through || !hasWork)
         {
             Stop(outputs);
@@ -54,27 +54,29 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
 
         if (hasWork && _attempt is null && _dueMs <= nowMs && _log.Retained.HasAfter(_through))
         {
-            outputs.Attempts.Add(_attempt = AttemptOf(EventReads.Take(_log.Retained.After(_through), _batchSize, MaxBatchBytes, out _)));
+            ImmutableArray<StoredEvent> events = EventReads.Take(_log.Retained.After(_through), _batchSize, MaxBatchBytes, out _);
+            _attempt = new ConsumerBatch(policy, applier.Description.Ring, events) { Number = Failures + 1 };
+            outputs.Attempts.Add(_attempt);
         }
     }
 
-    public void Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now)
+    public void Ended(ConsumerBatch attempt, AttemptOutcome outcome, in Moment now)
     {
         if (attempt != _attempt)
         {
             return;
         }
 
-        Invariant.Require(attempt.Effect.Sequence > _through, $"a batch up to {attempt.Effect.Sequence} after {_through}");
+        Invariant.Require(attempt.Through > _through, $"a batch up to {attempt.Through} after {_through}");
         (_attempt, Error) = (null, outcome.Error);
         if (outcome.Error is null)
         {
-            (_through, _batchSize, Failures) = (attempt.Effect.Sequence, Math.Min(policy.MaxBatchSize, 2 * _batchSize), 0);
+            (_through, _batchSize, Failures) = (attempt.Through, Math.Min(policy.MaxBatchSize, 2 * _batchSize), 0);
         }
         else
         {
             // Starting again with one event gets as far as a poisonous one, and ends timeouts of batches that are too large.
-            (_batchSize, _dueMs) = (1, now.MonotonicMs + policy.Effect.DelayMs(++Failures, now.Entropy));
+            (_batchSize, _dueMs) = (1, now.MonotonicMs + policy.DelayMs(++Failures, now.Entropy));
         }
     }
 
@@ -85,23 +87,5 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
             outputs.CancelledAttempts.Add(_attempt);
             _attempt = null;
         }
-    }
-
-    private EffectAttempt AttemptOf(ImmutableArray<StoredEvent> batch) => new()
-    {
-        Policy = policy.Effect,
-        Effect = new OutboxItem(WorkKind.Event, batch[0].Key, batch[0].Type, default) { EffectId = batch[0].Id, Sequence = batch[^1].Sequence },
-        Number = Failures + 1,
-        GiveUpAtMs = long.MaxValue,
-        Trace = null,
-        Consume = context => policy.ConsumeAsync([.. batch.Select(Decode)], context),
-    };
-
-    /// <summary>Runs off the group's thread, and reads only what never changes.</summary>
-    private DikeEvent Decode(StoredEvent stored)
-    {
-        EventContract type = applier.Contract.FindEvent(stored.Type) ?? throw new InvalidOperationException(
-            $"This build of {applier.Contract.Name} declares no event with the number {stored.Type:x8}.");
-        return stored.ToEvent(applier.Description.Ring, type.Name, type.Decode(stored.Data.Span));
     }
 }

@@ -1,25 +1,19 @@
-using Dike.Node.Groups.Transactions;
-
 namespace Dike.Node.Groups;
 
-/// <summary>What a group proposes at the end of a turn, and when a deploy or a stop holds that back.</summary>
-internal sealed class LeaderTurn(
-    Proposer proposer,
-    TransactionDriver transactions,
-    OutboxDriver outbox,
-    Progress progress,
-    Referrals referrals,
-    Leadership leadership,
-    RestingSnapshot resting)
+/// <summary>Ends a group's turn: proposes the gathered commands and runs the leader's jobs, unless a deploy or a stop holds the log.</summary>
+internal sealed class LeaderTurn(Proposer proposer, Progress progress, Referrals referrals, Leadership leadership, RestingSnapshot resting)
 {
-    /// <summary>Whether this replica leads, and must neither log commands nor act on its transactions.</summary>
+    /// <summary>Whether this replica leads, and must neither log commands nor advance its jobs.</summary>
     public bool IsHeld() => leadership.IsLeader
         && (!proposer.Revisions.KnowsRevision() || progress.Deploy.IsWaiting || progress.Deploy.IsPaused || resting.IsStopping);
 
     public void End(Moment now, GroupOutputs outputs, bool runsTimers)
     {
-        outbox.Follow(outputs);
-        transactions.Follow(now, outputs);
+        foreach (LeaderJob job in proposer.Jobs)
+        {
+            job.Follow(now, outputs);
+        }
+
         if (IsHeld())
         {
             // What is decided already may end the hold.
@@ -33,14 +27,12 @@ internal sealed class LeaderTurn(
         IReadOnlyList<Unproposed> left = IsHeld() ? proposer.Withhold(leadership.CanServe, now, outputs) : proposer.Propose(now, outputs, runsTimers);
         referrals.Unproposed(left, outputs);
         progress.Absorb(now, outputs);
-        if (runsTimers && !outputs.IsSuspended && !IsHeld() && transactions.Advance(now, outputs))
+        foreach (LeaderJob job in proposer.Jobs)
         {
-            progress.Absorb(now, outputs);
-        }
-
-        if (runsTimers && !outputs.IsSuspended && !IsHeld() && outbox.Advance(now, outputs))
-        {
-            progress.Absorb(now, outputs);
+            if (runsTimers && !outputs.IsSuspended && !IsHeld() && job.Advance(now, outputs))
+            {
+                progress.Absorb(now, outputs);
+            }
         }
 
         if (progress.Deploy.IsBusy && !outputs.AppliesLater && !outputs.NeedsShard)

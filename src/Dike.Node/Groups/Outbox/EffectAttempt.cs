@@ -1,29 +1,16 @@
-using System.Diagnostics;
 using Dike.Node.Replicated;
 
 namespace Dike.Node.Groups;
 
-/// <summary>One try of an effect, for the node to run. <see cref="GroupCore.EffectEnded"/> is told of each that is not cancelled.</summary>
-internal sealed class EffectAttempt
+/// <summary>One try of an effect.</summary>
+internal sealed class EffectAttempt(EffectPolicy policy, OutboxItem effect) : WorkAttempt(effect.EffectId, effect.Key)
 {
-    public required EffectPolicy Policy { get; init; }
+    public override EffectPolicy Policy => policy;
 
-    public required OutboxItem Effect { get; init; }
-
-    /// <summary>From 1, under this leader.</summary>
-    public required int Number { get; init; }
+    public OutboxItem Effect => effect;
 
     /// <summary>A failure from this monotonic time on is the last.</summary>
     public required long GiveUpAtMs { get; init; }
 
-    public required ActivityContext? Trace { get; init; }
-
-    /// <summary>For a consumer's batch, what runs instead of the policy's handler. Such an attempt is never the last.</summary>
-    public Func<EffectContext, Task>? Consume { get; init; }
+    public override Task RunAsync(EffectContext context) => policy.Handler.InvokeAsync(effect.Arguments.Span, context);
 }
-
-/// <summary>How an attempt has ended.</summary>
-/// <param name="Error">Null if it has succeeded.</param>
-/// <param name="IsFinal">Whether no attempt follows.</param>
-/// <param name="Result">The arguments of the result command. Null if there is none, or they cannot be written.</param>
-internal sealed record AttemptOutcome(string? Error, bool IsFinal, byte[]? Result = null);

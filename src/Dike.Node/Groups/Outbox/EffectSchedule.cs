@@ -131,10 +131,8 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
 
         long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Since) / TimeSpan.TicksPerMillisecond;
         queue.Running++;
-        outputs.Attempts.Add(run.Attempt = new EffectAttempt
+        outputs.Attempts.Add(run.Attempt = new EffectAttempt(queue.Policy, effect)
         {
-            Policy = queue.Policy,
-            Effect = effect,
             Number = ++run.Attempts,
             GiveUpAtMs = (now.MonotonicMs + queue.Policy.GiveUpAfterMs - ageMs) ?? long.MaxValue,
             Trace = run.Trace?.Value,

@@ -29,7 +29,7 @@ internal sealed class CommitDrive(PreparedTransaction transaction, bool isDirect
                 var finish = new FinishPart(Transaction.Id, decidedBelow, IsCommitted: true);
                 outputs.Calls.Add(new TransactionCall(Transaction.Id, part, Transaction.Others[part].Address, finish)
                 {
-                    DirectTimeoutMs = _isDirect ? TransactionDriver.PatienceMs : 0,
+                    DirectTimeoutMs = _isDirect ? TransactionJob.PatienceMs : 0,
                 });
             }
         }
@@ -55,7 +55,7 @@ internal sealed class CommitDrive(PreparedTransaction transaction, bool isDirect
         }
         else
         {
-            _dueMs[call.Part] = nowMs + TransactionDriver.PatienceMs;
+            _dueMs[call.Part] = nowMs + TransactionJob.PatienceMs;
             ReportStuck(call, result, outputs);
         }
     }

@@ -6,7 +6,7 @@ namespace Dike.Node.Groups.Transactions;
 /// <summary>A participant has voted, and may not give up by itself. If it hears nothing, it asks its coordinator.</summary>
 internal sealed class ParticipantDrive(PreparedTransaction transaction, long sinceMs) : Drive(transaction)
 {
-    private long _dueMs = sinceMs + TransactionDriver.PatienceMs;
+    private long _dueMs = sinceMs + TransactionJob.PatienceMs;
     private bool _hasAsked;
     private bool _isOrphan;
 
@@ -34,7 +34,7 @@ internal sealed class ParticipantDrive(PreparedTransaction transaction, long sin
     public override void Answered(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         _isOrphan |= result is { Status: CallStatus.Done, Value.Span: [0] };
-        _dueMs = nowMs + TransactionDriver.PatienceMs;
+        _dueMs = nowMs + TransactionJob.PatienceMs;
         ReportStuck(call, result, outputs);
     }
 }

@@ -60,7 +60,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         if (call.Message is AbandonTransaction)
         {
             _fate ??= isDone ? (Fate)result.Value.Span[0] : null;
-            (_abandonAtMs, _isAbandoning) = (nowMs + TransactionDriver.PatienceMs, false);
+            (_abandonAtMs, _isAbandoning) = (nowMs + TransactionJob.PatienceMs, false);
             ReportStuck(call, result, outputs);
         }
         else if (call.Message is PreparePart && _votes < _values.Length && call.Part == PartAt(_votes) && _refusal is null)
@@ -78,7 +78,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         if (_fate == Fate.Committed && _refusal is { Slot: 0, Status: not CallStatus.ContractMismatch, Code: not TransactionCall.GoneCode })
         {
             // Every group has voted yes, and keeps its values until it is asked again.
-            (_refusal, _dueMs) = (null, call.Message is PreparePart ? nowMs + TransactionDriver.PatienceMs : 0);
+            (_refusal, _dueMs) = (null, call.Message is PreparePart ? nowMs + TransactionJob.PatienceMs : 0);
             ReportStuck(call, result, outputs);
         }
     }

@@ -3,11 +3,17 @@ using System.Collections.Immutable;
 namespace Dike.Node.Replicated;
 
 /// <summary>A consumer that this build registers.</summary>
-/// <param name="Name">The name of its position.</param>
-/// <param name="MaxBatchSize">The most events at once.</param>
-/// <param name="Effect">A batch is run, timed out and retried like this effect.</param>
-/// <param name="ConsumeAsync">Creates the user's consumer and calls it.</param>
-internal sealed record ConsumerPolicy(string Name, int MaxBatchSize, EffectPolicy Effect, Func<DikeEvent[], EffectContext, Task> ConsumeAsync);
+internal sealed class ConsumerPolicy(MachineContract machine, string consumer, EffectAttribute retries)
+    : AttemptPolicy(machine, new MethodContract(0, $"consumer:{consumer}", IsQuery: false, Consistency.Linearizable, ""), retries)
+{
+    /// <summary>The name of its position.</summary>
+    public string Consumer => consumer;
+
+    public required int MaxBatchSize { get; init; }
+
+    /// <summary>Creates the user's consumer and calls it.</summary>
+    public required Func<DikeEvent[], EffectContext, Task> ConsumeAsync { get; init; }
+}
 
 /// <summary>What a node's options say about a machine's events. Only leaders use it, so nodes may differ in it.</summary>
 internal sealed record FeedPolicy(Retention Retention, ImmutableArray<ConsumerPolicy> Consumers)
@@ -20,7 +26,7 @@ internal sealed record FeedPolicy(Retention Retention, ImmutableArray<ConsumerPo
         bool differs = log.Retention != Retention;
         foreach (ConsumerPolicy consumer in Consumers)
         {
-            differs |= log.Find(consumer.Name) is null;
+            differs |= log.Find(consumer.Consumer) is null;
         }
 
         return differs && log.Last > 0;

@@ -145,7 +145,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         }
 
         // An attempt has no slot yet, and would begin after the fence.
-        bool awaitsVotes = request.Call.Action == BackupAction.Fence && core.Transactions.Attempts.Count > 0
+        bool awaitsVotes = request.Call.Action == BackupAction.Fence && core.Transactions.FastCommit.Count > 0
             && Fences.Holds(request.Call.Group, nowMs);
         if (request.Barrier is null || awaitsVotes)
         {

@@ -7,12 +7,12 @@ namespace Dike.Node.Shards;
 internal interface IEffectRunner
 {
     /// <summary>Posts <see cref="EffectEnded"/> in the end, unless the attempt is cancelled.</summary>
-    void Run(GroupId group, EffectAttempt attempt);
+    void Run(GroupId group, WorkAttempt attempt);
 
-    void Cancel(EffectAttempt attempt);
+    void Cancel(WorkAttempt attempt);
 }
 
-internal sealed record EffectEnded(GroupId Group, EffectAttempt Attempt, AttemptOutcome Outcome) : GroupInput(Group)
+internal sealed record EffectEnded(GroupId Group, WorkAttempt Attempt, AttemptOutcome Outcome) : GroupInput(Group)
 {
     public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.EffectEnded(Attempt, Outcome, now, outputs);
 }

@@ -11,12 +11,12 @@ internal sealed class OutboxErrands(ShardSetup setup)
 
     public void Run(GroupHost host)
     {
-        foreach (EffectAttempt attempt in host.Outputs.Attempts)
+        foreach (WorkAttempt attempt in host.Outputs.Attempts)
         {
             setup.Effects.Run(host.Description.Group, attempt);
         }
 
-        foreach (EffectAttempt attempt in host.Outputs.CancelledAttempts)
+        foreach (WorkAttempt attempt in host.Outputs.CancelledAttempts)
         {
             setup.Effects.Cancel(attempt);
         }

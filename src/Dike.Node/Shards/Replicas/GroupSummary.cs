@@ -63,7 +63,7 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed;
 
-    public bool UsesEvents { get; } = core.Applier.Events.IsUsed || !core.Outbox.FeedPolicy.Consumers.IsEmpty;
+    public bool UsesEvents { get; } = core.Applier.Events.IsUsed || !core.Feed.Policy.Consumers.IsEmpty;
 
     public int Version { get; } = core.Version.Number;
 

@@ -38,19 +38,19 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
 
     /// <summary>Includes the consumers that this build registers and has yet to log.</summary>
     public static IEnumerable<ConsumerPosition> PositionsOf(GroupCore core) =>
-        core.Applier.Events.Consumers.UnionBy(core.Outbox.FeedPolicy.Consumers.Select(one => new ConsumerPosition(one.Name)), one => one.Name);
+        core.Applier.Events.Consumers.UnionBy(core.Feed.Policy.Consumers.Select(one => new ConsumerPosition(one.Consumer)), one => one.Name);
 
     private static TimeSpan AgeAt(int index, EventQueue events, long utcTicks) =>
         new(index < events.Count ? Math.Max(0, utcTicks - events[index].Time) : 0);
 
     private static DikeConsumerStatus Describe(ConsumerPosition position, GroupCore core, GroupOptions options, long utcTicks)
     {
-        (EventLog log, ConsumerRun? run) = (core.Applier.Events, core.Outbox.Feed?.Find(position.Name));
+        (EventLog log, ConsumerRun? run) = (core.Applier.Events, core.Feed.Find(position.Name));
         int next = log.Retained.IndexAfter(position.Through);
         var status = new DikeConsumerStatus(core.Description.Ring, position.Name, position.State) { IsHeld = core.Applier.Outbox.Head.IsPaused };
         return position.State == DikeConsumerState.Removed ? status : status with
         {
-            IsAbandoned = !core.Outbox.FeedPolicy.Consumers.Any(one => one.Name == position.Name),
+            IsAbandoned = !core.Feed.Policy.Consumers.Any(one => one.Consumer == position.Name),
             Lag = log.Retained.Count - next,
             OldestAge = AgeAt(next, log.Retained, utcTicks),
             UsagePercent = next == 0 ? int.CreateSaturating(100 * log.PinnedBytes / options.MaxOutboxBytes) : 0,

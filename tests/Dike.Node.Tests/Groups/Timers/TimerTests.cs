@@ -45,15 +45,15 @@ public sealed class TimerTests
         var harness = new GroupHarness(1);
         HarnessNode node = harness.ElectLeader();
         Caller caller = harness.NewCaller();
-        node.Submit([.. Enumerable.Range(0, TimerPlan.MostAtOnce + 5).Select(_ => new Attempt(caller.Command(Ledger.AppendLater, 3)))]);
+        node.Submit([.. Enumerable.Range(0, TimerJob.MostAtOnce + 5).Select(_ => new Attempt(caller.Command(Ledger.AppendLater, 3)))]);
         harness.Settle();
         Slot last = node.Core.Applied;
 
         harness.RunUntil(() => Tokens(harness).Length > 0);
 
-        Assert.Equal(TimerPlan.MostAtOnce, node.Core.BatchAt(last + 1)!.Count);
+        Assert.Equal(TimerJob.MostAtOnce, node.Core.BatchAt(last + 1)!.Count);
         long[] tokens = Tokens(harness);
-        Assert.Equal(TimerPlan.MostAtOnce + 5, tokens.Length);
+        Assert.Equal(TimerJob.MostAtOnce + 5, tokens.Length);
         Assert.Equal(tokens.Order(), tokens);
     }
 

@@ -2,8 +2,8 @@ using Dike.Settings;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>An effect of this build with its parsed options. Only leaders use it, so builds may differ in it.</summary>
-internal sealed class EffectPolicy
+/// <summary>How an effect or a consumer is timed out and retried. Only leaders use it, so builds may differ in it.</summary>
+internal abstract class AttemptPolicy
 {
     private const long LongestMs = int.MaxValue;
 
@@ -11,10 +11,12 @@ internal sealed class EffectPolicy
     private readonly long _longestDelayMs;
 
     /// <exception cref="DikeConfigurationException">An option is invalid.</exception>
-    public EffectPolicy(MachineContract machine, EffectHandler handler)
+    protected AttemptPolicy(MachineContract machine, MethodContract method, EffectAttribute options)
     {
-        (Machine, Handler, Name) = (machine, handler, $"{machine.Name}.{handler.Method.Name}");
-        EffectAttribute options = handler.Options;
+        Machine = machine;
+        Method = method;
+        Options = options;
+        Name = $"{machine.Name}.{method.Name}";
         Timeout = TimeSpan.FromMilliseconds(Math.Min(LongestMs, Parse(options.Timeout)));
         _firstDelayMs = Parse(options.RetryDelay);
         _longestDelayMs = Math.Max(_firstDelayMs, Parse(options.MaxRetryDelay));
@@ -24,7 +26,9 @@ internal sealed class EffectPolicy
 
     public MachineContract Machine { get; }
 
-    public EffectHandler Handler { get; }
+    public MethodContract Method { get; }
+
+    public EffectAttribute Options { get; }
 
     public string Name { get; }
 
@@ -43,4 +47,10 @@ internal sealed class EffectPolicy
         : throw Invalid($"{SettingText.Quote(text)} is not a positive duration. Write it like 30s, 5m or 1h");
 
     private DikeConfigurationException Invalid(string problem) => new($"The effect {Name} has an invalid option: {problem}.", CommandId.None);
+}
+
+/// <summary>An effect of this build.</summary>
+internal sealed class EffectPolicy(MachineContract machine, EffectHandler handler) : AttemptPolicy(machine, handler.Method, handler.Options)
+{
+    public EffectHandler Handler => handler;
 }

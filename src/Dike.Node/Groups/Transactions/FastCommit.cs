@@ -9,7 +9,7 @@ namespace Dike.Node.Groups.Transactions;
 /// The fast path: a leader holds a transaction back, asks all other groups at once, and then logs it with their <see cref="GatheredVotes"/>. None of
 /// this is replicated, and it needs no term: the log alone decides between the votes and an <see cref="AbandonTransaction"/>.
 /// </summary>
-internal sealed class Attempts(Applier applier, PendingCommands commands, BusyKeys busy)
+internal sealed class FastCommit(Applier applier, PendingCommands commands, BusyKeys busy)
 {
     /// <summary>Larger transactions would delay consensus, whose links direct calls share.</summary>
     public const int MaxBytes = 16 << 10;
@@ -146,11 +146,11 @@ internal sealed class Attempts(Applier applier, PendingCommands commands, BusyKe
     private void Abort(TransactionId id, ImmutableArray<TransactionPart> parts, int other, GroupOutputs outputs) => outputs.Calls.Add(
         new TransactionCall(id, other, parts[other + 1].Address, new FinishPart(id, Oldest, IsCommitted: false))
         {
-            DirectTimeoutMs = TransactionDriver.PatienceMs,
+            DirectTimeoutMs = TransactionJob.PatienceMs,
         });
 
     private readonly record struct Attempt(PendingCommand Command, BeginTransaction Begin, StoredResult?[] Votes, long SinceMs)
     {
-        public int TimeoutMs => Math.Clamp(Command.Call.TimeoutMs / TimeoutDivisor, 1, TransactionDriver.PatienceMs);
+        public int TimeoutMs => Math.Clamp(Command.Call.TimeoutMs / TimeoutDivisor, 1, TransactionJob.PatienceMs);
     }
 }

@@ -1,16 +1,10 @@
 using System.Runtime.InteropServices;
-using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Versions;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
-
-/// <summary>A gathered command that got no slot.</summary>
-/// <param name="Pending">The command and who waits for it.</param>
-/// <param name="IsExpired">Its deadline has passed; otherwise this replica does not lead.</param>
-internal readonly record struct Unproposed(PendingCommand Pending, bool IsExpired);
 
 /// <summary>
 /// Makes batches of what a turn gathered and gives them to the replica. Owns the log time of what it proposes, which never goes back. Called by the
@@ -23,11 +17,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     private readonly List<ulong> _stateChecks = [];
     private readonly SortedSet<long> _skips = [];
     private readonly List<Unproposed> _unproposed = [];
-    private readonly TimerPlan _timers = new(replica, applier);
-    private readonly OutboxThrottle _throttle = new(applier, options);
     private int _batchBytes;
     private long _logTime;
-    private bool _hasTimers;
     private bool _wantsSnapshot;
 
     /// <summary>This process.</summary>
@@ -36,7 +27,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>The slots to skip together with one. Only a leader asks, because its election may lengthen its log.</summary>
     public Func<Slot, IEnumerable<Slot>> RetriesOf { get; set; } = static _ => [];
 
-    public InboxPlan Inbox { get; } = new(replica, applier);
+    /// <summary>Set once, by the <see cref="GroupCore"/>.</summary>
+    public LeaderJob[] Jobs { get; set; } = [];
 
     public RevisionPlan Revisions { get; } = new(replica, applier, options);
 
@@ -49,8 +41,33 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>Has a slot skipped, now or as soon as this replica leads.</summary>
     public void AddSkip(Slot slot) => _skips.Add(slot.Value);
 
-    /// <summary>Whether this replica leads and a timer is due: the group must be stepped, although nobody calls.</summary>
-    public bool HasDueTimer(in Moment now) => _timers.IsDue(LogTimeAt(now)) && !options.IsDeleting(applier.Description.Group.Value);
+    /// <inheritdoc cref="LeaderJob.IsDue"/>
+    public bool HasDueWork(in Moment now)
+    {
+        foreach (LeaderJob job in Jobs)
+        {
+            if (job.IsDue(now))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>The log time of what is proposed now.</summary>
+    public long LogTimeAt(in Moment now) => Math.Max(Math.Max(_logTime, applier.LogTime), now.UtcTicks);
+
+    /// <summary>Adds an entry to the open batch, for <see cref="LeaderJob.AddDue"/>.</summary>
+    /// <returns>The slot that it is going to get.</returns>
+    public Slot AddDue(in LogEntry entry, in Moment now, GroupOutputs outputs)
+    {
+        Add(entry, null, now, outputs);
+        return replica.Last + _entries.Count;
+    }
+
+    /// <summary>Whether the tables may not show the effect of a proposed slot yet. A proposal that was lost leaves the log shorter.</summary>
+    public bool IsUnderWay(Slot proposed) => proposed > applier.Applied && replica.Last > applier.Applied;
 
     /// <summary>Proposes everything that was gathered.</summary>
     /// <param name="now">The time.</param>
@@ -65,11 +82,11 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         {
             Extend(gathered, isRestore: false, now, outputs);
             RaiseVersion(gathered.Length > 0, now, outputs);
-            RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueTimer(now)), now, outputs);
+            RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueWork(now)), now, outputs);
             ProposeSkips(now, outputs);
             if (runsTimers)
             {
-                RunTimers(now, outputs);
+                AddDueEntries(now, outputs);
             }
         }
 
@@ -85,7 +102,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
                 var stamp = IdempotencyStamp.Of(pending.Call, options.IdempotencyRetention);
                 ReadOnlyMemory<byte> arguments = pending.Plan?.Before(pending.Call.Arguments.Span) ?? pending.Call.Arguments;
                 Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp, Arguments = arguments }, pending, now, outputs);
-                RunDelivered(pending.Call, now, outputs);
+                AddFollowUps(pending.Command, now, outputs);
             }
         }
 
@@ -130,11 +147,11 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         return replica.Last > last;
     }
 
-    /// <summary>Proposes entries that no caller waits for. Timers go first, or a key that transactions take in turns would never be free for them.</summary>
+    /// <summary>Proposes a job's entries, after those that are due.</summary>
     public void ProposeOwn(List<LogEntry> entries, Moment now, GroupOutputs outputs)
     {
         Invariant.Require(replica.IsLeader && _entries.Count == 0, $"{_entries.Count} entries of the turn are left");
-        RunTimers(now, outputs);
+        AddDueEntries(now, outputs);
         foreach (LogEntry entry in entries)
         {
             Add(entry, null, now, outputs);
@@ -217,36 +234,22 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         _skips.Clear();
     }
 
-    /// <summary>Each message runs at a slot of its own. Right after their delivery, those take no further round.</summary>
-    private void RunDelivered(Call call, Moment now, GroupOutputs outputs)
+    private void AddFollowUps(SystemCommand? command, Moment now, GroupOutputs outputs)
     {
-        if (call.Purpose is CallPurpose.Messages or CallPurpose.Results)
+        if (command is not null)
         {
-            foreach (Letter letter in ((Delivery)SystemCommand.Decode(call.Arguments.Span)).Letters)
+            foreach (LogEntry entry in command.FollowUps(self))
             {
-                Add(LogEntry.Receive(self, letter.Step.Key), null, now, outputs);
+                Add(entry, null, now, outputs);
             }
         }
     }
 
-    /// <summary>Also runs the messages that have waited for a lock.</summary>
-    private void RunTimers(Moment now, GroupOutputs outputs)
+    private void AddDueEntries(Moment now, GroupOutputs outputs)
     {
-        if (Inbox.IsDue)
+        foreach (LeaderJob job in Jobs)
         {
-            foreach (string key in Inbox.Next)
-            {
-                Add(LogEntry.Receive(self, key), null, now, outputs);
-            }
-
-            CloseBatch(now, outputs);
-            Inbox.Proposed();
-        }
-
-        foreach (TimerId timer in HasDueTimer(now) && _throttle.Admits(now.MonotonicMs) ? _timers.Next(LogTimeAt(now)) : [])
-        {
-            Add(LogEntry.FireTimer(timer, self), null, now, outputs);
-            _hasTimers = true;
+            job.AddDue(now, outputs);
         }
     }
 
@@ -301,16 +304,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             applier.InheritedThrough = Math.Min(applier.InheritedThrough, first.Value - 1);
         }
 
-        if (_hasTimers && first != Slot.None)
-        {
-            _timers.Proposed(first + (_entries.Count - 1));
-        }
-
-        _hasTimers = false;
         _entries.Clear();
         _batch.Clear();
     }
-
-    /// <summary>The log time of what is proposed now.</summary>
-    private long LogTimeAt(in Moment now) => Math.Max(Math.Max(_logTime, applier.LogTime), now.UtcTicks);
 }

@@ -5,11 +5,8 @@ using Dike.Wire;
 
 namespace Dike.Node.Groups.Transactions;
 
-/// <summary>
-/// What a leader does about the transactions of its group: gathers votes, has decisions logged and tells them, asks after those that it hears nothing of, and lets who waits have a turn. Nothing of it
-/// is replicated and all of it may be repeated, so a new leader begins anew from what the log has made. Owned by the <see cref="GroupCore"/>.
-/// </summary>
-internal sealed class TransactionDriver(Replica replica, Applier applier, Proposer proposer, PendingCommands commands, GroupOptions options)
+/// <summary>Gathers votes, logs and sends decisions, asks silent coordinators, and lets commands out of the lock queue.</summary>
+internal sealed class TransactionJob(Replica replica, Applier applier, Proposer proposer, PendingCommands commands, GroupOptions options) : LeaderJob
 {
     /// <summary>How long a participant waits before it asks its coordinator, and a coordinator before it tells a decision again.</summary>
     public const int PatienceMs = 1_000;
@@ -33,10 +30,9 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     private long _nextLookMs;
     private (long Previous, long Last) _partsAtMs = (-LookMs, -LookMs);
 
-    public Attempts Attempts => field ??= new(applier, commands, _busy);
+    public FastCommit FastCommit => field ??= new(applier, commands, _busy);
 
-    /// <summary>Whether it needs ticks.</summary>
-    public bool IsBusy => _drives.Count > 0 || (!applier.Transactions.IsIdle && replica.IsLeader);
+    public override bool IsBusy => _drives.Count > 0 || (!applier.Transactions.IsIdle && replica.IsLeader);
 
     private bool IsFast => options.ClusterLevel() >= FeatureLevels.FastTransactions;
 
@@ -63,10 +59,10 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     public void Begin(PendingCommand command, BeginTransaction begin, in Moment now, GroupOutputs outputs)
     {
         FollowTerm();
-        bool fits = command.Call.Arguments.Length <= Attempts.MaxBytes && Attempts.Count < TransactionTable.MostPrepared;
+        bool fits = command.Call.Arguments.Length <= FastCommit.MaxBytes && FastCommit.Count < TransactionTable.MostPrepared;
         if (fits && CanAttempt)
         {
-            Attempts.Begin(command, begin, now, outputs);
+            FastCommit.Begin(command, begin, now, outputs);
         }
     }
 
@@ -76,25 +72,22 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
     public bool CanLinger(FinishPart finish, long nowMs) => IsFast && nowMs >= _forgets.UrgentUntilMs && nowMs - _partsAtMs.Previous < LookMs
         && applier.Transactions.Find(finish.Id)?.Effects is { Replies.IsEmpty: true } effects && ReferenceEquals(effects.Output, CommandOutput.None);
 
-    /// <summary>Call it in every turn, before commands are proposed.</summary>
-    public void Follow(in Moment now, GroupOutputs outputs)
+    public override void Follow(in Moment now, GroupOutputs outputs)
     {
         FollowTerm();
-        if (Attempts.Count > 0)
+        if (FastCommit.Count > 0)
         {
-            Attempts.Retry(CanAttempt, now, outputs);
+            FastCommit.Retry(CanAttempt, now, outputs);
         }
     }
 
     /// <summary>A backup waits for the table to drain.</summary>
     public void Hurry(long nowMs) => _forgets.UrgentUntilMs = nowMs + PatienceMs;
 
-    /// <summary>Does what is due.</summary>
-    /// <returns>Whether it has proposed something.</returns>
-    public bool Advance(Moment now, GroupOutputs outputs)
+    public override bool Advance(in Moment now, GroupOutputs outputs)
     {
         FollowTerm();
-        Attempts.AbortUnused(outputs);
+        FastCommit.AbortUnused(outputs);
         if (_table is not { } table || !IsBusy)
         {
             _changed.Clear();
@@ -120,19 +113,23 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         return Propose(readsQueue && _resumedThrough <= _seen ? LockQueue.Next(table, Math.Max(applier.LogTime, now.UtcTicks)) : null, now, outputs);
     }
 
-    /// <summary>One of <see cref="GroupOutputs.Calls"/> has ended, perhaps of an earlier term: a vote holds until the decision.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="result">What the other group has said, or Aborted with the reason why it has not.</param>
-    /// <param name="nowMs">The time.</param>
-    /// <param name="outputs">What is to be done.</param>
-    public void Answered(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    /// <summary>An answer of an earlier term counts too, because a vote holds until the decision.</summary>
+    public override void Answered(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    {
+        if (call is TransactionCall own)
+        {
+            TakeAnswer(own, result, nowMs, outputs);
+        }
+    }
+
+    private void TakeAnswer(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         Invariant.Require(
             result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status),
             $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
         if (call is { Id.IsAttempt: true, Message: PreparePart })
         {
-            Attempts.Answered(call, result, replica.IsLeader && !replica.IsTransferring, nowMs, outputs);
+            FastCommit.Answered(call, result, replica.IsLeader && !replica.IsTransferring, nowMs, outputs);
         }
         else if (_drives.TryGetValue(call.Id, out Drive? drive))
         {
@@ -173,9 +170,13 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         // First, so that the watermark passes no transaction that has just begun.
         foreach (TransactionId id in _changed)
         {
-            if (!id.IsAttempt)
+            if (!id.IsAttempt && table.Find(id) is { } one && DriveOf(one, nowMs) is VoteDrive { NeedsVotes: true })
             {
-                _ = table.Find(id) is { } one && DriveOf(one, nowMs) is VoteDrive { NeedsVotes: true } ? _voting.Add(id) : _voting.Remove(id);
+                _voting.Add(id);
+            }
+            else if (!id.IsAttempt)
+            {
+                _voting.Remove(id);
             }
         }
 
@@ -214,7 +215,7 @@ internal sealed class TransactionDriver(Replica replica, Applier applier, Propos
         }
     }
 
-    private TransactionId WatermarkFor(TransactionId id) => id.IsAttempt ? Attempts.Oldest
+    private TransactionId WatermarkFor(TransactionId id) => id.IsAttempt ? FastCommit.Oldest
         : _voting.Count > 0 ? _voting.Min
         : new TransactionId(applier.Description.Group.Value, applier.LogTime, applier.Applied.Value + 1);
 

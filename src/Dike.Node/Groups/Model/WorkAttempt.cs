@@ -1,0 +1,29 @@
+using System.Diagnostics;
+using Dike.Node.Replicated;
+
+namespace Dike.Node.Groups;
+
+/// <summary>One try of user code outside the log, for the node to run. The group hears of the end of each that is not cancelled.</summary>
+internal abstract class WorkAttempt(Guid id, string key)
+{
+    public abstract AttemptPolicy Policy { get; }
+
+    /// <summary>The id of the effect, or of a batch's first event.</summary>
+    public Guid Id => id;
+
+    public string Key => key;
+
+    /// <summary>From 1, under this leader.</summary>
+    public required int Number { get; init; }
+
+    public ActivityContext? Trace { get; init; }
+
+    /// <summary>Runs off the group's thread, so it may read only what never changes.</summary>
+    public abstract Task RunAsync(EffectContext context);
+}
+
+/// <summary>How an attempt has ended.</summary>
+/// <param name="Error">Null if it has succeeded.</param>
+/// <param name="IsFinal">Whether no attempt follows.</param>
+/// <param name="Result">The arguments of the result command. Null if there is none, or they cannot be written.</param>
+internal sealed record AttemptOutcome(string? Error, bool IsFinal, byte[]? Result = null);

@@ -1,0 +1,116 @@
+using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Delivers a group's messages, runs its effects, and logs which are done.</summary>
+internal sealed class OutboxJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options)
+    : TermJob<OutboxJob.Term>(replica, applier, proposer)
+{
+    private const int MaxAcknowledged = 4_096;
+
+    public override bool IsBusy => Replica.IsLeader && (Applier.Outbox.HasWork || Current is { IsIdle: false });
+
+    /// <summary>Why some pending work does not end, as far as this leader knows; or null.</summary>
+    public string? Error =>
+        Current is { } term ? term.Router.Error ?? term.Results.Error ?? term.Effects.Error : null;
+
+    /// <summary>The monotonic time up to which a test may skip: 0 while work is under way, and null if all of it is done or stuck.</summary>
+    public long? NextDueMs => Current is not { } term ? null
+        : (term.Table.Messages.Count > 0 && term.Router.Error is null) || (!term.IsIdle && term.Results.Error is null) ? 0
+        : term.Effects.NextDueMs;
+
+    /// <summary>How often this leader has tried a pending item, and its last error.</summary>
+    public (int Attempts, string? Error) Describe(OutboxItem item) => item.Failure is not null || Current is not { } term ? (0, item.Failure)
+        : item.Kind == WorkKind.Message ? term.Router.Describe(item)
+        : term.Effects.Describe(item) is { Attempts: > 0 } or { Error: not null } ? term.Effects.Describe(item)
+        : (0, term.Results.ErrorOf(item.Method));
+
+    public override void Answered(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    {
+        if (call is DeliveryCall { Delivery.Kind: SystemCommandKind.Results } results)
+        {
+            results.Lane.Answered(results.Delivery, result, nowMs);
+        }
+        else if (call is DeliveryCall messages && Current is { } term)
+        {
+            term.Router.Answered(messages, result, nowMs, outputs);
+            term.Done.AddRange(result.Status == CallStatus.Done ? messages.Delivery.Letters.Select(letter => letter.Sequence) : []);
+        }
+    }
+
+    public override void Ended(WorkAttempt attempt, AttemptOutcome outcome, in Moment now, GroupOutputs outputs)
+    {
+        if (attempt is not EffectAttempt own || Current is not { } term || !term.Effects.Ended(own, outcome, now))
+        {
+            return;
+        }
+
+        OutboxItem effect = own.Effect;
+        if (outcome.Result is { } arguments)
+        {
+            term.Results.Add(own, arguments);
+        }
+        else if (outcome.Error is { } error)
+        {
+            term.GivenUp.Add(new GiveUp(effect.Sequence, error));
+            outputs.FailedWork.Add(new FailedWork(attempt.Policy.Name, effect.Key, error));
+        }
+        else
+        {
+            term.Done.Add(effect.Sequence);
+        }
+    }
+
+    protected override Term BeginTerm() => new(Applier, options);
+
+    protected override void EndTerm(Term term, GroupOutputs outputs) => term.Effects.Stop(outputs);
+
+    protected override bool Advance(Term term, in Moment now, GroupOutputs outputs)
+    {
+        term.FollowOrders(outputs);
+        term.Router.Advance(now.MonotonicMs, isBusy: Replica.Last > Applier.Applied, outputs);
+        term.Effects.Advance(now, outputs);
+        term.Results.Advance(now.MonotonicMs, outputs);
+        if (term.Done.Count + term.GivenUp.Count == 0 || !IsLogDue(now)
+            || !Log([.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp], now, outputs))
+        {
+            return false;
+        }
+
+        term.Done.Clear();
+        term.GivenUp.Clear();
+        return true;
+    }
+
+    internal sealed class Term(Applier applier, GroupOptions options)
+    {
+        private (int All, int Retries) _orders = applier.Outbox.Orders;
+
+        public OutboxTable Table { get; } = applier.Outbox;
+
+        public MessageRouter Router { get; } = new(applier.Outbox, applier.Description, options);
+
+        public EffectSchedule Effects { get; } = new(applier, options);
+
+        public ResultLanes Results { get; } = new(applier.Description, options);
+
+        public List<long> Done { get; } = [];
+
+        public List<GiveUp> GivenUp { get; } = [];
+
+        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count == 0 && _orders == Table.Orders;
+
+        public void FollowOrders(GroupOutputs outputs)
+        {
+            if (_orders != Table.Orders)
+            {
+                Router.Recheck(_orders.Retries != Table.Orders.Retries);
+                Effects.Recheck(_orders.Retries != Table.Orders.Retries, outputs);
+                Results.Keep(Table.Effects);
+                _orders = Table.Orders;
+            }
+        }
+    }
+}
