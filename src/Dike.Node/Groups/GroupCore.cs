@@ -28,10 +28,10 @@ internal sealed class GroupCore
     private readonly Proposer _proposer;
     private readonly PendingCommands _commands;
     private readonly Reader _reader;
-    private readonly CommandIntake _intake;
-    private readonly Deliveries _deliveries;
+    private readonly CallAdmission _admission;
+    private readonly Responder _responder;
     private readonly Leadership _leadership;
-    private readonly Referrals _referrals;
+    private readonly Redirects _redirects;
     private readonly Progress _progress;
     private readonly GroupOrders _orders;
     private readonly TransactionJob _transactions;
@@ -74,9 +74,9 @@ internal sealed class GroupCore
         _versions = new VersionPlan(machine.Contract) { Barrier = options.Barrier };
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
         _leadership = new Leadership(_replica, Members);
-        _deliveries = new Deliveries(_commands, _applier, _leadership);
+        _responder = new Responder(_commands, _applier, _leadership);
         _reader = new Reader(_replica, _applier, _leadership) { Events = new(_applier, options.Cluster, options.DurabilityOf(Machine)) };
-        _referrals = new Referrals(_commands, _deliveries, _reader, _leadership);
+        _redirects = new Redirects(_commands, _responder, _reader, _leadership);
         Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start);
         Deploy.Takeover.Expect(recovered);
         bool savesFirst = options.SavesBeforeAnswering && _applier.Tables.Revision.Build.Own is not null;
@@ -84,13 +84,14 @@ internal sealed class GroupCore
         Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
         Members.Keeper.Refuse = Deploy.Refuse;
         _transactions = new TransactionJob(_replica, _applier, _proposer, _commands, options);
-        _intake = new CommandIntake(_applier, _commands, _deliveries, _reader, _leadership, options)
+        _admission = new CallAdmission(_commands, _responder, _reader, _leadership)
         {
             Deploy = Deploy,
             Revisions = _proposer.Revisions,
+            Outbox = new OutboxLimit(_applier, options),
             Transactions = _transactions,
         };
-        _progress = new Progress(_replica, _loop, Members, _leadership, _deliveries, _referrals, _versions, _snapshots, _reader)
+        _progress = new Progress(_replica, _loop, Members, _leadership, _responder, _redirects, _versions, _snapshots, _reader)
         {
             Deploy = Deploy,
             Move = new StoreMove(_replica, _loop, _snapshots, _proposer),
@@ -106,7 +107,7 @@ internal sealed class GroupCore
             Outbox,
             Feed,
         ];
-        _turn = new LeaderTurn(_proposer, _progress, _referrals, _leadership, Resting);
+        _turn = new LeaderTurn(_proposer, _progress, _redirects, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
         _applier.Activity = _telemetry?.Activity;
@@ -144,11 +145,11 @@ internal sealed class GroupCore
     public string Machine => _applier.Contract.Name;
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
-    public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _deliveries.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
+    public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _responder.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
         && !Array.Exists(_proposer.Jobs, static job => job.IsBusy) && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true };
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
-    public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _deliveries.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
+    public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _responder.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
         && !Deploy.IsBusy;
 
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
@@ -216,7 +217,7 @@ internal sealed class GroupCore
 
     /// <summary>What whoever looks on from outside sees besides, between turns.</summary>
     public GroupView View => new(
-        _applier.Chain.Value, _steppedAtMs, _replica.HoldsLease, _commands.Count, _reader.Waiting, _deliveries.Waiting, _applier.Sessions.Count, Decided.Value - (Snapshot?.Slot.Value ?? 0),
+        _applier.Chain.Value, _steppedAtMs, _replica.HoldsLease, _commands.Count, _reader.Waiting, _responder.Waiting, _applier.Sessions.Count, Decided.Value - (Snapshot?.Slot.Value ?? 0),
         _commands.Bytes, _snapshots.BlocksInMemory, _snapshots.BytesAside, _replica.RareBranches);
 
     /// <summary>The machine version under which the group's next slot is applied; only to be read.</summary>
@@ -279,23 +280,24 @@ internal sealed class GroupCore
     }
 
     /// <summary>A command or query from a client. Commands are gathered and proposed as one batch by <see cref="EndTurn"/>.</summary>
-    public void Submit(CallTicket ticket, Call call, Moment now, GroupOutputs outputs, Shortage? shortage = null)
+    public void Submit(CallTicket ticket, Call call, Moment now, GroupOutputs outputs, INodeAdmission? node = null)
     {
         Enter(now);
         _submitting = ticket;
-        SystemCommand? message = null;
-        if ((DeliveryIntake.Unwrap(ref call, _applier, _options) ?? CallCheck.Mismatch(call, _applier.Contract, _options, out message)) is { } reason)
+        var incoming = new IncomingCall
         {
-            outputs.Answers.Add((ticket, _intake.Refuse(ticket, reason)));
-        }
-        else if (call.IsQuery)
+            Ticket = ticket,
+            Call = call,
+            Now = now,
+            Applier = _applier,
+            Options = _options,
+            Outputs = outputs,
+            Node = node,
+        };
+        _admission.Submit(ref incoming);
+        if (call.IsQuery)
         {
-            _reader.Submit(ticket, call, _intake.Limit(call), now, outputs);
             _progress.Absorb(now, outputs);
-        }
-        else
-        {
-            _intake.Submit(ticket, call, message, shortage, now, outputs);
         }
 
         _submitting = null;
@@ -308,7 +310,7 @@ internal sealed class GroupCore
         Enter();
         _commands.Abandon(owner);
         _reader.Abandon(owner);
-        _deliveries.Abandon(owner);
+        _responder.Abandon(owner);
         Leave();
     }
 
@@ -316,7 +318,7 @@ internal sealed class GroupCore
     public void ReplyComputed(CommandId commandId, ReadOnlyMemory<byte>? value, string? failure, GroupOutputs outputs)
     {
         Enter();
-        _deliveries.End(commandId, value, failure, outputs);
+        _responder.End(commandId, value, failure, outputs);
         Leave();
     }
 
@@ -374,7 +376,7 @@ internal sealed class GroupCore
     {
         Enter();
         _versions.Support = support;
-        _intake.OtherBuilds = _proposer.Revisions.OtherBuilds = others;
+        _proposer.Revisions.OtherBuilds = others;
         Leave();
     }
 
@@ -465,7 +467,7 @@ internal sealed class GroupCore
 
         _progress.Absorb(now, outputs);
         _reader.Expire(now, outputs);
-        _deliveries.Expire(now.MonotonicMs, outputs);
+        _responder.Expire(now.MonotonicMs, outputs);
         Leave();
     }
 
@@ -506,7 +508,7 @@ internal sealed class GroupCore
     {
         _isInside = true;
         OutputGate?.Refer(outputs);
-        _referrals.Halted(_submitting, outputs);
+        _redirects.Halted(_submitting, outputs);
         _loop.Halted(outputs);
         _snapshots.Drop(outputs);
         Deploy.Halt();

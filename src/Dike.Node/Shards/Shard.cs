@@ -4,7 +4,6 @@ using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Snapshots;
-using Dike.Node.Replicated;
 using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
@@ -39,7 +38,7 @@ internal sealed class Shard
     private readonly GroupOpener _opener;
     private readonly ClusterSide? _cluster;
     private readonly ShardScheduler _scheduler;
-    private readonly DescribedParts _parts;
+    private readonly NodeAdmission _rules;
     private Action? _onHandedOver;
     private bool _isWhole;
 
@@ -67,7 +66,7 @@ internal sealed class Shard
             : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
         _backups = new BackupServer(setup, _groups, _space, _memory, (call, now) => OnCall(call, now));
         _scheduler = new ShardScheduler(setup, groups, control, _space, (input, now) => Handle(input, now, now));
-        _parts = new DescribedParts(setup.Machines.Find);
+        _rules = new NodeAdmission(setup, groups, _node, _space, _memory, _backups.Fences);
         Health = new ReplicaHealth(setup, groups, _opener, control, _memory);
     }
 
@@ -319,6 +318,7 @@ internal sealed class Shard
         }
     }
 
+    /// <summary>Routes a call to its replica. Whether that takes it, <see cref="CallAdmission"/> decides.</summary>
     private void OnCall(CallReceived input, in Moment now)
     {
         Call call = input.Call;
@@ -340,35 +340,14 @@ internal sealed class Shard
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, null) with { Code = CallResult.HaltedCode });
         }
-        else if (RestoreGate.Refuses(call, host.Core.Applier))
-        {
-            Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, RestoreGate.Reason));
-        }
-        else if (TransactionValues.AreAskedBy(call) && _setup.Features.Refuse(FeatureLevels.Negotiation) is { } pending)
-        {
-            // The client retries this answer, because a new cluster reaches the level within moments.
-            Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"a transaction cannot return values yet. {pending}"));
-        }
-        else if (call.Extras?.IdempotencyKey is not null && RefuseIdempotencyKeys() is { } held)
-        {
-            Dispatch.Answer(input.Ticket, Answer.NoQuorum(input.Ticket, $"idempotency keys cannot be used yet. {held}"));
-        }
         else
         {
-            Shortage? shortage = _space.Of(host) ?? _backups.Fences.Refuse(call, now.MonotonicMs) ?? (call.IsQuery ? null : _memory.Of(host));
-            bool isDescribed = call.Purpose == CallPurpose.Transaction && _setup.Features.Active >= FeatureLevels.Revisions;
-            input = isDescribed ? input with { Call = _parts.Describe(call) } : input;
             host.Step(
-                static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received.shortage),
-                (input, shortage),
+                static (core, received, moment, outputs) => core.Submit(received.input.Ticket, received.input.Call, moment, outputs, received._rules),
+                (input, _rules),
                 now);
         }
     }
-
-    // A key that is stamped with a late time expires when the time is corrected, and its command could run twice.
-    private string? RefuseIdempotencyKeys() => _node.Core.PossibleLag > _setup.GroupOptions.IdempotencyRetention / 10
-        ? "No two clocks have agreed since this node started, so a key could expire early. Start the other nodes, or correct their clocks."
-        : _setup.Features.Refuse(FeatureLevels.Idempotency);
 
     private void OnPeerMessages(PeerMessagesReceived input, in Moment now)
     {

@@ -7,12 +7,8 @@ namespace Dike.Node.Groups;
 internal static class CallCheck
 {
     /// <summary>Why the call does not fit, or null.</summary>
-    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options) => Mismatch(call, contract, options, out _);
-
-    /// <summary>The same, with the message of a call that has one, so that it is decoded once.</summary>
-    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, out SystemCommand? message)
+    public static string? Mismatch(Call call, MachineContract contract, GroupOptions options, SystemCommand? decoded = null)
     {
-        message = null;
         if (call.Machine != contract.Name)
         {
             return $"The call is for the machine '{call.Machine}', the group runs '{contract.Name}'.";
@@ -24,7 +20,7 @@ internal static class CallCheck
         }
 
         return call.Purpose != CallPurpose.Application
-            ? MismatchOfTransaction(call, contract, options, out message)
+            ? MismatchOfSystem(call, contract, options, decoded)
             : MismatchOfMethod((call.Method, call.IsQuery, call.Arguments), contract, options, isDelivered: false)
                 ?? KeyRing.Invalid(call.Key) ?? (call.IsQuery ? null : InvalidId(call));
     }
@@ -62,14 +58,26 @@ internal static class CallCheck
     }
 
     /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
-    public static IEnumerable<Call> CommandsOf(Call call) => call.Purpose == CallPurpose.Application
+    public static IEnumerable<Call> CommandsOf(Call call, SystemCommand? decoded) => decoded is null
         ? [call]
         : call.Extras is { IsClaim: true } ? []
-        : SystemCommand.Decode(call.Arguments.Span).OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
+        : decoded.OwnSteps.Select(step => call with { Method = step.Method, Key = step.Key, Arguments = step.Arguments });
 
-    private static string? MismatchOfTransaction(Call call, MachineContract contract, GroupOptions options, out SystemCommand? message)
+    /// <summary>Null if the call is for the machine, or its bytes are no system command. <see cref="Mismatch"/> then says why.</summary>
+    public static SystemCommand? TryDecode(Call call)
     {
-        message = null;
+        try
+        {
+            return call.Purpose == CallPurpose.Application ? null : SystemCommand.Decode(call.Arguments.Span);
+        }
+        catch (InvalidFrameException)
+        {
+            return null;
+        }
+    }
+
+    private static string? MismatchOfSystem(Call call, MachineContract contract, GroupOptions options, SystemCommand? message)
+    {
         bool isDelivery = call.Purpose is CallPurpose.Messages or CallPurpose.Results;
         if (call.Arguments.Length > options.MaxCommandBytes)
         {
@@ -80,14 +88,14 @@ internal static class CallCheck
 
         try
         {
-            message = SystemCommand.Decode(call.Arguments.Span);
+            message ??= SystemCommand.Decode(call.Arguments.Span);
             if (call.IsQuery ? message is not AskCoordinator : !message.IsCallable)
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
             }
 
             // The authorizer has judged the parts, so a caller can claim keys only where it may write.
-            if (call.Extras is { IsClaim: true } && (message as BeginTransaction)?.Parts.Any(part => part.Address.Machine == contract.Name) != true)
+            if (call.Extras is { IsClaim: true } && !HasPartOf(message, contract.Name))
             {
                 return $"The transaction claims an idempotency key at the machine '{call.Machine}', and has no command of it.";
             }
@@ -107,6 +115,9 @@ internal static class CallCheck
 
         return call.IsQuery || (call.CommandId.Sequence > 0 && call.CommandId == Sessionless.IdOf(message)) ? null : InvalidId(call);
     }
+
+    private static bool HasPartOf(SystemCommand command, string machine) =>
+        command is BeginTransaction begin && begin.Parts.Any(part => part.Address.Machine == machine);
 
     private static string? InvalidId(Call call) => call.CommandId is { SessionStart: >= 1, Sequence: >= 1 }
         ? null

@@ -5,7 +5,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Who waits on this node for a deferred reply. Nothing of it is replicated: the ticket is open whether anybody waits or not, and losing this loses only the waiting.
-/// Owned by <see cref="Deliveries"/>.
+/// Owned by <see cref="Responder"/>.
 /// </summary>
 internal sealed class DeferredWaits
 {

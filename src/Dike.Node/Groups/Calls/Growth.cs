@@ -13,7 +13,7 @@ internal static class Growth
     /// <summary>A guess, because the end depends on deletes or an operator.</summary>
     private const long RetryTicks = 5 * TimeSpan.TicksPerSecond;
 
-    public static bool IsLikely(Call call, StateTable states, MemoryPressure pressure) => CallCheck.CommandsOf(call)
+    public static bool IsLikely(Call call, SystemCommand? system, StateTable states, MemoryPressure pressure) => CallCheck.CommandsOf(call, system)
         .Any(command => command.Arguments.Length > (pressure == MemoryPressure.Critical ? 0 : SmallBytes) || !states.Contains(command.Key))
         || (pressure == MemoryPressure.Critical && call.Extras is { IsClaim: true });
 

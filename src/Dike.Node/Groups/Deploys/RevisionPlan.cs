@@ -27,7 +27,7 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     /// <summary>Whether this leader's entry for its own revision is on its way.</summary>
     public bool IsExtending => _extendedAt > applier.Applied;
 
-    /// <inheritdoc cref="CommandIntake.OtherBuilds"/>
+    /// <summary>The contracts of the members that run another build, as far as they were ever linked to this process.</summary>
     public BuildContracts[] OtherBuilds { get; set; } = [];
 
     private ActiveRevision Active => applier.Tables.Revision;
@@ -43,13 +43,16 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
         return !IsOn || applier.Applied >= _knownFrom;
     }
 
-    /// <summary>Whether the group's revision has a call's commands and reads their arguments.</summary>
-    public bool Covers(Call call) => Active.Current is { } current && (current == Active.Build.Own || IsKnownTo(current, call));
+    /// <summary>Holds back a call that would log this build's revision too early; see <see cref="IDeployBarrier"/>.</summary>
+    public CallResult? RefuseAtBarrier(in IncomingCall call) => options.Barrier is { IsClosed: true } barrier
+        && (Active.Current is null ? barrier.Concerns(applier.Contract.Name) : !Covers(call.Call, call.Command))
+            ? call.RetryLater(barrier.Await()?.Text)
+            : null;
 
-    /// <summary>What a call must wait for because it would log this build's revision; see <see cref="IDeployBarrier"/>.</summary>
-    public DeployStatus? FindHold(Call call) =>
-        options.Barrier is { IsClosed: true } barrier && (Active.Current is null ? barrier.Concerns(applier.Contract.Name) : !Covers(call))
-            ? barrier.Await()
+    /// <summary>Refuses a command that the build of another member cannot apply.</summary>
+    public CallResult? RefuseUnknownToPeers(in IncomingCall call) =>
+        OtherBuilds.Length > 0 && !Covers(call.Call, call.Command) && FindUnable(call.Call, call.Command) is { } unable
+            ? Answer.ContractMismatch(call.Ticket, $"It is taken once all members of the group can apply it, and {unable}.")
             : null;
 
     /// <summary>
@@ -61,7 +64,7 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
     /// <param name="isRestore">Whether states in this build's layout are about to be proposed.</param>
     public RevisionChange? Next(IReadOnlyList<PendingCommand> commands, int version, bool isRestore) =>
         Active.Build.Own is { } own && own != Active.Current && IsOn && !IsExtending
-        && (IsOverdue || isRestore || version > Active.Current?.Version || !commands.All(command => Covers(command.Call)))
+        && (IsOverdue || isRestore || version > Active.Current?.Version || !commands.All(command => Covers(command.Call, command.Command)))
             ? new RevisionChange(RevisionChangeKind.Extend, Slot.None, own)
             : null;
 
@@ -93,10 +96,18 @@ internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOption
         (_extendedAt, _knownFrom) = change.Kind == RevisionChangeKind.Extend ? (replica.Last, _knownFrom) : (_extendedAt, replica.Last);
     }
 
-    private bool IsKnownTo(Revision revision, Call call)
+    /// <summary>Whether the group's revision has a call's commands and reads their arguments.</summary>
+    private bool Covers(Call call, SystemCommand? decoded) =>
+        Active.Current is { } current && (current == Active.Build.Own || IsKnownTo(current, call, decoded));
+
+    private string? FindUnable(Call call, SystemCommand? decoded) => CallCheck.CommandsOf(call, decoded)
+        .SelectMany(one => OtherBuilds.Select(build => build.Refuse(applier.Contract, applier.Contract.Find(one.Method)!, one.Arguments.Span)))
+        .FirstOrDefault(unable => unable is not null);
+
+    private bool IsKnownTo(Revision revision, Call call, SystemCommand? decoded)
     {
         _logged = _logged?.Revision == revision ? _logged : (revision, new BuildContracts("", revision.Schema));
-        return CallCheck.CommandsOf(call).All(command =>
+        return CallCheck.CommandsOf(call, decoded).All(command =>
             _logged.Value.Contracts.Refuse(applier.Contract, applier.Contract.Find(command.Method)!, command.Arguments.Span) is null);
     }
 }

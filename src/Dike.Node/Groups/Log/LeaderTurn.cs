@@ -1,7 +1,7 @@
 namespace Dike.Node.Groups;
 
 /// <summary>Ends a group's turn: proposes the gathered commands and runs the leader's jobs, unless a deploy or a stop holds the log.</summary>
-internal sealed class LeaderTurn(Proposer proposer, Progress progress, Referrals referrals, Leadership leadership, RestingSnapshot resting)
+internal sealed class LeaderTurn(Proposer proposer, Progress progress, Redirects redirects, Leadership leadership, RestingSnapshot resting)
 {
     /// <summary>Whether this replica leads, and must neither log commands nor advance its jobs.</summary>
     public bool IsHeld() => leadership.IsLeader
@@ -25,7 +25,7 @@ internal sealed class LeaderTurn(Proposer proposer, Progress progress, Referrals
         }
 
         IReadOnlyList<Unproposed> left = IsHeld() ? proposer.Withhold(leadership.CanServe, now, outputs) : proposer.Propose(now, outputs, runsTimers);
-        referrals.Unproposed(left, outputs);
+        redirects.Unproposed(left, outputs);
         progress.Absorb(now, outputs);
         foreach (LeaderJob job in proposer.Jobs)
         {

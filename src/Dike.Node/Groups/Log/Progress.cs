@@ -12,7 +12,7 @@ namespace Dike.Node.Groups;
 /// input; owns nothing but what it is doing.
 /// </summary>
 internal sealed class Progress(
-    Replica replica, ApplyLoop loop, GroupMembers members, Leadership leadership, Deliveries deliveries, Referrals referrals, VersionPlan versions, GroupSnapshots snapshots, Reader reader)
+    Replica replica, ApplyLoop loop, GroupMembers members, Leadership leadership, Responder responder, Redirects redirects, VersionPlan versions, GroupSnapshots snapshots, Reader reader)
 {
     private readonly List<AppliedCommand> _applied = [];
     private bool _isFit = true;
@@ -68,7 +68,7 @@ internal sealed class Progress(
         reader.Absorb(now, outputs);
         if (wasReplaced)
         {
-            deliveries.Recheck(outputs);
+            responder.Recheck(outputs);
         }
     }
 
@@ -92,7 +92,7 @@ internal sealed class Progress(
         if (!outputs.AppliesLater && leadership.IsCutOff)
         {
             // This replica hears of a new leader only when the partition heals. Its callers must not wait that long.
-            referrals.EpochEnded(outputs);
+            redirects.EpochEnded(outputs);
             reader.ReferAll(outputs);
         }
     }
@@ -142,12 +142,12 @@ internal sealed class Progress(
         members.Report(outputs);
         foreach (ref readonly AppliedCommand applied in CollectionsMarshal.AsSpan(_applied))
         {
-            deliveries.Deliver(applied, outputs);
+            responder.Deliver(applied, outputs);
         }
 
         if (wasRebuilt)
         {
-            deliveries.Recheck(outputs);
+            responder.Recheck(outputs);
         }
 
         FollowStop(outputs);
@@ -163,7 +163,7 @@ internal sealed class Progress(
             // Who waits here would wait for something that is never applied here.
             (leadership.StoppedReason, _isFit) = (stopped, IsFit);
             replica.SetMayLead(MayLead && _isFit, outputs.Paxos);
-            referrals.EpochEnded(outputs);
+            redirects.EpochEnded(outputs);
             if (Deploy.IsWaiting || loop.IsFrozen)
             {
                 reader.ReferAll(outputs);
@@ -179,6 +179,6 @@ internal sealed class Progress(
         }
 
         versions.EndEpoch();
-        referrals.EpochEnded(outputs);
+        redirects.EpochEnded(outputs);
     }
 }

@@ -9,16 +9,16 @@ namespace Dike.Node.Groups;
 internal static class DeliveryIntake
 {
     /// <returns>Why this group cannot take the call, or null. Other calls stay as they are.</returns>
-    public static string? Unwrap(ref Call call, Applier applier, GroupOptions options)
+    public static string? Unwrap(ref IncomingCall call)
     {
-        if (call.Purpose is not (CallPurpose.Messages or CallPurpose.Results))
+        if (call.Command is not Delivery delivery)
         {
             return null;
         }
 
+        Applier applier = call.Applier;
         try
         {
-            var delivery = (Delivery)SystemCommand.Decode(call.Arguments.Span);
             if (delivery.Group != applier.Description.Group.Value)
             {
                 return $"The messages are for group {delivery.Group}, whose ring has been replaced.";
@@ -27,7 +27,7 @@ internal static class DeliveryIntake
             foreach ((long sequence, ActivityContext trace) in delivery.Traces)
             {
                 string? method = applier.Contract.Find(delivery.Letters.FirstOrDefault(one => one.Sequence == sequence).Step?.Method ?? 0)?.Name;
-                options.Telemetry?.Find(delivery.Group)?.Received(OutboxItem.CommandIdOf(delivery.Outbox, sequence), method, trace);
+                call.Options.Telemetry?.Find(delivery.Group)?.Received(OutboxItem.CommandIdOf(delivery.Outbox, sequence), method, trace);
             }
 
             foreach (Signature signature in delivery.Signatures)
@@ -35,7 +35,7 @@ internal static class DeliveryIntake
                 delivery = Convert(delivery, signature, applier.Type);
             }
 
-            call = call with { Arguments = (delivery with { Signatures = [], Traces = [] }).Encode() };
+            call.Replace(delivery with { Signatures = [], Traces = [] });
             return null;
         }
         catch (Exception error) when (error is InvalidFrameException or MigrationException)

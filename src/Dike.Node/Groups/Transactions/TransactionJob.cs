@@ -39,38 +39,73 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
     /// <summary>Before a leader has applied the first slot of its term, it could give out an id of an earlier leader.</summary>
     private bool CanAttempt => IsFast && replica.IsLeader && applier.Applied >= _inherited;
 
-    /// <summary>Takes note of a message that is about to be gathered.</summary>
-    /// <returns>The answer that keeps it out of the log, or null.</returns>
-    public StoredResult? Refuse(Call call, TransactionMessage message, long nowMs)
+    /// <summary>The admission rule for a part that an operator has skipped, which would crash the nodes again.</summary>
+    public CallResult? RefuseSkipped(in IncomingCall call)
     {
+        if (call.Command is not PreparePart part)
+        {
+            return null;
+        }
+
+        if (applier.Skipped.HasAfter(applier.Applied))
+        {
+            return call.RetryLater("it has not reached a skipped slot yet");
+        }
+
+        // A part that has voted runs nothing, and must repeat its vote.
+        return applier.Skipped.Parts.Refuse(part, call.LogTime) is { } vote && applier.Transactions.Find(part.Id) is null
+            ? Answer.Of(call.Ticket, vote)
+            : null;
+    }
+
+    /// <summary>The admission rule of the fast path. It counts the keys of the parts that it admits, so it must be the last rule.</summary>
+    public CallResult? RefuseBusyKeys(in IncomingCall call)
+    {
+        if (call.Command is not TransactionMessage message)
+        {
+            return null;
+        }
+
         bool isAttempt = message is PreparePart { Id.IsAttempt: true };
         if (!IsFast)
         {
-            bool needsLevel = isAttempt || Sessionless.Is(call.CommandId) || message.Kind >= SystemCommandKind.Voted;
-            return needsLevel ? StoredResult.TooEarly(default) : null;
+            bool needsLevel = isAttempt || Sessionless.Is(call.Call.CommandId) || message.Kind >= SystemCommandKind.Voted;
+            return needsLevel ? Answer.Of(call.Ticket, StoredResult.TooEarly(default)) : null;
         }
 
-        bool runsPart = message is BeginTransaction or PreparePart && call.Extras is not { IsClaim: true };
-        _partsAtMs = runsPart ? (_partsAtMs.Last, nowMs) : _partsAtMs;
-        return runsPart && _busy.Note(message, call.CommandId, nowMs) is { } vote && isAttempt ? vote.ToResult(Slot.None) : null;
-    }
-
-    /// <summary>Starts a transaction that was just gathered on the fast path, if it can take that.</summary>
-    public void Begin(PendingCommand command, BeginTransaction begin, in Moment now, GroupOutputs outputs)
-    {
-        FollowTerm();
-        bool fits = command.Call.Arguments.Length <= FastCommit.MaxBytes && FastCommit.Count < TransactionTable.MostPrepared;
-        if (fits && CanAttempt)
+        if (message is not (BeginTransaction or PreparePart) || call.Call.Extras is { IsClaim: true })
         {
-            FastCommit.Begin(command, begin, now, outputs);
+            return null;
         }
+
+        _partsAtMs = (_partsAtMs.Last, call.Now.MonotonicMs);
+        return _busy.Note(message, call.Call.CommandId, call.Now.MonotonicMs) is { } vote && isAttempt
+            ? Answer.Of(call.Ticket, vote.ToResult(Slot.None))
+            : null;
     }
 
-    /// <summary>
-    /// Whether a commit may wait to share the next round: parts arrive often, and it changes only states, whose readers would end the wait.
-    /// </summary>
-    public bool CanLinger(FinishPart finish, long nowMs) => IsFast && nowMs >= _forgets.UrgentUntilMs && nowMs - _partsAtMs.Previous < LookMs
-        && applier.Transactions.Find(finish.Id)?.Effects is { Replies.IsEmpty: true } effects && ReferenceEquals(effects.Output, CommandOutput.None);
+    /// <summary>Whether a command ends a transaction. The calls that fill the limits may be waiting for just that.</summary>
+    public bool FreesKeys(SystemCommand? command) => command is FinishPart finish
+        ? applier.Transactions.Find(finish.Id) is not null
+        : command is AbandonTransaction && !applier.Transactions.IsIdle;
+
+    /// <summary>Starts an admitted transaction on the fast path, or lets an admitted commit wait for the next round.</summary>
+    public void Admitted(PendingCommand pending, in IncomingCall call)
+    {
+        if (call is { Command: BeginTransaction { Parts.Length: > 1 } begin, Call.Extras: not { IsClaim: true } }
+            && !call.IsRepeatAt(call.Now.UtcTicks))
+        {
+            FollowTerm();
+            if (call.Call.Arguments.Length <= FastCommit.MaxBytes && FastCommit.Count < TransactionTable.MostPrepared && CanAttempt)
+            {
+                FastCommit.Begin(pending, begin, call.Now, call.Outputs);
+            }
+        }
+        else if (call.Command is FinishPart finish && CanLinger(finish, call.Now.MonotonicMs))
+        {
+            commands.Linger();
+        }
+    }
 
     public override void Follow(in Moment now, GroupOutputs outputs)
     {
@@ -137,6 +172,12 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
             _changed.Add(call.Id);
         }
     }
+
+    /// <summary>
+    /// Whether a commit may wait to share the next round: parts arrive often, and it changes only states, whose readers would end the wait.
+    /// </summary>
+    private bool CanLinger(FinishPart finish, long nowMs) => IsFast && nowMs >= _forgets.UrgentUntilMs && nowMs - _partsAtMs.Previous < LookMs
+        && applier.Transactions.Find(finish.Id)?.Effects is { Replies.IsEmpty: true } effects && ReferenceEquals(effects.Output, CommandOutput.None);
 
     private void FollowTerm()
     {

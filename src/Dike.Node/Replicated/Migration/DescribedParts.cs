@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Text;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -20,51 +19,20 @@ internal sealed class DescribedParts(Func<string, MachineType?> findMachine)
         return isDescribed ? arguments[(Head + layout.Length)..] : arguments;
     }
 
-    /// <summary>Needs <see cref="FeatureLevels.Revisions"/>.</summary>
-    public Call Describe(Call transaction)
+    /// <summary>Empty if all parts are for the coordinator's machine. Any other needs <see cref="FeatureLevels.Revisions"/>.</summary>
+    public string Describe(BeginTransaction begin, string machine)
     {
-        try
+        SortedSet<string>? signatures = null;
+        foreach (TransactionPart part in begin.Parts)
         {
-            if (IsOfOneMachine(transaction))
+            foreach (TransactionStep step in part.Address.Machine == machine ? [] : part.Steps)
             {
-                return transaction;
-            }
-
-            var begin = (BeginTransaction)SystemCommand.Decode(transaction.Arguments.Span);
-            string layout = string.Concat(begin.Parts.Where(part => part.Address.Machine != transaction.Machine)
-                .SelectMany(part => part.Steps, (part, step) => SignatureOf(part.Address.Machine, step.Method))
-                .Distinct().Order(StringComparer.Ordinal));
-            return layout.Length == 0 ? transaction : transaction with { Arguments = (begin with { Layout = layout }).Encode() };
-        }
-        catch (InvalidFrameException)
-        {
-            // The group refuses it, and says why.
-            return transaction;
-        }
-    }
-
-    /// <summary>Most are, and this decodes nothing.</summary>
-    private static bool IsOfOneMachine(Call transaction)
-    {
-        var reader = new WireReader(transaction.Arguments.Span[1..]);
-        for (int parts = reader.Int32(); parts > 0; parts--)
-        {
-            reader.Span();
-            if (!Ascii.Equals(reader.Span(), transaction.Machine))
-            {
-                return false;
-            }
-
-            reader.Span();
-            for (int steps = reader.Int32(); steps > 0; steps--)
-            {
-                reader.UInt32();
-                reader.Span();
-                reader.Span();
+                signatures ??= new(StringComparer.Ordinal);
+                signatures.Add(SignatureOf(part.Address.Machine, step.Method));
             }
         }
 
-        return true;
+        return signatures is null ? "" : string.Concat(signatures);
     }
 
     private string SignatureOf(string machine, uint tag) =>

@@ -1,5 +1,4 @@
 using Dike.Backup;
-using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -10,9 +9,6 @@ namespace Dike.Node.Shards.Backup;
 internal sealed class BackupFences
 {
     private const long LongestMs = 10_000;
-
-    private static readonly Shortage Fenced = new("a backup holds new transactions back for a moment", IsPassing: true);
-    private static readonly Shortage FencedMessages = new("a backup holds messages back for a moment", IsPassing: true);
 
     private readonly Dictionary<int, (ulong Backup, long UntilMs)> _fences = [];
 
@@ -58,20 +54,10 @@ internal sealed class BackupFences
     public void LiftAll(ulong backup) => Array.ForEach([.. _fences.Keys], group => Lift(backup, group));
 
     /// <summary>Why a call must come again later, or null.</summary>
-    public Shortage? Refuse(Call call, long nowMs) =>
-        call.Purpose == CallPurpose.Messages && Holds(call.Group, nowMs) ? FencedMessages
-        : call.Purpose == CallPurpose.Transaction && Holds(call.Group, nowMs) && SpansGroups(call) ? Fenced : null;
-
-    private static bool SpansGroups(Call call)
+    public string? Refuse(Call call, SystemCommand? command, long nowMs) => command switch
     {
-        try
-        {
-            return SystemCommand.Decode(call.Arguments.Span) is BeginTransaction { Parts.Length: > 1 };
-        }
-        catch (InvalidFrameException)
-        {
-            // The group refuses it and says why.
-            return false;
-        }
-    }
+        Delivery when call.Purpose == CallPurpose.Messages && Holds(call.Group, nowMs) => "a backup holds messages back for a moment",
+        BeginTransaction { Parts.Length: > 1 } when Holds(call.Group, nowMs) => "a backup holds new transactions back for a moment",
+        _ => null,
+    };
 }

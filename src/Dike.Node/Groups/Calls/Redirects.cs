@@ -7,7 +7,7 @@ namespace Dike.Node.Groups;
 /// Sends callers elsewhere whom this replica cannot answer any more: it does not lead, leads anew, or has proved to be broken. Whoever waits behind a command that may have
 /// a slot is told that its fate is unknown, never that it was not applied. Owned by the <see cref="GroupCore"/>.
 /// </summary>
-internal sealed class Referrals(PendingCommands commands, Deliveries deliveries, Reader reader, Leadership leadership)
+internal sealed class Redirects(PendingCommands commands, Responder responder, Reader reader, Leadership leadership)
 {
     /// <summary>Gathered commands got no slot: their deadline has passed, or this replica does not lead.</summary>
     public void Unproposed(IReadOnlyList<Unproposed> unproposed, GroupOutputs outputs)
@@ -35,7 +35,7 @@ internal sealed class Referrals(PendingCommands commands, Deliveries deliveries,
             }
         }
 
-        deliveries.EndEpoch(leadership.LeaderNode, outputs);
+        responder.EndEpoch(leadership.LeaderNode, outputs);
     }
 
     /// <summary>An exception has gone through the core: what the broken turn wanted done is dropped, and everybody who waits is sent elsewhere.</summary>
@@ -50,7 +50,7 @@ internal sealed class Referrals(PendingCommands commands, Deliveries deliveries,
         // being computed was applied. Which ones have a slot, and what the turn itself answered, is the word of a core that has just proved to be wrong.
         // So every command ends as unknown, and a retry under the same id finds its result with the next leader.
         var told = new HashSet<CallTicket>();
-        foreach (CallTicket ticket in answeredInTurn.Concat(commands.Tickets).Concat(deliveries.Tickets).Where(told.Add))
+        foreach (CallTicket ticket in answeredInTurn.Concat(commands.Tickets).Concat(responder.Tickets).Where(told.Add))
         {
             Reply(outputs, ticket, Answer.LeadershipLost(ticket, null));
         }

@@ -5,10 +5,10 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// Brings what commands came to, to those who wait on this node: at once, when a delegate has computed the value, or when a later command has given the deferred
-/// answer. Everybody is answered once. Owned by the <see cref="GroupCore"/>.
+/// Answers the callers that wait on this node, each once: when their command is applied, when a delegate has computed its value, or when a
+/// later command gives its deferred reply.
 /// </summary>
-internal sealed class Deliveries(PendingCommands commands, Applier applier, Leadership leadership)
+internal sealed class Responder(PendingCommands commands, Applier applier, Leadership leadership)
 {
     private readonly RunningReplies _replies = new();
     private readonly DeferredWaits _waits = new();

@@ -1,0 +1,61 @@
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>A call on its way through the admission rules. It lives on the stack, so that admitting a call allocates nothing.</summary>
+internal ref struct IncomingCall
+{
+    public required CallTicket Ticket { get; init; }
+
+    public required Call Call { get; set; }
+
+    /// <summary>The arguments, decoded once for all rules. Null for a call to the machine, and for bytes that are no system command.</summary>
+    public SystemCommand? Command { get; set; }
+
+    public required Moment Now { get; init; }
+
+    public required Applier Applier { get; init; }
+
+    public required GroupOptions Options { get; init; }
+
+    public required GroupOutputs Outputs { get; init; }
+
+    /// <summary>Null where a group runs without a node.</summary>
+    public required INodeAdmission? Node { get; init; }
+
+    public readonly long DeadlineMs => Now.MonotonicMs + Call.TimeoutMs;
+
+    public readonly long LogTime => Math.Max(Now.UtcTicks, Applier.LogTime);
+
+    /// <summary>Whether it would run nothing at that time and get its first result, so that no lack of room may refuse it.</summary>
+    public readonly bool IsRepeatAt(long time) => Applier.Transactions.HasVoted(Call)
+        || (IdempotencyStamp.Of(Call, Options.IdempotencyRetention) is { } stamp && Applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time);
+
+    /// <summary>Changes what will be logged.</summary>
+    public void Replace(SystemCommand command)
+    {
+        Command = command;
+        Call = Call with { Arguments = command.Encode() };
+    }
+
+    /// <summary>A refusal that the client retries by itself; null without a reason.</summary>
+    public readonly CallResult? RetryLater(string? reason) => reason is null ? null : Answer.NoQuorum(Ticket, reason);
+}
+
+/// <summary>The admission rules that need more than one group knows. Each returns its refusal, or null.</summary>
+internal interface INodeAdmission
+{
+    CallResult? RefuseBeforeRestore(in IncomingCall call);
+
+    CallResult? RefuseBeforeUpgrade(in IncomingCall call);
+
+    /// <summary>Adds the layout of other machines to a transaction; see <see cref="DescribedParts"/>.</summary>
+    void Describe(ref IncomingCall call);
+
+    CallResult? RefuseWithoutSpace(in IncomingCall call);
+
+    CallResult? RefuseDuringBackup(in IncomingCall call);
+
+    CallResult? RefuseWithoutMemory(in IncomingCall call);
+}

@@ -1,0 +1,196 @@
+using Dike.Node.Diagnostics;
+using Dike.Node.Groups.Transactions;
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Decides which calls get a slot. A call goes through the rules in their order, and the first that has an answer ends it.</summary>
+internal sealed class CallAdmission(PendingCommands commands, Responder responder, Reader reader, Leadership leadership)
+{
+    /// <summary>What a rule returns after it has passed the call to something that will answer it.</summary>
+    private static readonly CallResult Taken = Answer.NotLeader(default, null);
+
+    /// <summary>The order decides which error a caller sees. A rule that lets a command of the machine pass must allocate nothing.</summary>
+    private static readonly Rule[] Rules =
+    [
+        static (_, ref call) => call.Node?.RefuseBeforeRestore(call),
+        static (_, ref call) => call.Node?.RefuseBeforeUpgrade(call),
+        static (group, ref call) => group.RefuseMismatch(ref call),
+        static (group, ref call) => group.TakeQuery(call),
+
+        // Retries need no slot, so nothing below may refuse them.
+        static (group, ref call) => group.AnswerFromSession(call),
+        static (group, ref call) => group.JoinPending(call),
+
+        static (group, ref call) => group.RedirectToLeader(call),
+        static (_, ref call) => call.Call.TimeoutMs <= 0 ? Answer.Expired(call.Ticket) : null,
+        static (_, ref call) => call.Applier.IsClosed ? call.RetryLater(RestoreTable.ClosedReason) : null,
+        static (group, ref call) => group.Deploy.IsPaused ? call.RetryLater("the group is handing its state over to another build") : null,
+        static (group, ref call) => group.Revisions.RefuseAtBarrier(call),
+        static (group, ref call) => group.Revisions.RefuseUnknownToPeers(call),
+        static (_, ref call) => call.Node?.RefuseWithoutSpace(call),
+        static (_, ref call) => call.Node?.RefuseDuringBackup(call),
+        static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
+        static (group, ref call) => group.Outbox.Refuse(call),
+        static (_, ref call) => RefuseIdempotencyKey(call),
+        static (group, ref call) => group.RefuseOverLimit(call),
+        static (group, ref call) => group.Transactions.RefuseSkipped(call),
+        static (group, ref call) => group.Transactions.RefuseBusyKeys(call),
+    ];
+
+    /// <summary>Returns the call's answer, or null to go on with the next rule.</summary>
+    private delegate CallResult? Rule(CallAdmission group, ref IncomingCall call);
+
+    public required GroupDeploy Deploy { get; init; }
+
+    public required RevisionPlan Revisions { get; init; }
+
+    public required OutboxLimit Outbox { get; init; }
+
+    public required TransactionJob Transactions { get; init; }
+
+    /// <summary>Answers a call, lets it wait, or gathers it for the end of the turn.</summary>
+    public void Submit(ref IncomingCall call)
+    {
+        foreach (Rule rule in Rules)
+        {
+            if (rule(this, ref call) is { } answer)
+            {
+                if (!ReferenceEquals(answer, Taken))
+                {
+                    call.Outputs.Answers.Add((call.Ticket, answer));
+                }
+
+                return;
+            }
+        }
+
+        PendingCommand pending = commands.Gather(call.Ticket, call.Call, call.DeadlineMs);
+        pending.Command = call.Command;
+        Observe(call);
+        Transactions.Admitted(pending, call);
+    }
+
+    /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
+    private static CallResult? RefuseIdempotencyKey(in IncomingCall call)
+    {
+        if (call.Call.Extras is null || IdempotencyStamp.Of(call.Call, call.Options.IdempotencyRetention) is not { } stamp)
+        {
+            return null;
+        }
+
+        IdempotencyTable table = call.Applier.Sessions.Idempotency;
+        if (table.Find(stamp.Id) is { } first && first.Expires > call.LogTime)
+        {
+            bool waits = first.Result.IsDeferred && CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first.Result);
+            return waits ? Answer.Of(call.Ticket, Admission.InProgress) : null;
+        }
+
+        const string Full = "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.";
+        long wait = table.HasRoomFrom(call.Options.MaxIdempotencyBytes) - call.LogTime;
+        return wait <= 0 ? null : Answer.Overloaded(call.Ticket, Full) with { Code = CallResult.FullCode, Slot = wait };
+    }
+
+    /// <summary>Decodes the call, brings it into the form in which it is logged, and refuses it if it does not fit this build.</summary>
+    private CallResult? RefuseMismatch(ref IncomingCall call)
+    {
+        call.Command = CallCheck.TryDecode(call.Call);
+        call.Node?.Describe(ref call);
+        if ((DeliveryIntake.Unwrap(ref call) ?? CallCheck.Mismatch(call.Call, call.Applier.Contract, call.Options, call.Command)) is not { } reason)
+        {
+            return null;
+        }
+
+        // If the leader may run another build, that one decides.
+        return !leadership.CanServe && (Revisions.OtherBuilds.Length > 0 || leadership.StoppedReason is not null)
+            ? leadership.Elsewhere(call.Ticket)
+            : Answer.ContractMismatch(call.Ticket, reason);
+    }
+
+    private CallResult? TakeQuery(in IncomingCall call)
+    {
+        if (!call.Call.IsQuery)
+        {
+            return null;
+        }
+
+        reader.Submit(call.Ticket, call.Call, FindLimit(call), call.Now, call.Outputs);
+        return Taken;
+    }
+
+    /// <summary>Answers a retry whose result is in the applied state. It is decided, so any replica may tell it.</summary>
+    private CallResult? AnswerFromSession(in IncomingCall incoming)
+    {
+        Call call = incoming.Call;
+        Session? session = Deploy.HasFinalResults ? incoming.Applier.Sessions.Find(call.CommandId) : null;
+        if (call.CommandId.Sequence <= Math.Max(call.AnsweredUpTo, session?.AnsweredUpTo ?? 0))
+        {
+            return Answer.Of(incoming.Ticket, Admission.AlreadyAnswered);
+        }
+
+        // A follower without the computed value leaves the retry to the leader, unless the value was lost with this node's last process.
+        if (session?.Find(call.CommandId.Sequence) is not { } result
+            || (result is { IsComputedElsewhere: true, Reply: null } && !leadership.IsLeader && !leadership.IsHere(result.Holder)))
+        {
+            return null;
+        }
+
+        if (result.IsDeferred && (!leadership.CanServe || call.TimeoutMs <= 0))
+        {
+            // A replica that is cut off may never apply the completion. "Not leader" would mean "not applied", and the command was applied.
+            return leadership.CanServe ? Answer.WaitEnded(incoming.Ticket) : Answer.LeadershipLost(incoming.Ticket, leadership.LeaderNode);
+        }
+
+        responder.AnswerOrJoin(incoming.Ticket, call, result, incoming.DeadlineMs, incoming.Outputs);
+        return Taken;
+    }
+
+    private CallResult? JoinPending(in IncomingCall call)
+    {
+        if (commands.HasOther(call.Call))
+        {
+            return Answer.IdIsTaken(call.Ticket);
+        }
+
+        return commands.TryJoin(call.Ticket, call.Call, call.DeadlineMs) ? Taken : null;
+    }
+
+    private CallResult? RedirectToLeader(in IncomingCall call) => leadership.CanServe ? null : leadership.Elsewhere(call.Ticket);
+
+    private CallResult? RefuseOverLimit(in IncomingCall call) =>
+        (call.Ticket.Budget?.Limit(call.Call.Arguments.Length) ?? FindLimit(call)) is { } limit && !Transactions.FreesKeys(call.Command)
+            ? Answer.Overloaded(call.Ticket, limit)
+            : null;
+
+    /// <summary>Which limit one more call would break, or null.</summary>
+    private string? FindLimit(in IncomingCall call)
+    {
+        int most = call.Options.MaxOpenResults;
+        if (!call.Call.IsQuery && call.Applier.Sessions.Find(call.Call.CommandId) is { } session && session.Open.Length >= most)
+        {
+            return $"The session has {session.Open.Length} results whose arrival was not acknowledged; the limit is {most}.";
+        }
+
+        return commands.Limit(call.Call, reader.Waiting + responder.Waiting);
+    }
+
+    private void Observe(in IncomingCall incoming)
+    {
+        Call call = incoming.Call;
+        if (!GroupTelemetry.IsTraced(call))
+        {
+            commands.Telemetry?.Gathered(call.CommandId);
+            return;
+        }
+
+        (string operation, CommandId origin) = incoming.Command switch
+        {
+            null => (incoming.Applier.Contract.Find(call.Method)!.Name, call.CommandId),
+            _ when call.Extras is { IsClaim: true } => ("ReserveKey", call.CommandId),
+            PreparePart part => ("Prepare", part.CommandId),
+            _ => (TransactionPart.Command.Name, call.CommandId),
+        };
+        commands.Telemetry?.Gathered(call, operation, origin);
+    }
+}

@@ -1,0 +1,32 @@
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>The outbox's admission rule: a full outbox refuses the calls that could add to it.</summary>
+internal sealed class OutboxLimit(Applier applier, GroupOptions options)
+{
+    private readonly OutboxThrottle _throttle = new(applier, options, longestPauseMs: 5_000);
+
+    public CallResult? Refuse(in IncomingCall call) => call.Call.Purpose switch
+    {
+        CallPurpose.Messages or CallPurpose.Results or CallPurpose.OutboxOrder when options.ClusterLevel() < FeatureLevels.Outbox =>
+            Answer.Of(call.Ticket, StoredResult.TooEarly(default)),
+        CallPurpose.Messages when _throttle.IsFullOfOwnWork || !_throttle.Admits(call.Now.MonotonicMs) =>
+            Growth.Refuse(call.Ticket, call.Call, OutboxIsFull()),
+        CallPurpose.Application or CallPurpose.Transaction or CallPurpose.GroupWork when _throttle.IsFull && !call.IsRepeatAt(call.LogTime) =>
+            Growth.Refuse(call.Ticket, call.Call, OutboxIsFull()),
+        _ => null,
+    };
+
+    private string OutboxIsFull() => applier.Events.PinnedBytes > applier.Outbox.Bytes ? ConsumerIsBehind() : WorkIsPending();
+
+    private string ConsumerIsBehind() =>
+        $"Partition {applier.Description.Partition} of ring '{applier.Description.Ring}' is full of events that the consumer "
+        + $"'{applier.Events.Slowest?.Name}' has not handled. See why with 'dike consumers list', remove it, or raise Dike:Limits:MaxOutboxBytes.";
+
+    private string WorkIsPending() =>
+        $"The outbox of partition {applier.Description.Partition} of ring '{applier.Description.Ring}' is full, with "
+        + $"{applier.Outbox.Messages.Count + applier.Outbox.Inbox.Count} messages, {applier.Outbox.Effects.Count} effects and "
+        + $"{applier.Outbox.DeadLetters.Count} dead letters. See why with 'dike outbox list', or raise Dike:Limits:MaxOutboxBytes.";
+}

@@ -1,0 +1,69 @@
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Node.Shards.Backup;
+using Dike.Wire;
+
+namespace Dike.Node.Shards;
+
+/// <summary>The node's part of the admission rules. <see cref="CallAdmission"/> has their order.</summary>
+internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSide node, SpaceWatch space, MemoryGuard memory, BackupFences fences)
+    : INodeAdmission
+{
+    private readonly DescribedParts _parts = new(setup.Machines.Find);
+
+    public CallResult? RefuseBeforeRestore(in IncomingCall call) =>
+        setup.RestoreGate.Refuses(call.Call, call.Applier) ? call.RetryLater(RestoreGate.Reason) : null;
+
+    /// <summary>The client retries these answers, because a new cluster reaches its feature level within moments.</summary>
+    public CallResult? RefuseBeforeUpgrade(in IncomingCall call)
+    {
+        if (TransactionValues.AreAskedBy(call.Call) && setup.Features.Refuse(FeatureLevels.Negotiation) is { } pending)
+        {
+            return call.RetryLater($"a transaction cannot return values yet. {pending}");
+        }
+
+        if (call.Call.Extras?.IdempotencyKey is not null && RefuseIdempotencyKeys() is { } held)
+        {
+            return call.RetryLater($"idempotency keys cannot be used yet. {held}");
+        }
+
+        return null;
+    }
+
+    public void Describe(ref IncomingCall call)
+    {
+        if (call.Command is BeginTransaction begin && setup.Features.Active >= FeatureLevels.Revisions
+            && _parts.Describe(begin, call.Call.Machine) is { Length: > 0 } layout)
+        {
+            call.Replace(begin with { Layout = layout });
+        }
+    }
+
+    public CallResult? RefuseWithoutSpace(in IncomingCall call) => space.Of(groups.Find(call.Call.Group)!) switch
+    {
+        null => null,
+        { IsPassing: true } shortage => call.RetryLater(shortage.Reason),
+        var shortage => Answer.Overloaded(call.Ticket, shortage.Reason),
+    };
+
+    public CallResult? RefuseDuringBackup(in IncomingCall call) => call.RetryLater(fences.Refuse(call.Call, call.Command, call.Now.MonotonicMs));
+
+    public CallResult? RefuseWithoutMemory(in IncomingCall call)
+    {
+        if (memory.Of(groups.Find(call.Call.Group)!) is not { Memory: { } pressure } shortage)
+        {
+            return null;
+        }
+
+        // A result takes the place of its effect.
+        bool freesMemory = call.Call.Purpose == CallPurpose.Results || (call.Call.Purpose == CallPurpose.Messages && shortage.IsOfMessages);
+        return !freesMemory && !call.IsRepeatAt(call.LogTime) && Growth.IsLikely(call.Call, call.Command, call.Applier.States, pressure)
+            ? Growth.Refuse(call.Ticket, call.Call, shortage.Reason)
+            : null;
+    }
+
+    // A key that is stamped with a late time expires when the time is corrected, and its command could run twice.
+    private string? RefuseIdempotencyKeys() => node.Core.PossibleLag > setup.GroupOptions.IdempotencyRetention / 10
+        ? "No two clocks have agreed since this node started, so a key could expire early. Start the other nodes, or correct their clocks."
+        : setup.Features.Refuse(FeatureLevels.Idempotency);
+}
