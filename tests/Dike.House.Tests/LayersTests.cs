@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.House.Tests;
 
-/// <summary>A project's top-level folders depend one way: each uses only those listed before it.</summary>
+/// <summary>The top-level folders of a project, and those of Groups, depend one way: each uses only those listed before it.</summary>
 public sealed class LayersTests
 {
     [Theory]
@@ -15,12 +15,15 @@ public sealed class LayersTests
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Options Identity Directory "
         + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
+    [InlineData(
+        "src/Dike.Node/Groups",
+        "Messages Disk Divergence Poison Model Members Log Watches Calls Versions Leader Snapshots Deploys Outbox Timers Events Transactions Core")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {
         SourceFile[] files = [.. Repository.SourcesBelow(project)];
 
-        Assert.Equal(order.Split(' ').Order(), files.Select(FolderOf).Distinct().Order());
-        Verdict.NoViolations(UpwardUses(files, order.Split(' ')));
+        Assert.Equal(order.Split(' ').Order(), files.Select(file => FolderOf(file, project)).Distinct().Order());
+        Verdict.NoViolations(UpwardUses(project, files, order.Split(' ')));
     }
 
     [Fact]
@@ -33,14 +36,14 @@ public sealed class LayersTests
             SourceFile.Parse("src/P/High/Top.cs", "class Top : A { public static int Value; }"),
         ];
 
-        Assert.StartsWith("src/P/Low/B.cs:1:", Assert.Single(UpwardUses(files, ["Low", "High"])), StringComparison.Ordinal);
+        Assert.StartsWith("src/P/Low/B.cs:1:", Assert.Single(UpwardUses("src/P", files, ["Low", "High"])), StringComparison.Ordinal);
     }
 
-    private static string FolderOf(SourceFile file) => file.Path.Split('/')[2];
+    private static string FolderOf(SourceFile file, string root) => file.Path[(root.Length + 1)..].Split('/')[0];
 
-    private static IEnumerable<string> UpwardUses(SourceFile[] files, string[] order)
+    private static IEnumerable<string> UpwardUses(string root, SourceFile[] files, string[] order)
     {
-        var layers = files.ToDictionary(file => file.Unit.SyntaxTree, file => Array.IndexOf(order, FolderOf(file)));
+        var layers = files.ToDictionary(file => file.Unit.SyntaxTree, file => Array.IndexOf(order, FolderOf(file, root)));
         var compilation = CSharpCompilation.Create("Layers", layers.Keys, [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
         ILookup<string, ISymbol> types = compilation.GetSymbolsWithName(_ => true, SymbolFilter.Type).ToLookup(type => type.Name);
         return from file in files
@@ -50,6 +53,6 @@ public sealed class LayersTests
                let layer = layers[type.Locations[0].SourceTree!]
                where layer > layers[name.SyntaxTree]
                where SymbolEqualityComparer.Default.Equals(model.GetSymbolInfo(name).Symbol?.OriginalDefinition, type)
-               select file.At(name, $"{FolderOf(file)} uses {name} of the higher folder {order[layer]}.");
+               select file.At(name, $"{FolderOf(file, root)} uses {name} of the higher folder {order[layer]}.");
     }
 }

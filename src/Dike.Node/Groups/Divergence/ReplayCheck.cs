@@ -106,7 +106,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         foreach (EntryBatch batch in batches.TakeWhile(_ => IsSound()))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            applier.Apply(batch, batch.Last < Slot ? batch.Last : Slot, [], new GroupOutputs());
+            applier.Apply(batch, batch.Last < Slot ? batch.Last : Slot, [], new ApplyOutputs());
         }
 
         long unlimited = long.MaxValue;

@@ -3,7 +3,6 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
-using Dike.Node.Groups.Snapshots;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 
@@ -39,7 +38,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     public GroupTelemetry? Telemetry { get; set; }
 
     /// <summary>Takes snapshots at the ends of batches; set once, before anything is applied.</summary>
-    public GroupSnapshots? Snapshots { get; set; }
+    public IApplySnapshots? Snapshots { get; set; }
 
     /// <summary>Whether everything that was decided is applied.</summary>
     public bool IsCurrent => _waiting.Count == 0 && StalledReason is null && !_rebuild.IsWaiting;

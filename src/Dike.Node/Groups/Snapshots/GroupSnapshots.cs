@@ -14,6 +14,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// the log starts behind is always there. Owned by the <see cref="GroupCore"/>.
 /// </summary>
 internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotInfo? recovered, GroupId group, MachineType type, GroupOptions options)
+    : IApplySnapshots
 {
     /// <summary>Larger snapshots are not believed in: what is kept of their blocks would have to be made room for at once.</summary>
     private const long MaxBytes = 1L << 40;

@@ -1,0 +1,16 @@
+using Dike.Paxos;
+
+namespace Dike.Node.Groups;
+
+/// <summary>What the <see cref="ApplyLoop"/> needs of a group's snapshots, which are a layer above it.</summary>
+internal interface IApplySnapshots
+{
+    /// <summary>Begins a snapshot that is due at the applied slot.</summary>
+    void Take(GroupOutputs outputs);
+
+    /// <summary>Drops the snapshot that is being written.</summary>
+    void Abandon(GroupOutputs outputs);
+
+    /// <summary>Loads this replica's own snapshot, to rebuild its state.</summary>
+    void ReadOwn(SnapshotInfo snapshot, GroupOutputs outputs);
+}
