@@ -216,9 +216,19 @@ public sealed class OutboxApplyTests
     public void Delivery_ForTheGroupOfAReplacedRing_IsRefused()
     {
         var stale = new Delivery(SystemCommandKind.Messages, Group: 2, 77, "far", [new Letter(1, "from", Step("Take", 1))]);
-        Call call = CallOf(new TransactionStep(0, "key", stale.Encode()));
+        var call = new IncomingCall
+        {
+            Ticket = default,
+            Call = CallOf(new TransactionStep(0, "key", stale.Encode())),
+            Command = stale,
+            Now = default,
+            Applier = _applier,
+            Options = new(),
+            Outputs = new(),
+            Node = null,
+        };
 
-        Assert.Contains("replaced", DeliveryIntake.Unwrap(ref call, _applier, new()), StringComparison.Ordinal);
+        Assert.Contains("replaced", DeliveryIntake.Unwrap(ref call), StringComparison.Ordinal);
     }
 
     [Fact]
