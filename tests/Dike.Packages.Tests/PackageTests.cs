@@ -36,6 +36,23 @@ public sealed class PackageTests(LocalFeed feed)
         }
     }
 
+    [Fact]
+    public async Task Simulator_ShipsInTheTool_AndNoPackageDependsOnIt()
+    {
+        string unpacked = feed.MakeDirectory("unpacked");
+        CancellationToken token = TestContext.Current.CancellationToken;
+        foreach (string package in Directory.GetFiles(feed.Packages, "*.nupkg"))
+        {
+            await ZipFile.ExtractToDirectoryAsync(package, Path.Combine(unpacked, Path.GetFileName(package)), token);
+        }
+
+        string simulator = Assert.Single(Directory.GetFiles(unpacked, "Dike.Simulator.dll", SearchOption.AllDirectories));
+        await feed.DotnetAsync(Path.GetDirectoryName(simulator)!, 0, "Dike.Cli.dll", "simulate", "--seeds", "1", "--from", "1");
+        Assert.All(
+            Directory.GetFiles(unpacked, "*.nuspec", SearchOption.AllDirectories),
+            manifest => Assert.DoesNotContain("Dike.Simulator", File.ReadAllText(manifest), StringComparison.Ordinal));
+    }
+
     /// <summary>This clone may have any remote or none, so the settings that all packages share are packed in another, around one file.</summary>
     [Fact]
     public async Task Pack_InACloneWithARemote_PackageAndSymbolsLeadToTheCommit()

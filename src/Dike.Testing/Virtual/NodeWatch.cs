@@ -3,7 +3,6 @@ using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Testing.Checkers;
-using Dike.Testing.Simulation;
 
 namespace Dike.Testing.Virtual;
 

@@ -1,5 +1,4 @@
 using Dike.Storage.Files;
-using Dike.Testing.Simulation;
 
 namespace Dike.Testing.Virtual;
 
@@ -9,6 +8,8 @@ namespace Dike.Testing.Virtual;
 /// </summary>
 internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
 {
+    private const int NoSpaceLeft = 28;
+
     private readonly SortedDictionary<string, FileContent> _files = new(StringComparer.Ordinal);
     private readonly List<NameChange> _unsynced = [];
 
@@ -107,7 +108,7 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     {
         if (Free == 0 && offset + blocks.Length > content.Length)
         {
-            throw SimulatedDisk.Full();
+            throw new IOException("No space left on the simulated disk.", NoSpaceLeft);
         }
 
         if (DiesAt?.Invoke(path) == true)

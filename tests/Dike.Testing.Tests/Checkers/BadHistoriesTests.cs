@@ -1,6 +1,5 @@
 using System.Reflection;
 using Dike.Testing.Checkers;
-using Dike.Testing.Simulation;
 using Dike.Testing.Tests.Simulation;
 
 namespace Dike.Testing.Tests.Checkers;
@@ -31,7 +30,7 @@ public sealed class BadHistoriesTests
     };
 
     public static TheoryData<string> Checkers =>
-        [.. typeof(WitnessChecker).Assembly.GetTypes().Where(IsChecker).Union(Counts.Keys).Select(type => type.Name)];
+        [.. Counts.Keys.SelectMany(type => type.Assembly.GetTypes()).Where(IsChecker).Union(Counts.Keys).Select(type => type.Name)];
 
     [Theory]
     [MemberData(nameof(Checkers))]

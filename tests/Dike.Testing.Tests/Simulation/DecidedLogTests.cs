@@ -1,5 +1,6 @@
 using Dike.Node.Replicated;
 using Dike.Paxos;
+using Dike.Testing.Checkers;
 using Dike.Testing.Simulation;
 
 namespace Dike.Testing.Tests.Simulation;
@@ -25,13 +26,13 @@ public sealed class DecidedLogTests
         var batch = new EntryBatch(Slot.First, 1, EntryKind.Commands, new byte[] { 1, 2 });
         EntryBatch released = batch with { Payload = default, Released = batch.Print };
 
-        Assert.Equal(DecidedLog.HashOf(batch), DecidedLog.HashOf(released));
-        Assert.NotEqual(DecidedLog.HashOf(batch with { Payload = new byte[] { 1, 3 } }), DecidedLog.HashOf(released));
+        Assert.Equal(ReplicaWatch.HashOf(batch), ReplicaWatch.HashOf(released));
+        Assert.NotEqual(ReplicaWatch.HashOf(batch with { Payload = new byte[] { 1, 3 } }), ReplicaWatch.HashOf(released));
     }
 
     private static void Decide(DecidedLog log, int group, long slot, long logTime, LogEntry entry)
     {
         var batch = new EntryBatch(new Slot(slot), 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, logTime, 0, 30, 0), [entry]));
-        Assert.Null(log.Take(group, batch, DecidedLog.HashOf(batch), now: slot));
+        Assert.Null(log.Take(group, batch, ReplicaWatch.HashOf(batch), now: slot));
     }
 }

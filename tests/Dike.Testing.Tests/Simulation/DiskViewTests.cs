@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Paxos;
-using Dike.Testing.Simulation;
+using Dike.Testing.Checkers;
 
 namespace Dike.Testing.Tests.Simulation;
 

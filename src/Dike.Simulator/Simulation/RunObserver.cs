@@ -212,8 +212,10 @@ internal sealed class RunObserver
             {
                 Fail = Fail,
                 NowUs = () => _world.Time.Now,
-                Trace = _world.Trace,
-                Log = _log,
+                OnPlaceChanged = (role, configuration) => _world.Trace.Note(
+                    replica.Node, TraceEvent.Became, RunTrace.Pack(replica.Group, (long)role), RunTrace.Pack(configuration.Value, replica.Id.Value)),
+                OnSteppedDown = () => _world.Trace.Note(replica.Node, TraceEvent.Followed, replica.Group),
+                OnDecided = (batch, hash) => RecordDecision(replica, batch, hash),
             };
             if (DiskOf(group, node).TakeLoss())
             {
@@ -224,6 +226,15 @@ internal sealed class RunObserver
         }
 
         return seen;
+    }
+
+    private void RecordDecision(ObservedReplica replica, EntryBatch batch, ulong hash)
+    {
+        _world.Trace.Note(replica.Node, TraceEvent.Decided, RunTrace.Pack(replica.Group, batch.First.Value), (long)hash, batch);
+        if (_log.Take(replica.Group, batch, hash, _world.Time.Now) is { } difference)
+        {
+            Fail($"{replica}: {difference}.");
+        }
     }
 
     private void Look(SimulatedNode node, int group, GroupCore core)

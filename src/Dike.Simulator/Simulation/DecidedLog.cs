@@ -21,9 +21,6 @@ internal sealed class DecidedLog(Action onRaised)
     /// <summary>The decided commands of all groups, in the order in which they became known.</summary>
     public IReadOnlyList<WitnessEntry> Commands => _commands;
 
-    /// <remarks>A restarted replica may release a payload in the turn that first shows it as decided. Its checksum stays.</remarks>
-    public static ulong HashOf(EntryBatch batch) => batch.Print.Checksum ^ (((ulong)batch.Kind << 32) | (uint)batch.Count);
-
     /// <summary>A replica has learned that a batch is decided.</summary>
     /// <returns>How it differs from what was known, or null.</returns>
     public string? Take(int group, EntryBatch batch, ulong hash, long now)

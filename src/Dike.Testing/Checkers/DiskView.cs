@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Paxos;
-using Dike.Testing.Checkers;
 
-namespace Dike.Testing.Simulation;
+namespace Dike.Testing.Checkers;
 
 /// <summary>What a replica's durable records say, kept by somebody who shares no code with those who read them in production.</summary>
 internal sealed class DiskView

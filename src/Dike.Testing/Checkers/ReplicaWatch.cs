@@ -2,9 +2,8 @@ using System.Globalization;
 using System.IO.Hashing;
 using Dike.Node.Groups;
 using Dike.Paxos;
-using Dike.Testing.Checkers;
 
-namespace Dike.Testing.Simulation;
+namespace Dike.Testing.Checkers;
 
 /// <summary>
 /// One replica under one id, from one start of its node to the next: how far it had decided, applied and led when it was last seen. Compares that with what is seen now and
@@ -38,10 +37,12 @@ internal sealed class ReplicaWatch
 
     public required Func<long> NowUs { get; init; }
 
-    public RunTrace? Trace { get; init; }
+    public Action<ReplicaRole, ConfigurationId>? OnPlaceChanged { get; init; }
 
-    /// <summary>What all replicas have decided.</summary>
-    public DecidedLog? Log { get; init; }
+    public Action? OnSteppedDown { get; init; }
+
+    /// <summary>Gets each decided batch, with its hash.</summary>
+    public Action<EntryBatch, ulong>? OnDecided { get; init; }
 
     public ObservedReplica Replica { get; }
 
@@ -50,6 +51,9 @@ internal sealed class ReplicaWatch
     public Slot Applied { get; private set; }
 
     public Ballot? LeadsIn { get; private set; }
+
+    /// <remarks>A restarted replica may release a payload in the turn that first shows it as decided. Its checksum stays.</remarks>
+    public static ulong HashOf(EntryBatch batch) => batch.Print.Checksum ^ (((ulong)batch.Kind << 32) | (uint)batch.Count);
 
     /// <summary>A snapshot is durable. A fetched one is so before it is installed: what it holds is the replica's state only then.</summary>
     public void Keep(Slot slot, IEnumerable<ReadOnlyMemory<byte>> blocks)
@@ -83,8 +87,7 @@ internal sealed class ReplicaWatch
         if (place != _place)
         {
             _place = place;
-            Trace?.Note(
-                Replica.Node, TraceEvent.Became, RunTrace.Pack(Replica.Group, (long)place.Role), RunTrace.Pack(place.Configuration.Value, Replica.Id.Value));
+            OnPlaceChanged?.Invoke(place.Role, place.Configuration);
         }
     }
 
@@ -93,7 +96,7 @@ internal sealed class ReplicaWatch
     {
         if (LeadsIn is not null && core.LeadsIn is null)
         {
-            Trace?.Note(Replica.Node, TraceEvent.Followed, Replica.Group);
+            OnSteppedDown?.Invoke();
         }
 
         LeadsIn = core.LeadsIn;
@@ -177,13 +180,9 @@ internal sealed class ReplicaWatch
 
     private void Tell(ConfigurationId configuration, EntryBatch batch)
     {
-        ulong hash = DecidedLog.HashOf(batch);
+        ulong hash = HashOf(batch);
         _agreement.Decided(Replica, configuration, new ObservedBatch(batch.First, batch.Count, hash, batch.Kind == EntryKind.StopSign));
-        Trace?.Note(Replica.Node, TraceEvent.Decided, RunTrace.Pack(Replica.Group, batch.First.Value), (long)hash, batch);
-        if (Log?.Take(Replica.Group, batch, hash, NowUs()) is { } difference)
-        {
-            Fail($"{Replica}: {difference}.");
-        }
+        OnDecided?.Invoke(batch, hash);
     }
 
     private void TellSnapshots()
