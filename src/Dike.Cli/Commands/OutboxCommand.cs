@@ -50,6 +50,10 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
             new("resume", "Runs effects and consumers again after 'outbox pause' or a restore."),
             "Consumers are no longer held. Pending effects resumed",
             DikeOutboxAdmin.ResumeEffectsAsync),
+        ForRings(
+            new("stop-loops", "Ends the loops of messages that run now. Their next messages become dead letters."),
+            "Loops end as dead letters; see 'dike outbox list'. Their messages under way",
+            DikeOutboxAdmin.StopMessageLoopsAsync),
     };
 
     private Option[] Selectors => [_ring, _peer, _messages, _effects, _dead];

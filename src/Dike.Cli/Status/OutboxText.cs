@@ -35,6 +35,7 @@ internal static class OutboxText
             OutboxEntryKind.Message => $"message {entry.Method} from {own} to {peer}",
             OutboxEntryKind.Received => $"received message {entry.Method} from {peer} to {own}",
             OutboxEntryKind.Effect => $"effect {entry.Method} of {own}, effect id {entry.EffectId}",
+            OutboxEntryKind.Timer => $"timer {entry.Method} of {own}",
             _ => $"result {entry.Method} for {own}, effect id {entry.EffectId}",
         };
         yield return entry.IsDeadLetter

@@ -183,7 +183,7 @@ internal static partial class NodeLog
     [LoggerMessage(2500, LogLevel.Error, "Node {Node}: the reply delegate of command {Command} on {Machine} failed; the command was applied")]
     public static partial void ReplyFailed(ILogger logger, string node, CommandId command, string machine, Exception error);
 
-    [LoggerMessage(2501, LogLevel.Warning, "Node {Node}: {Machine}.{Command} on key '{Key}', which a timer has run at slot {Slot} of group {Group}, has changed nothing and does not run again. {Reason}")]
+    [LoggerMessage(2501, LogLevel.Warning, "Node {Node}: {Machine}.{Command} on key '{Key}', which a timer has run at slot {Slot} of group {Group}, has changed nothing. {Reason}")]
     public static partial void TimerFailed(ILogger logger, string node, string machine, string command, string key, Slot slot, int group, string reason);
 
     [LoggerMessage(2502, LogLevel.Warning, "Node {Node}, group {Group}: {Reason}. Commands and queries on those keys wait. See that a majority of that group's members runs.")]

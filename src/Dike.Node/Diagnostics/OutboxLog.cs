@@ -17,4 +17,7 @@ internal static partial class OutboxLog
 
     [LoggerMessage(2513, LogLevel.Warning, "Node {Node}: {Warning}")]
     public static partial void ConsumerIsStuck(ILogger logger, string node, string warning);
+
+    [LoggerMessage(2514, LogLevel.Warning, "Node {Node}: {Warning}")]
+    public static partial void NeedsOperator(ILogger logger, string node, string warning);
 }

@@ -15,6 +15,9 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     /// <summary>As format 2, but stored results may name the layout of an earlier build, and partitions may have outboxes and events.</summary>
     public const byte FormatWithLayouts = 3;
 
+    /// <summary>As format 3, but items may need <see cref="Wire.FeatureLevels.Background"/>.</summary>
+    public const byte FormatWithSchedules = 4;
+
     private const int FirstReadBytes = 4096;
 
     /// <summary>The version of the format follows it.</summary>
@@ -82,10 +85,10 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     {
         await TakeAsync(_field.AsMemory(0, Magic.Length + 1)).ConfigureAwait(false);
         Format = _field[Magic.Length];
-        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithLayouts)
+        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithSchedules)
         {
             throw new InvalidDataException(_field.AsSpan().StartsWith(Magic)
-                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithLayouts}. Use the release that wrote it."
+                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithSchedules}. Use the release that wrote it."
                 : "This is not a Dike backup. If it is compressed or encrypted, unpack it first.");
         }
     }

@@ -140,7 +140,11 @@ public sealed partial class CommandContext
         where T : class
     {
         ArgumentNullException.ThrowIfNull(machine);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        if (delay < TimeSpan.Zero)
+        {
+            throw new ArgumentOutOfRangeException(nameof(delay), delay, "The delay is negative. For a time that may have passed, use context.At.");
+        }
+
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, LongestDelay);
         return new Schedule<T>(this, delay);
     }
@@ -202,7 +206,8 @@ public sealed partial class CommandContext
         return completion is not null;
     }
 
-    internal void SetTimer<TArguments>(MachineContract machine, MethodContract method, TArguments arguments, Encode<TArguments> encode, TimeSpan delay)
+    internal void SetTimer<TArguments>(
+        MachineContract machine, MethodContract method, TArguments arguments, Encode<TArguments> encode, TimeSpan delay, Recurrence? every)
     {
         if (_frozen)
         {
@@ -222,12 +227,17 @@ public sealed partial class CommandContext
             throw new InvalidOperationException($"'{method.Name}' cannot be scheduled: the group has as many timers as Dike:Limits:MaxTimers allows. Wait until some have run, or raise the limit on all nodes.");
         }
 
-        var call = new ScheduledCall(method.Name, arguments is ValueTuple ? null : arguments, delay);
-        var request = new TimerRequest(call, method.Tag, EncodedArguments.Of(arguments, encode));
+        var call = new ScheduledCall(method.Name, arguments is ValueTuple ? null : arguments, delay) { Repeats = every?.Text };
+        var request = new TimerRequest(call, method.Tag, EncodedArguments.Of(arguments, encode), every);
         if (machine.Check(method.Tag, request.Arguments) == Fit.No)
         {
             // No leader checks a timer, and arguments that cannot be read halt the replica that finds them.
             throw new ArgumentException($"'{method.Name}' cannot be scheduled: an argument is null whose type does not allow it.", nameof(arguments));
+        }
+
+        if (every is not null)
+        {
+            _neededLevel = Wire.FeatureLevels.Background;
         }
 
         (_timers ??= []).Add(request);

@@ -63,7 +63,7 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
     public void Complete(ReplyTail? tail, ReplyComputation? computation)
     {
         // Here the handler cannot catch it, and the dispatch table still rolls its fields back.
-        if (_context is { LacksOutbox: true, Requests.Count: > 0 } && tail?.Code is null)
+        if (_context is { LacksLevel: true } && tail?.Code is null)
         {
             throw new OutboxNotActiveException();
         }

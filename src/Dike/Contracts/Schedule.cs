@@ -13,13 +13,15 @@ public readonly struct Schedule<T>
 {
     private readonly CommandContext? _context;
     private readonly TimeSpan _delay;
+    private readonly Recurrence? _every;
     private readonly RequestKind _kind;
     private readonly (string? Ring, string Key) _to;
 
-    internal Schedule(CommandContext context, TimeSpan delay)
+    internal Schedule(CommandContext context, TimeSpan delay, Recurrence? every = null)
     {
         _context = context;
         _delay = delay;
+        _every = every;
     }
 
     internal Schedule(CommandContext context, RequestKind kind, (string? Ring, string Key) to) => (_context, _kind, _to) = (context, kind, to);
@@ -44,7 +46,7 @@ public readonly struct Schedule<T>
 
         if (_kind == RequestKind.Timer)
         {
-            _context.SetTimer(machine, method, arguments, encode, _delay);
+            _context.SetTimer(machine, method, arguments, encode, _delay, _every);
         }
         else
         {

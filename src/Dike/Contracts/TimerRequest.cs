@@ -4,4 +4,5 @@ namespace Dike;
 /// <param name="Call">What is to run, and how much later.</param>
 /// <param name="Method">The number of the command on the wire.</param>
 /// <param name="Arguments">The serialized arguments.</param>
-internal readonly record struct TimerRequest(ScheduledCall Call, uint Method, byte[] Arguments);
+/// <param name="Every">Null unless it is a schedule.</param>
+internal readonly record struct TimerRequest(ScheduledCall Call, uint Method, byte[] Arguments, Recurrence? Every);

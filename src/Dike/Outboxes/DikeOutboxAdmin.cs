@@ -73,6 +73,17 @@ public static class DikeOutboxAdmin
     public static Task<OutboxChange> ResumeEffectsAsync(this IDikeAdmin admin, string? ring = null, CancellationToken cancellationToken = default) =>
         Calls(admin, Everything with { Ring = ring }, cancellationToken).OrderAsync(OutboxAction.Resume);
 
+    /// <summary>
+    /// Ends the loops of messages that run now. A message whose command has run before in its chain becomes a dead letter, so nothing is lost.
+    /// </summary>
+    /// <param name="admin">The cluster.</param>
+    /// <param name="ring">The ring whose commands end. Default: all that exist now.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>How many messages of loops were pending, and the partitions that did not confirm the order.</returns>
+    public static Task<OutboxChange> StopMessageLoopsAsync(
+        this IDikeAdmin admin, string? ring = null, CancellationToken cancellationToken = default) =>
+        Calls(admin, Everything with { Ring = ring }, cancellationToken).OrderAsync(OutboxAction.StopLoops);
+
     private static OutboxEntryId Parse(string id)
     {
         ArgumentNullException.ThrowIfNull(id);

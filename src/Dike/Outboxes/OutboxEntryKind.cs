@@ -14,4 +14,7 @@ public enum OutboxEntryKind
 
     /// <summary>The result of an effect, likewise.</summary>
     Result = 3,
+
+    /// <summary>A timer, or a run of a schedule, whose command threw.</summary>
+    Timer = 4,
 }

@@ -7,6 +7,9 @@ internal enum OutboxAction : byte
     Discard = 2,
     Pause = 3,
     Resume = 4,
+
+    /// <summary>Needs <see cref="FeatureLevels.Background"/>.</summary>
+    StopLoops = 5,
 }
 
 /// <summary>The lists of an outbox that an order applies to.</summary>

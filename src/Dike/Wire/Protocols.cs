@@ -32,6 +32,9 @@ internal static class Protocols
     /// <summary>A <see cref="Call"/> may end with its caller's schema, and the node then converts it.</summary>
     public const ushort CallerSchema = 5;
 
+    /// <summary>Backups and listings may have what <see cref="FeatureLevels.Background"/> adds.</summary>
+    public const ushort Background = 5;
+
     public const ushort Newest = CallerSchema;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -34,4 +34,7 @@ internal enum SystemCommandKind : byte
     Abandon = 23,
     Restart = 24,
     ForgetAll = 25,
+
+    // These need FeatureLevels.Background.
+    PlanSchedule = 26,
 }

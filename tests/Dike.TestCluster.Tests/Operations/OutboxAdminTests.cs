@@ -84,7 +84,8 @@ public sealed class OutboxAdminTests
         await using DikeTestCluster cluster = await _supplier.StartStuckAsync(node => node.Limits.MaxOutboxBytes = 4096);
         await cluster.Client.Admin.PauseEffectsAsync();
         await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => Record.ExceptionAsync(() => cluster.Client.Depot("a").OrderAsync(1)).AsTask()));
-        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Depot("a").AddAsync(1));
+        await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Depot("a").OrderAsync(1));
+        await cluster.Client.Depot("a").AddAsync(1);
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(65));
 
         IReadOnlyList<NodeStatus> nodes = await cluster.Client.Admin.GetStatusAsync();
@@ -94,6 +95,6 @@ public sealed class OutboxAdminTests
         Assert.Empty(nodes.SelectMany(node => node.Findings));
         Assert.Equal(1, nodes.SelectMany(node => node.Outboxes).Sum(ring => ring.Messages));
         await cluster.Client.Admin.DiscardAllOutboxEntriesAsync(new(OutboxParts.Effects));
-        await cluster.Client.Depot("a").AddAsync(1);
+        await cluster.Client.Depot("a").OrderAsync(1);
     }
 }

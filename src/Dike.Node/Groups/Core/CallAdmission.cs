@@ -32,6 +32,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (_, ref call) => call.Node?.RefuseWithoutSpace(call),
         static (_, ref call) => call.Node?.RefuseDuringBackup(call),
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
+        static (_, ref call) => RefuseBeforeLevel(call),
         static (group, ref call) => group.Outbox.Refuse(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
         static (group, ref call) => group.RefuseOverLimit(call),
@@ -71,6 +72,9 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         Observe(call);
         Transactions.Admitted(pending, call);
     }
+
+    private static CallResult? RefuseBeforeLevel(in IncomingCall call) =>
+        call.Command is { } command && command.Level > call.Options.ClusterLevel() ? Answer.Of(call.Ticket, StoredResult.TooEarly(default)) : null;
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
     private static CallResult? RefuseIdempotencyKey(in IncomingCall call)

@@ -158,6 +158,9 @@ internal sealed class GroupCore
     /// <inheritdoc cref="LeaderJob.IsDue"/>
     public bool HasDueTimer(in Moment now) => _proposer.HasDueWork(now);
 
+    /// <inheritdoc cref="LeaderJob.FindWarning"/>
+    public string?[] FindWarnings(long utcTicks) => Array.ConvertAll(_proposer.Jobs, job => job.FindWarning(utcTicks));
+
     /// <summary>The log time at which the next timer is due, or null.</summary>
     public long? NextTimerDue => _applier.Timers.NextDue;
 

@@ -14,6 +14,9 @@ internal abstract class LeaderJob
     /// <summary>Whether time has made a command due, so that the group needs a turn although nobody calls.</summary>
     public virtual bool IsDue(in Moment now) => false;
 
+    /// <summary>What needs an operator, with the remedy, for status and the log; or null.</summary>
+    public virtual string? FindWarning(long utcTicks) => null;
+
     /// <summary>Notices a change of leader. Called in every turn, before anything is proposed.</summary>
     public virtual void Follow(in Moment now, GroupOutputs outputs)
     {

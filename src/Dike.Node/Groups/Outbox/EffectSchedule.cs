@@ -88,6 +88,16 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
         }
     }
 
+    /// <summary>Ends the attempts of an effect that its key has cancelled.</summary>
+    public void Drop(long sequence, GroupOutputs outputs)
+    {
+        if (_runs.TryGetValue(sequence, out Run? run))
+        {
+            Cancel(run, outputs);
+            Remove(run);
+        }
+    }
+
     public void Stop(GroupOutputs outputs)
     {
         foreach (Run run in _runs.Values)
@@ -148,8 +158,10 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
 
     private void Remove(Run run)
     {
-        _runs.Remove(run.Sequence);
-        _failing -= run.Error is null ? 0 : 1;
+        if (_runs.Remove(run.Sequence) && run.Error is not null)
+        {
+            _failing--;
+        }
     }
 
     private sealed class MethodQueue(EffectPolicy policy)

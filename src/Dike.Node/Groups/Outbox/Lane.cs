@@ -82,7 +82,7 @@ internal sealed class Lane(SystemCommandKind kind, string ownRing, int group, in
                 break;
             }
 
-            letters.Add(new Letter(item.Sequence, item.Key, new TransactionStep(item.Method, item.PeerKey, item.Arguments)));
+            letters.Add(new Letter(item.Sequence, item.Key, new TransactionStep(item.Method, item.PeerKey, item.Arguments), item.Chain));
             signatures.AddRange(known is null ? [signature] : []);
             traces.AddRange(trace is null ? [] : [(item.Sequence, trace.Value)]);
         }

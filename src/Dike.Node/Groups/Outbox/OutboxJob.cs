@@ -27,6 +27,20 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         : term.Effects.Describe(item) is { Attempts: > 0 } or { Error: not null } ? term.Effects.Describe(item)
         : (0, term.Results.ErrorOf(item.Method));
 
+    public override string? FindWarning(long utcTicks)
+    {
+        OutboxTable table = Applier.Outbox;
+        if (table.LastLoop is not { Chain: { } chain } last || utcTicks - last.Since > MessageChain.SuspectTicks
+            || (chain.Hops < MessageChain.SuspectHops && 2 * table.LoopBytes < options.MaxOutboxBytes))
+        {
+            return null;
+        }
+
+        return $"Messages may be in an endless loop: {Applier.Contract.Find(last.Method)?.Name} has come round again on key "
+            + FormattableString.Invariant($"'{ErrorText.ShortKey(last.Key)}', after {chain.Hops} messages in a row. ")
+            + "To end it, run 'dike outbox stop-loops'.";
+    }
+
     public override void Answered(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
         if (call is DeliveryCall { Delivery.Kind: SystemCommandKind.Results } results)
@@ -63,9 +77,17 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         }
     }
 
-    protected override Term BeginTerm() => new(Applier, options);
+    protected override Term BeginTerm()
+    {
+        Applier.Outbox.Cancelled = [];
+        return new(Applier, options);
+    }
 
-    protected override void EndTerm(Term term, GroupOutputs outputs) => term.Effects.Stop(outputs);
+    protected override void EndTerm(Term term, GroupOutputs outputs)
+    {
+        term.Table.Cancelled = null;
+        term.Effects.Stop(outputs);
+    }
 
     protected override bool Advance(Term term, in Moment now, GroupOutputs outputs)
     {
@@ -100,10 +122,16 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
         public List<GiveUp> GivenUp { get; } = [];
 
-        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count == 0 && _orders == Table.Orders;
+        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count == 0 && _orders == Table.Orders;
 
         public void FollowOrders(GroupOutputs outputs)
         {
+            foreach (long sequence in Table.Cancelled!)
+            {
+                Effects.Drop(sequence, outputs);
+            }
+
+            Table.Cancelled.Clear();
             if (_orders != Table.Orders)
             {
                 Router.Recheck(_orders.Retries != Table.Orders.Retries);

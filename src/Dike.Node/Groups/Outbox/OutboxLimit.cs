@@ -10,14 +10,16 @@ internal sealed class OutboxLimit(Applier applier, GroupOptions options)
 
     public CallResult? Refuse(in IncomingCall call) => call.Call.Purpose switch
     {
-        CallPurpose.Messages or CallPurpose.Results or CallPurpose.OutboxOrder when options.ClusterLevel() < FeatureLevels.Outbox =>
-            Answer.Of(call.Ticket, StoredResult.TooEarly(default)),
         CallPurpose.Messages when _throttle.IsFullOfOwnWork || !_throttle.Admits(call.Now.MonotonicMs) =>
             Growth.Refuse(call.Ticket, call.Call, OutboxIsFull()),
-        CallPurpose.Application or CallPurpose.Transaction or CallPurpose.GroupWork when _throttle.IsFull && !call.IsRepeatAt(call.LogTime) =>
+        CallPurpose.Application or CallPurpose.Transaction or CallPurpose.GroupWork
+            when _throttle.IsFullWithoutLoops && MayAdd(call.Call) && !call.IsRepeatAt(call.LogTime) =>
             Growth.Refuse(call.Ticket, call.Call, OutboxIsFull()),
         _ => null,
     };
+
+    /// <summary>No handler may run before the log, so a command passes until it is seen to leave work. It may be the one that cancels some.</summary>
+    private bool MayAdd(Call call) => call.Purpose != CallPurpose.Application || applier.Producers.Contains(call.Method);
 
     private string OutboxIsFull() => applier.Events.PinnedBytes > applier.Outbox.Bytes ? ConsumerIsBehind() : WorkIsPending();
 

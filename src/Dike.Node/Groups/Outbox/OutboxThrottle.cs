@@ -8,13 +8,17 @@ internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int 
     private const int ShortestPauseMs = 50;
 
     private long _nextMs;
+    private (long Run, long Left) _atLastPause;
 
     public bool IsFull => Bytes >= options.MaxOutboxBytes;
 
     /// <summary>Whether it would be full without its messages. The rest drains without other groups, so refusing those cannot deadlock.</summary>
     public bool IsFullOfOwnWork => Bytes - applier.Outbox.Messages.Bytes >= options.MaxOutboxBytes;
 
-    private long Bytes => applier.Outbox.Bytes + applier.Events.PinnedBytes;
+    /// <summary>Whether it would be full without loops. The pauses bound those, and a client may be about to end them.</summary>
+    public bool IsFullWithoutLoops => Bytes - applier.Outbox.LoopBytes >= options.MaxOutboxBytes;
+
+    private long Bytes => applier.Outbox.BacklogBytes + applier.Events.PinnedBytes;
 
     /// <summary>Whether one more batch may pass. The pause grows with the fourth power of the fill.</summary>
     public bool Admits(long nowMs)
@@ -22,10 +26,18 @@ internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int 
         if (!IsFull || nowMs < _nextMs)
         {
             _nextMs = IsFull ? _nextMs : 0;
-            return !IsFull;
+            return !IsFull || AreLoopsEnding();
         }
 
+        _atLastPause = applier.Outbox.LoopTraffic;
         _nextMs = nowMs + (long)Math.Min(longestPauseMs, ShortestPauseMs * Math.Pow((double)Bytes / options.MaxOutboxBytes, 4));
         return true;
+    }
+
+    /// <summary>A loop that has stopped growing needs no pauses, which would make its backlog take hours.</summary>
+    private bool AreLoopsEnding()
+    {
+        (long run, long left) = applier.Outbox.LoopTraffic;
+        return run > _atLastPause.Run && left - _atLastPause.Left <= run - _atLastPause.Run && !IsFullWithoutLoops;
     }
 }

@@ -13,6 +13,7 @@ internal sealed class TimerJob(Replica replica, Applier applier, Proposer propos
 
     private readonly OutboxThrottle _throttle = new(applier, options);
     private Slot _proposedThrough;
+    private (PendingTimer? Schedule, long At) _unplanned;
 
     public override bool IsDue(in Moment now) => replica.IsLeader && applier.Timers.NextDue <= proposer.LogTimeAt(now) && !applier.IsClosed
         && !options.IsDeleting(applier.Description.Group.Value);
@@ -25,11 +26,28 @@ internal sealed class TimerJob(Replica replica, Applier applier, Proposer propos
         }
 
         // The timers of a locked key stay, because the transaction may forget the key.
-        IEnumerable<TimerId> due = applier.Timers.DueAt(proposer.LogTimeAt(now))
-            .Where(id => !applier.Transactions.IsLocked(applier.Timers.Find(id)!.Key));
-        foreach (TimerId timer in due.Take(MostAtOnce))
+        IEnumerable<PendingTimer> due = applier.Timers.DueAt(proposer.LogTimeAt(now)).Select(id => applier.Timers.Find(id)!)
+            .Where(timer => !applier.Transactions.IsLocked(timer.Key));
+        foreach (PendingTimer timer in due.Take(MostAtOnce))
         {
-            _proposedThrough = proposer.AddDue(LogEntry.FireTimer(timer, proposer.Self), now, outputs);
+            LogEntry entry = timer.PlansAfter == 0 ? LogEntry.FireTimer(timer.Id, proposer.Self) : Plan(timer, proposer.LogTimeAt(now));
+            _proposedThrough = proposer.AddDue(entry, now, outputs);
         }
+    }
+
+    public override string? FindWarning(long utcTicks) => _unplanned is ({ } timer, long at) && utcTicks - at < 2 * PlanSchedule.RetryTicks
+        ? $"The schedule {applier.Contract.Find(timer.Method)?.Name} of key '{ErrorText.ShortKey(timer.Key)}' waits, because this host lacks "
+            + $"the time zone '{timer.Every!.Zone}'. Install tzdata, or set the schedule again with the right name."
+        : null;
+
+    private LogEntry Plan(PendingTimer schedule, long logTime)
+    {
+        long? next = schedule.Every!.FindNext(schedule.PlansAfter);
+        if (next is null)
+        {
+            _unplanned = (schedule, logTime);
+        }
+
+        return LogEntry.OfLeader(new PlanSchedule(schedule.Id, next ?? 0), proposer.Self);
     }
 }

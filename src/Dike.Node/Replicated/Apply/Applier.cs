@@ -112,6 +112,9 @@ internal sealed class Applier
     /// <summary>Only the holder counts a command, so neither other replicas nor a restart count it again.</summary>
     public RingActivity? Activity { get; set; }
 
+    /// <summary>The commands that this replica has seen add to the outbox or set a timer. Not replicated.</summary>
+    public HashSet<uint> Producers { get; } = [];
+
     public StateChecks Checks { get; } = new();
 
     public StateEvidence Evidence => field ??= new(this);
@@ -172,6 +175,10 @@ internal sealed class Applier
 
         Invariant.Require(Applied == through || Version.StalledReason is not null, $"applied {Applied}, last of {batch}");
     }
+
+    /// <summary>Runs a timer or a message in the slot of the entry that names it.</summary>
+    public StoredResult Execute(HeldCommand held, Holder holder, in SystemContext context) =>
+        Execute(held.ToCommand(_description.Group, context.At.Slot, holder), held, context.At, context.Applied, context.Outputs);
 
     /// <summary>Runs a query on the applied state.</summary>
     public StoredResult Query(Call call, long utcTicks = 0)
@@ -330,10 +337,10 @@ internal sealed class Applier
                 Skipped.Parts.Decided(new Slot(entry.SkippedSlot), LogTime);
                 break;
             case LogEntryKind.FireTimer:
-                ApplyTimer(entry, at, applied, outputs);
+                TimerRules.Fire(entry, new SystemContext(this, at, null, applied, outputs));
                 break;
             case LogEntryKind.Receive:
-                ApplyReceived(entry, at, applied, outputs);
+                InboxRules.Receive(entry, new SystemContext(this, at, null, applied, outputs));
                 break;
             case LogEntryKind.Leader:
                 ApplyOwn(entry, at, applied, outputs);
@@ -444,43 +451,6 @@ internal sealed class Applier
         }
     }
 
-    /// <summary>Runs the command of a timer, unless it has run before, or its key was forgotten or is locked. Its result is kept nowhere, because nobody can ask for it.</summary>
-    private void ApplyTimer(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        Slot slot = at.Slot;
-        if ((Timers.Find(entry.Timer) is { } due && Transactions.IsLocked(due.Key)) || Timers.Take(entry.Timer, LogTime) is not { } timer)
-        {
-            Chain.Advance(slot, entry.Kind, 0);
-            return;
-        }
-
-        StoredResult result = Execute(timer.ToCommand(_description.Group, slot, entry.Holder), timer, at, applied, outputs);
-        if (result.AwaitsLevel)
-        {
-            Timers.Add(timer with { Id = new TimerId(LogTime + TimeSpan.TicksPerSecond, slot, 0) });
-        }
-        else if (!result.KeepsChanges && Holds(entry.Holder))
-        {
-            string command = _type.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
-            outputs.FailedTimers.Add(new FailedTimer(command, timer.Key, slot, $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}"));
-        }
-    }
-
-    /// <summary>Runs a message or the result of an effect. One that is refused becomes a dead letter, because no caller learns of it.</summary>
-    private void ApplyReceived(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        if (IsClosed || Transactions.IsLocked(entry.Key) || Outbox.Take(entry.Key) is not { IsOrphan: false } item)
-        {
-            Chain.Advance(at.Slot, entry.Kind, 0);
-        }
-        else if (Execute(item.ToCommand(_description.Group, at.Slot, entry.Holder), item, at, applied, outputs) is { KeepsChanges: false } result)
-        {
-            string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
-            Outbox.AddDeadLetter(item, reason);
-            outputs.FailedWork.AddRange(Holds(entry.Holder) ? [new($"{Contract.Name}.{Contract.Find(item.Method)?.Name}", item.Key, reason)] : []);
-        }
-    }
-
     /// <summary>Applies a leader's entry. A command that leaves the lock queue runs in that entry's slot.</summary>
     private void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
@@ -555,6 +525,11 @@ internal sealed class Applier
         Chain.Advance(at.Slot, Admission.Execute, result, outcome.Output);
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
         outcome.Output.Commit(_tables, applied);
+        if (outcome.Output.AddsWork(hasConsumers: Events.Slowest is not null))
+        {
+            Producers.Add(entry.Method);
+        }
+
         return result;
     }
 

@@ -72,6 +72,20 @@ internal sealed record CommandOutput(
         Drafts = [.. Drafts.Select(draft => next.Forgotten.Contains(draft.Item.Key) ? draft.Forgotten() : draft), .. next.Drafts],
     };
 
+    /// <summary>Whether it can fill the outbox, now or by a timer.</summary>
+    public bool AddsWork(bool hasConsumers)
+    {
+        foreach (OutboxDraft draft in Drafts)
+        {
+            if (draft.Item.Kind is WorkKind.Message or WorkKind.Effect || (hasConsumers && draft.Item.Kind == WorkKind.Event))
+            {
+                return true;
+            }
+        }
+
+        return !Timers.IsEmpty;
+    }
+
     public bool IsSameAs(CommandOutput other) =>
         Forgotten.SequenceEqual(other.Forgotten) && Payloads.Encode(WriteAll).Span.SequenceEqual(Payloads.Encode(other.WriteAll).Span);
 
@@ -89,6 +103,11 @@ internal sealed record CommandOutput(
             if (draft.Item.Kind == WorkKind.Cancellation)
             {
                 table.Timers.Cancel(draft.Item);
+                FailedTimerRules.Cancel(draft.Item, table.Outbox);
+            }
+            else if (draft.Item.Kind == WorkKind.EffectCancellation)
+            {
+                OutboxRules.CancelEffects(draft.Item, table.Outbox, table.Type.Contract.Scope);
             }
             else if (draft.Item.Kind == WorkKind.Event)
             {
@@ -105,7 +124,14 @@ internal sealed record CommandOutput(
 
         foreach (PendingTimer timer in Timers)
         {
-            table.Timers.Add(timer);
+            if (timer.Every is null)
+            {
+                table.Timers.Add(timer);
+            }
+            else
+            {
+                table.Timers.Set(timer);
+            }
         }
 
         foreach ((CommandId commandId, StoredResult answer) in Answers)

@@ -240,7 +240,7 @@ internal sealed class CommandRunner
         Group = _description.Group.Value,
         Contract = _type.Contract,
         Sender = (_held as OutboxItem)?.Sender,
-        LacksOutbox = Level() < FeatureLevels.Outbox,
+        Level = Level(),
     };
 
     private CommandOutcome RunOnNew(in LogEntry entry)

@@ -6,7 +6,7 @@ internal enum BackupItemKind : byte
     /// <summary>Key, exported state.</summary>
     State = 1,
 
-    /// <summary>Key, due time, method, arguments.</summary>
+    /// <summary>Key, due time, method, arguments. A schedule has its due time inverted, and its times before the arguments.</summary>
     Timer = 2,
 
     /// <summary>An empty key, then an idempotency record.</summary>

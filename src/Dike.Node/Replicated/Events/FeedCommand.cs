@@ -8,6 +8,8 @@ internal abstract record FeedCommand(SystemCommandKind Kind) : SystemCommand(Kin
 {
     public override bool IsCallable => this is ConsumerOrderMessage;
 
+    public override int Level => FeatureLevels.Outbox;
+
     public static FeedCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
     {
         SystemCommandKind.ConfigureFeed => new ConfigureFeed(Retention.Read(ref reader), reader.Strings()),

@@ -11,7 +11,7 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal abstract record SystemCommand(SystemCommandKind Kind)
 {
-    private static readonly Decoder[] Families = [TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead];
+    private static readonly Decoder[] Families = [TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead];
 
     /// <summary>Reads a command from its first byte on. Returns null if the kind is another family's.</summary>
     private delegate SystemCommand? Decoder(ref WireReader reader);
@@ -21,6 +21,9 @@ internal abstract record SystemCommand(SystemCommandKind Kind)
 
     /// <summary>Whether it may arrive as a call. Otherwise only the group's leader logs it.</summary>
     public virtual bool IsCallable => false;
+
+    /// <summary>The feature level below which a leader refuses the call.</summary>
+    public virtual int Level => 0;
 
     /// <summary>The buffer that <see cref="Encode"/> starts with.</summary>
     protected virtual int UsualBytes => 160;

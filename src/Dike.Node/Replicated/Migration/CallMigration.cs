@@ -50,7 +50,7 @@ internal sealed class CallMigration
         CommandOutput[] prepared = [.. table.Transactions.Prepared.Select(one => one.Effects?.Output ?? CommandOutput.None)];
         IEnumerable<(uint Method, bool IsEffect)> calls = table.Outbox.ToArray()
             .Concat(prepared.SelectMany(output => output.Drafts, (_, draft) => draft.Item))
-            .Where(item => item.Kind != WorkKind.Message)
+            .Where(item => item.Kind != WorkKind.Message && !item.IsTimer)
             .Select(item => (item.Method, item.Kind is WorkKind.Effect or WorkKind.Event))
             .Concat(table.Timers.Methods.Concat(prepared.SelectMany(output => output.Timers, (_, timer) => timer.Method))
                 .Concat(table.Transactions.Waiters.Select(waiter => waiter.Method)).Select(method => (method, false)));
@@ -138,8 +138,22 @@ internal sealed class CallMigration
     /// <summary>Whether this build says that the pending calls of a stored method may go.</summary>
     private bool Drops(uint method) => _stored.Find(method) is { } known && _schema.Drops(known.Name);
 
-    private bool Drops(OutboxItem item, OutboxHead head) =>
-        Drops(item.Method) && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name);
+    private bool Drops(OutboxItem item, OutboxHead head) => (item.IsTimer && !CanConvert(item))
+        || (Drops(item.Method) && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name));
+
+    /// <summary>A timer that has failed holds up no deploy.</summary>
+    private bool CanConvert(OutboxItem timer)
+    {
+        try
+        {
+            Convert(timer);
+            return true;
+        }
+        catch (MigrationException)
+        {
+            return false;
+        }
+    }
 
     private void MarkResults(RecordTable table, PreparedTransaction[] prepared)
     {
@@ -198,8 +212,8 @@ internal sealed class CallMigration
             Drafts = [.. output.Drafts.SelectMany(ConvertOrDrop)],
         });
 
-    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) =>
-        Drops(draft.Item.Method) && (draft.Signature?.Machine ?? _contract.Name) == _contract.Name ? []
+    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind == WorkKind.EffectCancellation ? [draft]
+        : Drops(draft.Item.Method) && (draft.Signature?.Machine ?? _contract.Name) == _contract.Name ? []
         : draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]
         : Events.Convert(draft.Item.Method, draft.Item.Key, draft.Item.Arguments) is not { } data ? []
         : [draft with { Item = draft.Item with { Arguments = data } }];

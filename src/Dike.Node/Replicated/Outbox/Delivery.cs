@@ -8,7 +8,8 @@ namespace Dike.Node.Replicated;
 /// <param name="Sequence">That of the message in its outbox, or of the effect.</param>
 /// <param name="Sender">The key that sent the message, or the id of the effect.</param>
 /// <param name="Step">The command that it runs.</param>
-internal readonly record struct Letter(long Sequence, string Sender, TransactionStep Step);
+/// <param name="Chain">Null unless another message has caused it. With one, the sequence is written inverted.</param>
+internal readonly record struct Letter(long Sequence, string Sender, TransactionStep Step, MessageChain? Chain = null);
 
 /// <summary>
 /// The oldest messages that one outbox has for one group, or results of a group's own effects. Because no earlier message is left out, one mark
@@ -47,11 +48,12 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
         writer.String(Ring);
         writer.List(Letters, letter =>
         {
-            writer.Int64(letter.Sequence);
+            writer.Int64(letter.Chain is null ? letter.Sequence : ~letter.Sequence);
             writer.String(letter.Sender);
             writer.UInt32(letter.Step.Method);
             writer.String(letter.Step.Key);
             writer.Bytes(letter.Step.Arguments.Span);
+            letter.Chain?.Write(writer);
         });
         writer.List(Signatures, signature => signature.Write(writer));
         writer.List(Traces, traced =>
@@ -65,6 +67,11 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
     {
         (long sequence, string sender) = (reader.Int64(), reader.String(KeyRing.MaxKeyBytes));
         var step = new TransactionStep(reader.UInt32(), reader.String(KeyRing.MaxKeyBytes), reader.Bytes(int.MaxValue));
-        return step.Method != TransactionPart.Tag ? new(sequence, sender, step) : throw new InvalidFrameException("a message has no command");
+        if (step.Method == TransactionPart.Tag)
+        {
+            throw new InvalidFrameException("a message has no command");
+        }
+
+        return sequence >= 0 ? new(sequence, sender, step) : new(~sequence, sender, step, MessageChain.Read(ref reader));
     }
 }

@@ -16,6 +16,12 @@ internal sealed class ItemList
 
     public long Bytes { get; private set; }
 
+    /// <summary>The part of <see cref="Bytes"/> that loops of messages have caused.</summary>
+    public long LoopBytes { get; private set; }
+
+    /// <summary>The part of <see cref="Bytes"/> that failed timers take.</summary>
+    public long TimerBytes { get; private set; }
+
     public OutboxItem? Oldest => Count == 0 ? null : _items[_first];
 
     /// <summary>Valid until the list changes.</summary>
@@ -43,14 +49,15 @@ internal sealed class ItemList
         Invariant.Require(!MayHaveAfter(item.Sequence - 1), $"item {item.Sequence} is out of order");
         _sequences.Add(item.Sequence);
         _items.Add(item);
-        (Count, Bytes) = (Count + 1, Bytes + item.Bytes);
+        Tally(item, 1);
     }
 
     /// <summary>Replaces the item that has the same sequence.</summary>
     public void Replace(OutboxItem item)
     {
         int index = _sequences.BinarySearch(item.Sequence);
-        Bytes += item.Bytes - _items[index]!.Bytes;
+        Tally(_items[index]!, -1);
+        Tally(item, 1);
         _items[index] = item;
     }
 
@@ -61,8 +68,9 @@ internal sealed class ItemList
             return null;
         }
 
-        (_items[index], Count, Bytes) = (null, Count - 1, Bytes - item.Bytes);
-        Invariant.Require(Count > 0 || Bytes == 0, $"an empty list has {Bytes} bytes");
+        _items[index] = null;
+        Tally(item, -1);
+        Invariant.Require(Count > 0 || (Bytes | LoopBytes | TimerBytes) == 0, $"an empty list has {Bytes} bytes");
         if (2 * Count < _items.Count)
         {
             CloseGaps();
@@ -74,6 +82,15 @@ internal sealed class ItemList
         }
 
         return item;
+    }
+
+    private void Tally(OutboxItem item, int sign)
+    {
+        long bytes = sign * item.Bytes;
+        Count += sign;
+        Bytes += bytes;
+        LoopBytes += item.Chain is { HasLooped: true } ? bytes : 0;
+        TimerBytes += item.IsTimer ? bytes : 0;
     }
 
     private void CloseGaps()

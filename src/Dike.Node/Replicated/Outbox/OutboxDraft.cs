@@ -10,10 +10,11 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
 {
     public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten)
     {
-        Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine, request.Method) : null;
+        Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine!, request.Method) : null;
         WorkKind kind = signature is not null ? WorkKind.Message
             : request.Kind == RequestKind.Effect ? WorkKind.Effect
             : request.Kind == RequestKind.Event ? WorkKind.Event
+            : request.Kind == RequestKind.EffectCancellation ? WorkKind.EffectCancellation
             : WorkKind.Cancellation;
         var item = new OutboxItem(kind, context.Key, request.Method.Tag, request.Arguments)
         {
@@ -24,7 +25,7 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             IsOrphan = isForgotten && kind == WorkKind.Effect,
             Origin = context.CommandId,
         };
-        return new OutboxDraft(item, signature, request.Machine.Name == context.Kind);
+        return new OutboxDraft(item, signature, request.Machine?.Name == context.Kind);
     }
 
     public static OutboxDraft Read(ref WireReader reader) => new(OutboxItem.Read(ref reader), reader.Bool() ? Signature.Read(ref reader) : null);

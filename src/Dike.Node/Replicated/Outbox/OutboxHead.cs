@@ -13,6 +13,9 @@ internal sealed class OutboxHead
     /// <summary>Whether no effect and no consumer may run.</summary>
     public bool IsPaused { get; set; }
 
+    /// <summary>Chains that started up to this log time end when a command comes round again. 0 without such an order.</summary>
+    public long LoopsStoppedAt { get; set; }
+
     /// <summary>For each outbox that has sent here, the last sequence that arrived. They never expire, so no repeat is ever too late.</summary>
     public SortedDictionary<ulong, long> Marks { get; } = [];
 
@@ -20,7 +23,7 @@ internal sealed class OutboxHead
     public SortedDictionary<ulong, Signature> Signatures { get; } = [];
 
     /// <summary>If not, snapshots and backups have nothing of it.</summary>
-    public bool IsUsed => LastSequence > 0 || IsPaused;
+    public bool IsUsed => LastSequence > 0 || IsPaused || LoopsStoppedAt > 0;
 
     public static OutboxHead Read(ref WireReader reader)
     {
@@ -35,6 +38,7 @@ internal sealed class OutboxHead
             head.Signatures[signature.Id] = signature;
         }
 
+        head.LoopsStoppedAt = reader.Remaining > 0 ? reader.Int64() : 0;
         return head;
     }
 
@@ -52,5 +56,9 @@ internal sealed class OutboxHead
         }
 
         writer.List<Signature>(isWhole ? [.. Signatures.Values] : [], signature => signature.Write(writer));
+        if (LoopsStoppedAt > 0)
+        {
+            writer.Int64(LoopsStoppedAt);
+        }
     }
 }

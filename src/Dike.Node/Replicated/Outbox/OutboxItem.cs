@@ -12,7 +12,7 @@ internal enum WorkKind : byte
 
     Effect = 2,
 
-    /// <summary>A message that has arrived and has not run.</summary>
+    /// <summary>A message that has arrived and has not run. Without a sender, it is a timer that has failed.</summary>
     Received = 3,
 
     /// <summary>The result of an effect, likewise.</summary>
@@ -23,6 +23,9 @@ internal enum WorkKind : byte
 
     /// <summary>Likewise: an event for the <see cref="EventLog"/>.</summary>
     Event = 6,
+
+    /// <summary>Likewise: the effect to cancel, or all of the key if the id is empty.</summary>
+    EffectCancellation = 7,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -34,6 +37,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
 {
     /// <summary>The objects of the table, and those that a leader adds.</summary>
     private const int OverheadBytes = 400;
+
+    /// <summary>In the kind's byte: a <see cref="Chain"/> ends the item.</summary>
+    private const int ChainBit = 0x80;
 
     /// <summary>Its name in the group, and its place in its list. 0 before its command commits.</summary>
     public long Sequence { get; init; }
@@ -58,19 +64,26 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Whether the key was forgotten since it started this effect, so that the result is dropped.</summary>
     public bool IsOrphan { get; init; }
 
+    /// <summary>Null unless a message has caused it. Needs <see cref="FeatureLevels.Background"/>.</summary>
+    public MessageChain? Chain { get; init; }
+
+    /// <summary>Whether it is a timer that threw: a dead letter, or one that is being retried.</summary>
+    public bool IsTimer => Kind == WorkKind.Received && PeerRing.Length == 0;
+
     /// <summary>Why it is a dead letter, or null.</summary>
     public string? Failure { get; init; }
 
     /// <summary>The command whose trace it continues. Not replicated.</summary>
     public CommandId Origin { get; init; }
 
-    /// <summary>About how much memory it takes.</summary>
-    public long Bytes => OverheadBytes + Arguments.Length + (sizeof(char) * (Key.Length + PeerKey.Length + (Failure?.Length ?? 0)));
+    /// <summary>About how much memory it takes. A timer's is equal on all replicas, although they may word its failure differently.</summary>
+    public long Bytes => OverheadBytes + Arguments.Length
+        + (sizeof(char) * (Key.Length + PeerKey.Length + (IsTimer ? OutboxTable.MaxFailureLength : Failure?.Length ?? 0)));
 
-    /// <summary>Whether it is an effect or a result that its key still wants to hear of.</summary>
-    public bool IsAwaited => Kind is WorkKind.Effect or WorkKind.Result && !IsOrphan;
+    /// <summary>Whether it is an effect, a result or a timer: something that its key can cancel or forget.</summary>
+    public bool IsOwned => Kind is WorkKind.Effect or WorkKind.Result || IsTimer;
 
-    public DikeSender? Sender => Kind == WorkKind.Received ? new(PeerRing, PeerKey) : null;
+    public DikeSender? Sender => Kind == WorkKind.Received && !IsTimer ? new(PeerRing, PeerKey) : null;
 
     /// <summary>The id under which a delivered item runs. No caller can have it, because the sessions of callers have a start.</summary>
     public static CommandId CommandIdOf(ulong outbox, long sequence) => new(0, outbox, (ulong)sequence);
@@ -78,7 +91,8 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <exception cref="InvalidFrameException">The bytes are no item.</exception>
     public static OutboxItem Read(ref WireReader reader)
     {
-        var item = new OutboxItem((WorkKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
+        byte kind = reader.Byte();
+        var item = new OutboxItem((WorkKind)(kind & ~ChainBit), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
         {
             Sequence = reader.Int64(),
             Since = reader.Int64(),
@@ -89,6 +103,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             SignatureId = reader.UInt64(),
             IsOrphan = reader.Bool(),
             Failure = reader.Bool() ? reader.String(int.MaxValue) : null,
+            Chain = kind >= ChainBit ? MessageChain.Read(ref reader) : null,
         };
         return Enum.IsDefined(item.Kind) ? item : throw new InvalidFrameException($"an outbox item is of the unknown kind {item.Kind}");
     }
@@ -100,7 +115,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public void Write(WireWriter writer, bool isWhole = true)
     {
         bool hasCall = isWhole || Kind != WorkKind.Message;
-        writer.Byte((byte)Kind);
+        writer.Byte((byte)((int)Kind | (Chain is null ? 0 : ChainBit)));
         writer.String(Key);
         writer.UInt32(hasCall ? Method : 0);
         writer.Bytes(hasCall ? Arguments.Span : []);
@@ -118,6 +133,8 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         {
             writer.String(Failure);
         }
+
+        Chain?.Write(writer);
     }
 
     protected override CommandId IdAt(GroupId group, Slot slot) => CommandIdOf(Source.Outbox, Source.Sequence);

@@ -33,6 +33,13 @@ internal sealed class OutboxHeadRecord() : RecordKind<OutboxHead>(SnapshotSectio
 
     protected override void Write(WireWriter writer, OutboxHead record, bool hasMessages) => record.Write(writer, hasMessages);
 
+    /// <summary>Backups have no chains, so that clients of release 0.3 can still take them. The record is a copy.</summary>
+    protected override string WriteItem(WireWriter writer, OutboxHead record)
+    {
+        record.LoopsStoppedAt = 0;
+        return base.WriteItem(writer, record);
+    }
+
     protected override OutboxHead Read(ref WireReader reader) => OutboxHead.Read(ref reader);
 
     protected override void Add(RecordTable table, IEnumerable<OutboxHead> records, Slot applied)
@@ -64,6 +71,8 @@ internal sealed class OutboxRecords() : RecordKind<OutboxItem>(SnapshotSection.O
     protected override IEnumerable<OutboxItem> All(RecordTable table) => table.Outbox.ToArray();
 
     protected override void Write(WireWriter writer, OutboxItem record, bool hasMessages) => record.Write(writer, hasMessages);
+
+    protected override string WriteItem(WireWriter writer, OutboxItem record) => base.WriteItem(writer, record with { Chain = null });
 
     protected override OutboxItem Read(ref WireReader reader) => OutboxItem.Read(ref reader);
 

@@ -27,10 +27,31 @@ internal static class OutboxRules
         }
     }
 
+    /// <summary>Drops effects and the results that have yet to run. A result that is a dead letter stays, because it shows what has happened.</summary>
+    public static void CancelEffects(OutboxItem request, OutboxTable table, StateScope scope)
+    {
+        bool isAll = request.EffectId == Guid.Empty;
+        OutboxItem[] found = Array.FindAll(table.OwnedBy(request.Key), Matches);
+        if (found.Length == 0 && !isAll && scope == StateScope.Partition)
+        {
+            // The state that has the id is shared, so another key may have started the effect.
+            found = [.. table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All).Where(Matches).Take(1)];
+        }
+
+        foreach (OutboxItem item in found)
+        {
+            table.Drop(item);
+            table.Cancelled?.Add(item.Sequence);
+        }
+
+        bool Matches(OutboxItem item) =>
+            item is { Kind: WorkKind.Effect } or { Kind: WorkKind.Result, Failure: null } && (isAll || item.EffectId == request.EffectId);
+    }
+
     private static int ReceiveMessages(Delivery delivery, OutboxTable table, Slot slot)
     {
         (long mark, int count) = (table.Head.Marks.GetValueOrDefault(delivery.Outbox), 0);
-        foreach ((long sequence, string sender, TransactionStep step) in delivery.Letters)
+        foreach ((long sequence, string sender, TransactionStep step, MessageChain? chain) in delivery.Letters)
         {
             if (sequence > mark)
             {
@@ -40,6 +61,7 @@ internal static class OutboxRules
                     PeerRing = delivery.Ring,
                     PeerKey = sender,
                     Source = (delivery.Outbox, sequence),
+                    Chain = chain,
                 });
             }
         }
@@ -75,6 +97,13 @@ internal static class OutboxRules
 
     private static int Obey(OutboxOrder order, OutboxTable table)
     {
+        if (order.Action == OutboxAction.StopLoops)
+        {
+            table.Head.LoopsStoppedAt = table.LogTime;
+            table.LastLoop = null;
+            return table.Messages.All.Count(message => message.Chain is { HasLooped: true });
+        }
+
         table.Orders = (table.Orders.All + 1, table.Orders.Retries);
         if (order.Action is OutboxAction.Pause or OutboxAction.Resume)
         {
@@ -87,7 +116,7 @@ internal static class OutboxRules
         Array.ForEach(order.Action == OutboxAction.Discard ? [.. pending, .. dead] : dead, item => table.Remove(item.Sequence));
         if (order.Action == OutboxAction.Retry)
         {
-            Array.ForEach(dead, item => table.Append(item with { Failure = null }));
+            Array.ForEach(dead, item => table.Append(item with { Failure = null, Chain = null }));
             table.Orders = (table.Orders.All, table.Orders.Retries + Math.Sign(pending.Length));
         }
 

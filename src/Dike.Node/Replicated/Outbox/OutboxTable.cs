@@ -9,12 +9,12 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class OutboxTable
 {
-    private const int MaxFailureLength = 500;
+    public const int MaxFailureLength = 500;
+
     private const int SequencesPerSlot = 64;
 
     private readonly SortedDictionary<string, Queue<long>> _inboxes = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, List<long>> _effectsByKey = new(StringComparer.Ordinal);
-    private long _logTime;
+    private readonly Dictionary<string, List<long>> _byKey = new(StringComparer.Ordinal);
     private long _slotStart;
     private ulong _seed;
 
@@ -32,6 +32,26 @@ internal sealed class OutboxTable
     public int Count => Messages.Count + Effects.Count + Inbox.Count + DeadLetters.Count;
 
     public long Bytes => Messages.Bytes + Effects.Bytes + Inbox.Bytes + DeadLetters.Bytes;
+
+    /// <summary>What counts towards <c>MaxOutboxBytes</c>. Failed timers and stopped loops do not, because they must hold up nothing.</summary>
+    public long BacklogBytes => Bytes - DeadLetters.TimerBytes - DeadLetters.LoopBytes;
+
+    /// <summary>The part of <see cref="BacklogBytes"/> that loops of messages have caused.</summary>
+    public long LoopBytes => Messages.LoopBytes + Effects.LoopBytes + Inbox.LoopBytes;
+
+    /// <summary>The message that is being applied, and this ring. What it leaves continues its chain.</summary>
+    public (OutboxItem? Message, string Ring) Cause { get; set; }
+
+    /// <summary>How many messages of loops this table has ever run, and how many items loops have left in it. Not replicated.</summary>
+    public (long Run, long Left) LoopTraffic { get; private set; }
+
+    /// <summary>A recent message whose command had run before in its chain. Not replicated.</summary>
+    public OutboxItem? LastLoop { get; set; }
+
+    /// <summary>Takes the sequences of cancelled effects, while a leader runs them. Not replicated.</summary>
+    public List<long>? Cancelled { get; set; }
+
+    public long LogTime { get; private set; }
 
     /// <summary>Whether a leader has something to do.</summary>
     public bool HasWork => Messages.Count + Inbox.Count > 0 || (Effects.Count > 0 && !Head.IsPaused);
@@ -55,7 +75,7 @@ internal sealed class OutboxTable
 
     /// <param name="logTime">That of the batch.</param>
     /// <param name="seed">Random, and different for each group.</param>
-    public void BeginBatch(long logTime, ulong seed) => (_logTime, _slotStart, _seed) = (logTime, logTime, seed);
+    public void BeginBatch(long logTime, ulong seed) => (LogTime, _slotStart, _seed) = (logTime, logTime, seed);
 
     /// <summary>
     /// Gives each slot its own range of sequences, so that a skipped command, or one that other code replays, does not renumber the items of the
@@ -76,11 +96,16 @@ internal sealed class OutboxTable
         }
 
         long sequence = NextSequence();
-        Add(draft.Item with { Sequence = sequence, Since = _logTime, Source = (Head.Id, sequence) });
+        MessageChain? chain = Cause.Message is { } cause ? MessageChain.After(cause, Cause.Ring) : null;
+        Add(draft.Item with { Sequence = sequence, Since = LogTime, Source = (Head.Id, sequence), Chain = chain });
+        if (chain is { HasLooped: true })
+        {
+            LoopTraffic = (LoopTraffic.Run, LoopTraffic.Left + 1);
+        }
     }
 
     /// <summary>Adds an item to the end of its list, under a new sequence.</summary>
-    public void Append(OutboxItem item) => Add(item with { Sequence = NextSequence(), Since = _logTime });
+    public void Append(OutboxItem item) => Add(item with { Sequence = NextSequence(), Since = LogTime });
 
     public void Add(OutboxItem item)
     {
@@ -92,14 +117,22 @@ internal sealed class OutboxTable
             (_inboxes.GetValueOrDefault(item.Key) ?? (_inboxes[item.Key] = new())).Enqueue(item.Sequence);
         }
 
-        if (item.IsAwaited)
+        if (item.IsOwned)
         {
-            List<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_effectsByKey, item.Key, out _) ??= new(1);
+            List<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_byKey, item.Key, out _) ??= new(1);
             ofKey.Insert(~ofKey.BinarySearch(item.Sequence), item.Sequence);
         }
     }
 
-    public void AddDeadLetter(OutboxItem item, string reason) => Append(item with { Failure = Shorten(reason) });
+    public void AddDeadLetter(OutboxItem item, string reason)
+    {
+        if (item.IsTimer)
+        {
+            FailedTimerRules.MakeRoom(item, this);
+        }
+
+        Append(item with { Failure = Shorten(reason), Chain = null });
+    }
 
     /// <summary>An error's text as it is stored: bounded, and valid UTF-16.</summary>
     public static string Shorten(string error) => string.Concat(error.EnumerateRunes().Take(MaxFailureLength));
@@ -147,30 +180,46 @@ internal sealed class OutboxTable
 
         OutboxItem? item = Inbox.Remove(inbox.Dequeue());
         Unindex(item);
+        if (item?.Chain is { HasLooped: true })
+        {
+            LoopTraffic = (LoopTraffic.Run + 1, LoopTraffic.Left);
+        }
+
         _ = inbox.Count == 0 && _inboxes.Remove(key);
         Invariant.Require(item?.Key == key && (Inbox.Count == 0) == (_inboxes.Count == 0), $"{Inbox.Count} items in {_inboxes.Count} inboxes");
         return item;
     }
 
-    /// <summary>The key's effects still run, but their results must not reach a state that did not start them.</summary>
+    /// <summary>The key's effects still run, but their results must not reach a state that did not start them. Its failed timers go.</summary>
     public void Forget(string key)
     {
-        foreach (long sequence in _effectsByKey.Remove(key, out List<long>? awaited) ? awaited : Enumerable.Empty<long>())
+        foreach (OutboxItem item in OwnedBy(key))
         {
-            OutboxItem item = (Effects.Find(sequence) ?? Inbox.Find(sequence) ?? DeadLetters.Find(sequence))!;
-            ListOf(item).Replace(item with { IsOrphan = true });
+            if (item.IsTimer)
+            {
+                Drop(item);
+            }
+            else if (!item.IsOrphan)
+            {
+                ListOf(item).Replace(item with { IsOrphan = true });
+            }
         }
     }
+
+    /// <summary>A copy of a key's effects, results and failed timers, oldest first.</summary>
+    public OutboxItem[] OwnedBy(string key) => _byKey.TryGetValue(key, out List<long>? owned)
+        ? [.. owned.Select(sequence => (Effects.Find(sequence) ?? Inbox.Find(sequence) ?? DeadLetters.Find(sequence))!)]
+        : [];
 
     private long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence, _slotStart) + 1;
 
     private void Unindex(OutboxItem? item)
     {
-        if (item is { IsAwaited: true })
+        if (item is { IsOwned: true })
         {
-            List<long> ofKey = _effectsByKey[item.Key];
+            List<long> ofKey = _byKey[item.Key];
             ofKey.RemoveAt(ofKey.BinarySearch(item.Sequence));
-            _ = ofKey.Count == 0 && _effectsByKey.Remove(item.Key);
+            _ = ofKey.Count == 0 && _byKey.Remove(item.Key);
         }
     }
 }

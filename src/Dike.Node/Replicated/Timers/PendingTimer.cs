@@ -10,9 +10,28 @@ namespace Dike.Node.Replicated;
 /// <param name="Arguments">The serialized arguments.</param>
 internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnlyMemory<byte> Arguments) : HeldCommand(Key, Method, Arguments)
 {
+    /// <summary>Null unless it is a schedule.</summary>
+    public Recurrence? Every { get; init; }
+
+    /// <summary>If not 0, it is not due to run, but to get a <see cref="PlanSchedule"/> with its first time after this one.</summary>
+    public long PlansAfter { get; init; }
+
     /// <summary>The timer that a command on a key has asked for, as the one with this number among those of its slot.</summary>
     public static PendingTimer Of(in TimerRequest wanted, string key, in Occasion at, int ordinal) =>
-        new(new TimerId(at.LogTime + wanted.Call.Delay.Ticks, at.Slot, ordinal), key, wanted.Method, wanted.Arguments);
+        new(new TimerId(at.LogTime + wanted.Call.Delay.Ticks, at.Slot, ordinal), key, wanted.Method, wanted.Arguments)
+        {
+            Every = wanted.Every,
+            PlansAfter = wanted.Every is { IsCron: true } ? at.LogTime : 0,
+        };
+
+    /// <summary>The schedule after a run at a log time. It passes all times that were missed, and a period keeps its phase.</summary>
+    public PendingTimer Repeated(long logTime)
+    {
+        Invariant.Require(Every is not null && PlansAfter == 0 && Id.Due <= logTime, $"{Id} repeats at {logTime}");
+        return Every.IsCron
+            ? this with { Id = Id with { Due = logTime }, PlansAfter = logTime }
+            : this with { Id = Id with { Due = logTime + Every.Period - ((logTime - Id.Due) % Every.Period) } };
+    }
 
     /// <summary>No caller can have this id, because the sessions of callers have a start.</summary>
     protected override CommandId IdAt(GroupId group, Slot slot) => new(0, (ulong)group.Value, (ulong)slot.Value);

@@ -16,8 +16,13 @@ internal sealed class TimerRecords() : RecordKind<PendingTimer>(SnapshotSection.
     {
         // Timers arrive in due order, and their new ids keep it.
         var id = new TimerId(reader.Int64(), slot, table.Timers.Count);
-        var timer = new PendingTimer(id, key, reader.UInt32(), item[^reader.Remaining..].ToArray());
-        table.Timers.Add(id.Due >= 0 ? timer : throw new InvalidFrameException("a timer has no valid time"));
+        var timer = new PendingTimer(id, key, reader.UInt32(), default);
+        if (id.Due < 0)
+        {
+            timer = TimerCodec.ReadSchedule(ref reader, timer with { Id = id with { Due = ~id.Due } });
+        }
+
+        table.Timers.Add(timer with { Arguments = item[^reader.Remaining..].ToArray() });
         return true;
     }
 
@@ -31,8 +36,9 @@ internal sealed class TimerRecords() : RecordKind<PendingTimer>(SnapshotSection.
 
     protected override string WriteItem(WireWriter writer, PendingTimer record)
     {
-        writer.Int64(record.Id.Due);
+        writer.Int64(record.Every is null ? record.Id.Due : ~record.Id.Due);
         writer.UInt32(record.Method);
+        TimerCodec.WriteSchedule(writer, record);
         writer.Raw(record.Arguments.Span);
         return record.Key;
     }

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Dike.Node.Packed;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
@@ -17,6 +18,9 @@ internal sealed class TimerTable
     private const int HashBytes = 2 * sizeof(uint);
     private const int HeadBytes = sizeof(uint) + sizeof(ushort);
 
+    // In the length of the key: the times of a schedule follow the key.
+    private const int ScheduleBit = 0x8000;
+
     // From the id to the method, the length of the key, the key and the arguments.
     private readonly PackedMap _byId = new();
 
@@ -25,6 +29,9 @@ internal sealed class TimerTable
     private readonly SortedDictionary<uint, int> _methods = [];
 
     public int Count => _byId.Count;
+
+    /// <summary>How many of them repeat.</summary>
+    public int Schedules { get; private set; }
 
     public long MemoryBytes => _byId.Bytes + _byKey.Bytes;
 
@@ -49,15 +56,35 @@ internal sealed class TimerTable
     public void Add(PendingTimer timer)
     {
         (int before, byte[] index, int keyBytes) = (Count, IndexKey(timer.Key, timer, timer.Id), Encoding.UTF8.GetByteCount(timer.Key));
-        Span<byte> value = _byId.Put(index.AsSpan(HashBytes), HeadBytes + keyBytes + timer.Arguments.Length);
+        ReadOnlySpan<byte> times = timer.Every is null ? [] : EncodeSchedule(timer);
+        Span<byte> value = _byId.Put(index.AsSpan(HashBytes), HeadBytes + keyBytes + times.Length + timer.Arguments.Length);
         MemoryMarshal.Write(value, timer.Method);
-        MemoryMarshal.Write(value[sizeof(uint)..], checked((ushort)keyBytes));
+        MemoryMarshal.Write(value[sizeof(uint)..], checked((ushort)(keyBytes | (times.IsEmpty ? 0 : ScheduleBit))));
         Encoding.UTF8.GetBytes(timer.Key, value[HeadBytes..]);
-        timer.Arguments.Span.CopyTo(value[(HeadBytes + keyBytes)..]);
+        times.CopyTo(value[(HeadBytes + keyBytes)..]);
+        timer.Arguments.Span.CopyTo(value[^timer.Arguments.Length..]);
         _byKey.Put(index, 0);
         Invariant.Require(Count == before + 1 && _byKey.Count == Count && timer.Id.Due >= 0, $"{timer.Id} of {Count}, {_byKey.Count} by key");
         _methods[timer.Method] = _methods.GetValueOrDefault(timer.Method) + 1;
         BytesEverSet += timer.Arguments.Length;
+        Schedules += times.IsEmpty ? 0 : 1;
+    }
+
+    /// <summary>
+    /// Adds a schedule in the place of the one with the same call. One with the same times stays, or a command that sets it at every call
+    /// would keep it from ever running.
+    /// </summary>
+    public void Set(PendingTimer schedule)
+    {
+        PendingTimer[] known =
+            FindAll(IndexKey(schedule.Key, schedule, default)[..HashBytes], one => one.Every is not null && one.IsSameCallAs(schedule));
+        if (known is [var same] && same.Every == schedule.Every)
+        {
+            return;
+        }
+
+        Array.ForEach(known, replaced => Take(replaced.Id, replaced.Id.Due));
+        Add(schedule);
     }
 
     /// <summary>Takes a timer out, because its command runs now.</summary>
@@ -73,6 +100,7 @@ internal sealed class TimerTable
         bool wasThere = _byId.Remove(index.AsSpan(HashBytes)) & _byKey.Remove(index);
         Invariant.Require(wasThere && _byKey.Count == Count, $"{id} of {Count}, {_byKey.Count} by key");
         _methods[timer.Method]--;
+        Schedules -= timer.Every is null ? 0 : 1;
         return timer;
     }
 
@@ -82,14 +110,15 @@ internal sealed class TimerTable
     /// <summary>Drops the timers that have this key, method and arguments.</summary>
     public void Cancel(HeldCommand call) => Drop(IndexKey(call.Key, call, default)[..HashBytes], call.IsSameCallAs);
 
-    private void Drop(byte[] hash, Func<PendingTimer, bool> matches)
+    private void Drop(byte[] hash, Func<PendingTimer, bool> matches) => Array.ForEach(FindAll(hash, matches), timer => Take(timer.Id, timer.Id.Due));
+
+    private PendingTimer[] FindAll(byte[] hash, Func<PendingTimer, bool> matches)
     {
         IEnumerable<PackedRecord> ofHash = _byKey.From(hash).TakeWhile(record => record.Key.Span.StartsWith(hash));
-        foreach (TimerId id in ofHash.Select(record => IdOf(record.Key.Span[HashBytes..])).Where(id => matches(Find(id)!)).ToArray())
-        {
-            Take(id, id.Due);
-        }
+        return [.. ofHash.Select(record => Find(IdOf(record.Key.Span[HashBytes..]))!).Where(matches)];
     }
+
+    private static ReadOnlySpan<byte> EncodeSchedule(PendingTimer timer) => Payloads.Encode(writer => TimerCodec.WriteSchedule(writer, timer)).Span;
 
     /// <summary>Big-endian, so that the bytes of ids sort as the ids do.</summary>
     private static byte[] IndexKey(string key, HeldCommand? call, TimerId id)
@@ -110,7 +139,15 @@ internal sealed class TimerTable
 
     private static PendingTimer Unpack(TimerId id, ReadOnlySpan<byte> value)
     {
-        int end = HeadBytes + MemoryMarshal.Read<ushort>(value[sizeof(uint)..]);
-        return new PendingTimer(id, Encoding.UTF8.GetString(value[HeadBytes..end]), MemoryMarshal.Read<uint>(value), value[end..].ToArray());
+        int length = MemoryMarshal.Read<ushort>(value[sizeof(uint)..]);
+        int end = HeadBytes + (length & ~ScheduleBit);
+        var timer = new PendingTimer(id, Encoding.UTF8.GetString(value[HeadBytes..end]), MemoryMarshal.Read<uint>(value), value[end..].ToArray());
+        if (length < ScheduleBit)
+        {
+            return timer;
+        }
+
+        var reader = new WireReader(timer.Arguments.Span);
+        return TimerCodec.ReadSchedule(ref reader, timer) with { Arguments = timer.Arguments[^reader.Remaining..] };
     }
 }

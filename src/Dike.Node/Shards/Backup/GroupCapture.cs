@@ -83,6 +83,7 @@ internal sealed class GroupCapture
         besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
+        NeedsFormat4 = applier.Timers.Schedules > 0,
         Outbox = outbox,
         Events = events,
     };
@@ -95,7 +96,7 @@ internal sealed class GroupCapture
     {
         OutboxTable table = applier.Outbox;
         ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All)
-            .Where(item => item.Kind != WorkKind.Message).ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
+            .Where(item => item.Kind != WorkKind.Message && !item.IsTimer).ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
         return !table.Head.IsUsed ? null : new OutboxSummary(
             table.Messages.Count + table.Inbox.Count,
             table.Effects.Count,

@@ -40,6 +40,11 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
         }
 
         PartitionSummary summary = spool.Capture(applier, setup.Identity.Name);
+        if (summary.NeedsFormat4 && request.Client.Protocol < Protocols.Background)
+        {
+            return request.Failed("it uses a feature, such as schedules, that this client cannot back up. Use release 0.4 or later");
+        }
+
         return summary.NeedsFormat3 && !request.KnowsOutbox
             ? request.Failed("it holds messages, effects, events or migrated results, which this client cannot back up. Use release 0.3 or later")
             : request.Done(Payloads.Encode(summary.WriteCaptured));

@@ -61,7 +61,7 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long RecordBytes { get; } = core.Applier.Tables.DiskBytes;
 
-    public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed;
+    public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed || core.Applier.Timers.Schedules > 0;
 
     public bool UsesEvents { get; } = core.Applier.Events.IsUsed || !core.Feed.Policy.Consumers.IsEmpty;
 

@@ -23,7 +23,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         });
     }
 
-    private static DikeOutboxEntry Describe(OutboxItem item, GroupCore core, long utcTicks)
+    private DikeOutboxEntry Describe(OutboxItem item, GroupCore core, long utcTicks)
     {
         (int attempts, string? error) = core.Outbox.Describe(item);
         string? method = item.Kind == WorkKind.Message
@@ -33,6 +33,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         {
             WorkKind.Message => OutboxEntryKind.Message,
             WorkKind.Effect => OutboxEntryKind.Effect,
+            WorkKind.Received when item.IsTimer && Sink.Protocol >= Protocols.Background => OutboxEntryKind.Timer,
             WorkKind.Received => OutboxEntryKind.Received,
             _ => OutboxEntryKind.Result,
         };

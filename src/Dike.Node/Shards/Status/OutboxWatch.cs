@@ -1,3 +1,4 @@
+using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Wire;
@@ -14,7 +15,9 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
     public static readonly TimeSpan WarningAge = TimeSpan.FromMinutes(1);
 
-    private Dictionary<GroupHost, (RingOutbox? Outbox, FeedSample? Feed)> _samples = [];
+    private Dictionary<GroupHost, (RingOutbox? Outbox, FeedSample? Feed, string?[]? Warnings)> _samples = [];
+    private string[] _ofJobs = [];
+    private long _nextLineMs = long.MinValue;
     private int _ticks;
 
     /// <summary>The totals of the rings that have used their outboxes or events. Safe from any thread.</summary>
@@ -24,7 +27,7 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
     /// <summary>One for each ring or consumer that needs an operator. They are not findings, because the remedy is often a deploy.</summary>
     public IEnumerable<string> Warnings => Rings.Where(ring => !ring.IsIdle && TroublesOf(ring).Any())
-        .Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}").Concat(Feeds.Warnings);
+        .Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}").Concat(Feeds.Warnings).Concat(Volatile.Read(ref _ofJobs));
 
     public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Since) ?? 0));
 
@@ -34,7 +37,7 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
         return new RingOutbox(core.Description.Ring, table.Messages.Count + table.Inbox.Count, table.Effects.Count, table.DeadLetters.Count)
         {
             PausedPartitions = table.Head.IsPaused ? 1 : 0,
-            UsagePercent = int.CreateSaturating(100 * (table.Bytes + core.Applier.Events.PinnedBytes) / options.MaxOutboxBytes),
+            UsagePercent = int.CreateSaturating(100 * (table.BacklogBytes + core.Applier.Events.PinnedBytes) / options.MaxOutboxBytes),
             OldestAge = new[] { table.Messages, table.Inbox, table.Effects }.Max(list => AgeOf(list.Oldest, utcTicks)),
             LastError = core.Outbox.Error,
         };
@@ -58,10 +61,30 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
         Rings = [.. RingOutbox.Sum(_samples.Values.Select(one => one.Outbox).OfType<RingOutbox>())];
         Feeds.Update(_samples.Values.Select(one => one.Feed).OfType<FeedSample>(), now.MonotonicMs);
+        CollectWarnings(now.MonotonicMs);
     }
 
-    private (RingOutbox, FeedSample?) Sample(GroupHost host, long utcTicks) =>
-        (TotalsOf(host.Core, setup.GroupOptions, utcTicks), host.Summary.UsesEvents ? FeedSample.Of(host.Core, setup.GroupOptions, utcTicks) : null);
+    /// <summary>One warning for each ring and job, however many partitions have it.</summary>
+    private void CollectWarnings(long nowMs)
+    {
+        IEnumerable<string> warnings =
+            from sample in _samples
+            from warning in (sample.Value.Warnings ?? []).Index()
+            where warning.Item is not null
+            group warning.Item by (sample.Key.Description.Ring, warning.Index) into same
+            select $"Ring '{same.Key.Ring}': {same.First()}";
+        Volatile.Write(ref _ofJobs, [.. warnings]);
+        if (_ofJobs.Length > 0 && nowMs >= _nextLineMs)
+        {
+            _nextLineMs = nowMs + (long)WarningAge.TotalMilliseconds;
+            Array.ForEach(_ofJobs, warning => OutboxLog.NeedsOperator(setup.Logger, setup.Identity.Name, warning));
+        }
+    }
+
+    private (RingOutbox, FeedSample?, string?[]) Sample(GroupHost host, long utcTicks) => (
+        TotalsOf(host.Core, setup.GroupOptions, utcTicks),
+        host.Summary.UsesEvents ? FeedSample.Of(host.Core, setup.GroupOptions, utcTicks) : null,
+        host.Core.FindWarnings(utcTicks));
 
     private static IEnumerable<string> TroublesOf(RingOutbox ring)
     {

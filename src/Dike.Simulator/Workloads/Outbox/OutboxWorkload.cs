@@ -4,7 +4,7 @@ using Dike.Node.Replicated;
 namespace Dike.Testing.Workloads;
 
 /// <summary>
-/// Money moves by messages, and orders are billed by effects, from commands and transactions. Some seeds also deploy another layout, restore
+/// Money moves by messages, orders are billed by effects or cancelled, and schedules renew. Some seeds also deploy another layout, restore
 /// a backup, or have tiny outboxes.
 /// </summary>
 internal sealed class OutboxWorkload(int seed) : Workload(seed)
@@ -70,7 +70,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
 
     protected override async Task CallAsync(SimulationContext run)
     {
-        (string one, string other, int kind) = (Keys[run.Random.Next(Keys.Length)], Keys[run.Random.Next(Keys.Length)], run.Random.Next(5));
+        (string one, string other, int kind) = (Keys[run.Random.Next(Keys.Length)], Keys[run.Random.Next(Keys.Length)], run.Random.Next(6));
         int[] entries = kind == 0 ? [++_lastEntry, ++_lastEntry] : [++_lastEntry];
         try
         {
@@ -82,6 +82,8 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
                     transaction.Purse(other).Buy(entries[1]);
                 }),
                 1 => run.Client.Purse(one).BuyAsync(entries[0]),
+                2 when run.Random.Next(2) == 0 => run.Client.Purse(one).CancelBillsAsync(entries[0]),
+                2 => run.Client.Purse(one).SubscribeAsync(entries[0]),
                 _ => run.Client.Purse(one).PayAsync(entries[0], other, MayBounce(entries[0])),
             }).ConfigureAwait(true);
             _calls.Add((entries, Outcome.Applied));
@@ -104,7 +106,8 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         }
 
         static bool IsBusy(Node.Groups.GroupCore replica) => replica.Members.Role == Paxos.ReplicaRole.Voter
-            && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last);
+            && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last
+                || replica.Applier.Timers.Schedules > 0);
     }
 
     private static Task<bool> OrderAsync(SimulationContext run, Func<IDikeAdmin, Task<OutboxChange>> order) => RetryAsync(run, async _ =>
@@ -138,6 +141,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         Posting[][] purses = await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).PostingsAsync())).ConfigureAwait(true);
         var audit = new PurseAudit(run, Keys.Zip(purses).ToDictionary());
         audit.CheckMessages(MayBounce);
+        audit.CheckSchedules();
         audit.CheckEffects(_requests, firstRequest);
         foreach ((int index, (int[] entries, Outcome outcome)) in _calls.Index())
         {

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dike.Testing.Workloads;
 
 internal enum PostingKind
@@ -8,16 +10,22 @@ internal enum PostingKind
     Started,
     Ended,
     Reminded,
+    Cancelled,
+    Subscribed,
+    Renewed,
 }
 
 /// <param name="Kind">What happened.</param>
 /// <param name="Entry">Unique for a call or a message. Its magnitude is the amount.</param>
-/// <param name="Other">The other key, or the effect's id.</param>
+/// <param name="Other">The other key, the effect's id, or the log time.</param>
 internal sealed record Posting(PostingKind Kind, int Entry, string Other);
 
 /// <summary>An account that pays by messages and buys by effects. Its postings show all that was lost, doubled or reordered.</summary>
 internal abstract class PurseBase
 {
+    /// <summary>A subscription cancels its schedule after so many runs.</summary>
+    public const int Renewals = 3;
+
     /// <summary>Added to an entry for the message that a receiver sends back.</summary>
     protected const int Change = 1_000_000;
 
@@ -29,6 +37,17 @@ internal abstract class PurseBase
     [Command]
     public void Open() => IsOpen = true;
 
+    /// <summary>Odd entries run by a cron expression.</summary>
+    public static TimeSpan PeriodOf(int entry) => TimeSpan.FromMilliseconds(entry % 2 == 0 ? 200 : 1000);
+
+    [Command]
+    public Reply CancelBills(int entry, CommandContext context)
+    {
+        context.CancelAllEffects();
+        Post(PostingKind.Cancelled, entry, "");
+        return End(entry);
+    }
+
     [Command(Internal = true)]
     public void Remind(int entry) => Post(PostingKind.Reminded, entry, "");
 
@@ -36,6 +55,19 @@ internal abstract class PurseBase
     public Posting[] Postings() => [.. _postings];
 
     protected void Post(PostingKind kind, int entry, string other) => _postings.Add(new Posting(kind, entry, other));
+
+    protected void PostTime(PostingKind kind, int entry, CommandContext context) =>
+        Post(kind, entry, context.Time.UtcTicks.ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Some runs throw, which must not end the schedule.</summary>
+    /// <returns>Whether this run is the last.</returns>
+    protected bool PostRenewal(int entry, CommandContext context)
+    {
+        PostTime(PostingKind.Renewed, entry, context);
+        return context.Random.Next(5) == 0
+            ? throw new InvalidOperationException("unlucky")
+            : _postings.Count(one => one.Kind == PostingKind.Renewed && one.Entry == entry) >= Renewals;
+    }
 
     /// <summary>Some calls reject after they have sent, which must leave nothing.</summary>
     protected Reply End(int entry)
@@ -68,6 +100,24 @@ internal sealed partial class Purse : PurseBase
         Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
         return End(entry);
+    }
+
+    [Command]
+    public Reply Subscribe(int entry, CommandContext context)
+    {
+        context.Every(this, TimeSpan.FromMilliseconds(50)).Renew(entry);
+        (entry % 2 == 0 ? context.Every(this, PeriodOf(entry)) : context.Every(this, "@every_second", "UTC")).Renew(entry);
+        PostTime(PostingKind.Subscribed, entry, context);
+        return End(entry);
+    }
+
+    [Command(Internal = true)]
+    public void Renew(int entry, CommandContext context)
+    {
+        if (PostRenewal(entry, context))
+        {
+            context.Cancel(this).Renew(entry);
+        }
     }
 
     [Command(Internal = true)]
@@ -115,6 +165,24 @@ internal sealed partial class WidePurse : PurseBase
         Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
         return End(entry);
+    }
+
+    [Command]
+    public Reply Subscribe(int entry, CommandContext context)
+    {
+        context.Every(this, TimeSpan.FromMilliseconds(50)).Renew(entry);
+        (entry % 2 == 0 ? context.Every(this, PeriodOf(entry)) : context.Every(this, "@every_second", "UTC")).Renew(entry);
+        PostTime(PostingKind.Subscribed, entry, context);
+        return End(entry);
+    }
+
+    [Command(Internal = true)]
+    public void Renew(long entry, CommandContext context)
+    {
+        if (PostRenewal((int)entry, context))
+        {
+            context.Cancel(this).Renew(entry);
+        }
     }
 
     [Command(Internal = true)]

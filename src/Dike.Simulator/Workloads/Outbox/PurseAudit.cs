@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Dike.Testing.Workloads;
 
 /// <summary>Checks the postings of all purses, once nothing is pending.</summary>
@@ -28,6 +30,12 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
         ILookup<string, int> results = All(PostingKind.Ended).ToLookup(result => result.Other, result => result.Entry);
         foreach ((_, int entry, string id) in All(PostingKind.Started))
         {
+            if (WasCancelled(id))
+            {
+                run.Require(!results.Contains(id), $"Entry {entry} was cancelled, and has a result.");
+                continue;
+            }
+
             run.Require(ids[entry].SequenceEqual([id]), $"Entry {entry} was started as {id}, and billed as [{string.Join(", ", ids[entry])}].");
             run.Require(results[id].ToArray() is [int value] && (value == 0 || value == entry), $"Entry {entry} has {results[id].Count()} results.");
         }
@@ -40,12 +48,33 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
         }
     }
 
+    /// <summary>A schedule runs until it is cancelled, never early, and at most once in a period.</summary>
+    public void CheckSchedules()
+    {
+        ILookup<int, long> times = All(PostingKind.Renewed).ToLookup(one => one.Entry, TimeOf);
+        run.Require(times.Count == All(PostingKind.Subscribed).Count(), "A schedule has never run, or that of a rejected command has.");
+        foreach (Posting start in All(PostingKind.Subscribed))
+        {
+            long period = PurseBase.PeriodOf(start.Entry).Ticks;
+            long origin = start.Entry % 2 == 0 ? TimeOf(start) : TimeOf(start) / period * period;
+            long[] periods = [.. times[start.Entry].Select(time => (time - origin) / period)];
+            run.Require(
+                periods is [> 0, ..] && periods.Length == PurseBase.Renewals && periods.Distinct().Count() == periods.Length,
+                $"The schedule of entry {start.Entry} has run in the periods [{string.Join(", ", periods)}].");
+        }
+
+        static long TimeOf(Posting posting) => long.Parse(posting.Other, CultureInfo.InvariantCulture);
+    }
+
     public void CheckCall(int[] entries, Outcome outcome)
     {
         int[] times = [.. entries.Select(entry => All(PostingKind.Called).Count(one => one.Entry == entry))];
         int expected = outcome switch { Outcome.Applied => 1, Outcome.Unknown => Math.Min(times[0], 1), _ => 0 };
         run.Require(times.All(count => count == expected), $"Entry {entries[0]} ({outcome}) ran {string.Join(" and ", times)} times.");
     }
+
+    private bool WasCancelled(string id) => purses.Values.Any(purse => purse.SkipWhile(one => one.Other != id).Skip(1)
+        .FirstOrDefault(one => one.Other == id || one.Kind == PostingKind.Cancelled) is { Kind: PostingKind.Cancelled });
 
     private IEnumerable<Posting> All(PostingKind kind) => purses.Values.SelectMany(purse => purse).Where(posting => posting.Kind == kind);
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
+using Dike.Wire;
 
 namespace Dike;
 
@@ -9,6 +10,7 @@ public sealed partial class CommandContext
 {
     private List<CommandRequest>? _requests;
     private int _requestedBytes;
+    private int _neededLevel;
 
     /// <summary>Where the command comes from if it is a message; otherwise null.</summary>
     public DikeSender? Sender { get; internal init; }
@@ -25,6 +27,10 @@ public sealed partial class CommandContext
     public IReadOnlyList<ScheduledCall> Cancelled =>
         [.. RequestsOf(RequestKind.Cancellation).Select(timer => new ScheduledCall(timer.Method.Name, timer.Values, TimeSpan.Zero))];
 
+    /// <summary>The ids of the effects that this command has cancelled so far, for unit tests. Null stands for all of the key's.</summary>
+    public IReadOnlyList<Guid?> CancelledEffects =>
+        [.. RequestsOf(RequestKind.EffectCancellation).Select(request => request.Id == Guid.Empty ? (Guid?)null : request.Id)];
+
     internal IReadOnlyList<CommandRequest> Requests => _requests ?? (IReadOnlyList<CommandRequest>)[];
 
     /// <summary>Null in a unit test.</summary>
@@ -32,8 +38,11 @@ public sealed partial class CommandContext
 
     internal int Group { get; init; }
 
-    /// <summary>Whether the group is below the feature level of outboxes.</summary>
-    internal bool LacksOutbox { get; init; }
+    /// <summary>The feature level of the group.</summary>
+    internal int Level { get; init; } = FeatureLevels.Newest;
+
+    /// <summary>Whether the command has used something that its group cannot log yet.</summary>
+    internal bool LacksLevel => _neededLevel > Level;
 
     /// <summary>A context for unit tests of a command that arrives as a message.</summary>
     /// <param name="sender">Its <see cref="Sender"/>.</param>
@@ -73,7 +82,8 @@ public sealed partial class CommandContext
     }
 
     /// <summary>
-    /// Cancels this key's timers that have the same command and arguments, if this command succeeds: <c>context.Cancel(this).Expire(lease)</c>.
+    /// Cancels this key's timers and its schedule with the same command and arguments, if this command succeeds:
+    /// <c>context.Cancel(this).Expire(lease)</c>.
     /// </summary>
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
@@ -84,6 +94,22 @@ public sealed partial class CommandContext
         ArgumentNullException.ThrowIfNull(machine);
         return new Schedule<T>(this, RequestKind.Cancellation, default);
     }
+
+    /// <summary>
+    /// Cancels an effect that this state has started, if this command succeeds. It is not tried again, and its result command does not run.
+    /// An attempt that is under way has its token cancelled, but may still reach the service.
+    /// </summary>
+    /// <param name="id">What <see cref="Start{T}"/> returned. Nothing happens if no such effect is pending.</param>
+    public void CancelEffect(Guid id)
+    {
+        if (id != Guid.Empty)
+        {
+            RequestCancellation(id);
+        }
+    }
+
+    /// <summary>Cancels all effects that this key has started so far, as <see cref="CancelEffect"/> cancels one.</summary>
+    public void CancelAllEffects() => RequestCancellation(Guid.Empty);
 
     internal CommandRequest Request<T>(
         RequestKind kind, MachineContract machine, MethodContract method, T arguments, Encode<T> encode, (string? Ring, string Key) to = default)
@@ -100,9 +126,23 @@ public sealed partial class CommandContext
             DropTimers(request);
         }
 
+        _neededLevel = Math.Max(_neededLevel, FeatureLevels.Outbox);
         _requestedBytes += bytes.Length;
         (_requests ??= []).Add(request);
         return request;
+    }
+
+    private void RequestCancellation(Guid id)
+    {
+        if (_frozen || Requests.Count >= CommandRequest.MaxCount)
+        {
+            throw new InvalidOperationException(_frozen
+                ? "The command has been applied: effects are cancelled by the handler, not by its reply delegate."
+                : "One command may leave 10,000 messages, effects, events and cancellations. Use CancelAllEffects().");
+        }
+
+        _neededLevel = FeatureLevels.Background;
+        (_requests ??= []).Add(new CommandRequest(RequestKind.EffectCancellation, null, CommandRequest.NoMethod, [], null) { Id = id, To = ("", "") });
     }
 
     private IEnumerable<CommandRequest> RequestsOf(RequestKind kind) => Requests.Where(request => request.Kind == kind);

@@ -7,23 +7,27 @@ internal enum RequestKind
     Message,
     Effect,
     Event,
+    EffectCancellation,
 }
 
 /// <summary>A message, effect, event or cancellation of timers. The context buffers it, and it counts only if the command succeeds.</summary>
 /// <param name="Kind">Which of them.</param>
-/// <param name="Machine">The machine that has the method.</param>
+/// <param name="Machine">The machine that has the method. Null with <see cref="NoMethod"/>.</param>
 /// <param name="Method">The command or effect.</param>
 /// <param name="Arguments">The serialized arguments.</param>
 /// <param name="Values">The arguments as they were given, for unit tests.</param>
-internal sealed record CommandRequest(RequestKind Kind, MachineContract Machine, MethodContract Method, byte[] Arguments, object? Values)
+internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine, MethodContract Method, byte[] Arguments, object? Values)
 {
     /// <summary>The most of one command. Constants, because they decide its result.</summary>
     public const int MaxCount = 10_000, MaxBytes = 4 << 20;
 
+    /// <summary>The method of a request that cancels effects.</summary>
+    public static MethodContract NoMethod { get; } = new(0, "", IsQuery: false, Consistency.Linearizable, "");
+
     /// <summary>Where a message goes.</summary>
     public (string Ring, string Key) To { get; init; }
 
-    /// <summary>The id of an effect.</summary>
+    /// <summary>The id of an effect. In a cancellation, an empty one stands for all.</summary>
     public Guid Id { get; init; }
 }
 

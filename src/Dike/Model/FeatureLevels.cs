@@ -35,5 +35,8 @@ internal static class FeatureLevels
     /// <summary>Transactions may run as attempts or delegate their commit, and groups call each other over the links between nodes.</summary>
     public const int FastTransactions = 5;
 
-    public const int Newest = Revisions;
+    /// <summary>Schedules, failed timers as dead letters, cancelled effects, chains of messages, and consumers that park or rewind.</summary>
+    public const int Background = 6;
+
+    public const int Newest = Background;
 }

@@ -1,0 +1,70 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Applies a <see cref="LogEntryKind.Receive"/> entry. An item that is refused becomes a dead letter, because no caller hears of it.</summary>
+internal static class InboxRules
+{
+    public static void Receive(in LogEntry entry, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        OutboxTable table = applier.Outbox;
+        if (applier.IsClosed || applier.Transactions.IsLocked(entry.Key) || table.Take(entry.Key) is not { IsOrphan: false } item
+            || SetsAside(item, applier))
+        {
+            applier.Chain.Advance(context.At.Slot, entry.Kind, 0);
+            return;
+        }
+
+        if (item is { Kind: WorkKind.Received, IsTimer: false } && applier.Tables.Level >= FeatureLevels.Background)
+        {
+            table.Cause = (item, applier.Description.Ring);
+        }
+
+        StoredResult result = applier.Execute(item, entry.Holder, context);
+        table.Cause = default;
+        if (!result.KeepsChanges)
+        {
+            string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
+            table.AddDeadLetter(item, reason);
+            if (applier.Holds(entry.Holder))
+            {
+                context.Outputs.FailedWork.Add(new($"{applier.Contract.Name}.{applier.Contract.Find(item.Method)?.Name}", item.Key, reason));
+            }
+        }
+    }
+
+    /// <summary>Makes a dead letter of an item that must not run.</summary>
+    private static bool SetsAside(OutboxItem item, Applier applier)
+    {
+        OutboxTable table = applier.Outbox;
+
+        // A failed timer holds up no deploy, so its command may be gone.
+        if (item.IsTimer && (applier.Contract.Find(item.Method) is not { IsEffect: false, IsQuery: false }
+            || applier.Contract.Check(item.Method, item.Arguments.Span) == Fit.No))
+        {
+            table.AddDeadLetter(item, "This build has no such command.");
+            return true;
+        }
+
+        if (item is not { Kind: WorkKind.Received, Chain: { } chain } || chain.Mark != MessageChain.MarkOf(applier.Description.Ring, item.Method))
+        {
+            return false;
+        }
+
+        if (chain.Started <= table.Head.LoopsStoppedAt)
+        {
+            table.Append(item with { Failure = "An operator has stopped its loop.", Chain = chain with { HasLooped = true } });
+            return true;
+        }
+
+        // Short chains come and go all the time, and must not hide a long one.
+        if (chain.Hops >= MessageChain.SuspectHops || table.LastLoop?.Chain!.Hops is not >= MessageChain.SuspectHops
+            || item.Since - table.LastLoop.Since > MessageChain.SuspectTicks)
+        {
+            table.LastLoop = item;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,43 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>From the group's leader: the next time of a cron schedule. It is logged because hosts may have different zone data.</summary>
+/// <param name="Timer">The schedule, which waits for this.</param>
+/// <param name="Next">Its next run, or 0 if the leader's host lacks the zone.</param>
+internal sealed record PlanSchedule(TimerId Timer, long Next) : SystemCommand(SystemCommandKind.PlanSchedule)
+{
+    /// <summary>When a schedule without its zone is planned again. A constant, because it is applied.</summary>
+    public const long RetryTicks = TimeSpan.TicksPerMinute;
+
+    public static PlanSchedule? TryRead(ref WireReader reader) => reader.Byte() == (byte)SystemCommandKind.PlanSchedule
+        ? new(new TimerId(reader.Int64(), new Slot(reader.Int64()), reader.Int32()), reader.Int64())
+        : null;
+
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
+        throw new GroupHaltedException(context.At.Slot, "a call plans a schedule. Start this node with the build that the other members run.");
+
+    public override bool Apply(in SystemContext context)
+    {
+        TimerTable table = context.Applier.Timers;
+        if (table.Find(Timer) is not { PlansAfter: > 0 } schedule)
+        {
+            return false;
+        }
+
+        table.Take(Timer, Timer.Due);
+        table.Add(Next > schedule.PlansAfter
+            ? schedule with { Id = Timer with { Due = Next }, PlansAfter = 0 }
+            : schedule with { Id = Timer with { Due = context.At.LogTime + RetryTicks } });
+        return true;
+    }
+
+    protected override void Write(WireWriter writer)
+    {
+        writer.Int64(Timer.Due);
+        writer.Int64(Timer.Slot.Value);
+        writer.Int32(Timer.Ordinal);
+        writer.Int64(Next);
+    }
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Applies a <see cref="LogEntryKind.FireTimer"/> entry. It may be decided twice or late, and then changes nothing.</summary>
+internal static class TimerRules
+{
+    public static void Fire(in LogEntry entry, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        Slot slot = context.At.Slot;
+        if ((applier.Timers.Find(entry.Timer) is { } due && (due.PlansAfter > 0 || applier.Transactions.IsLocked(due.Key)))
+            || applier.Timers.Take(entry.Timer, applier.LogTime) is not { } timer)
+        {
+            applier.Chain.Advance(slot, entry.Kind, 0);
+            return;
+        }
+
+        // The next run is set first, so that this one can cancel it, and cannot end it by failing.
+        if (timer.Every is not null)
+        {
+            applier.Timers.Add(timer.Repeated(applier.LogTime));
+        }
+
+        StoredResult result = applier.Execute(timer, entry.Holder, context);
+        if (result.AwaitsLevel)
+        {
+            applier.Timers.Add(timer with { Id = new TimerId(applier.LogTime + TimeSpan.TicksPerSecond, slot, 0), Every = null });
+        }
+        else if (!result.KeepsChanges)
+        {
+            Fail(timer, result, applier.Holds(entry.Holder), context);
+        }
+    }
+
+    /// <summary>A rejection is the machine's own decision, so only an exception leaves a dead letter.</summary>
+    private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}";
+        bool isKept = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
+        if (isKept)
+        {
+            (ulong, long) source = ((ulong)applier.Description.Group.Value, context.At.Slot.Value);
+            applier.Outbox.AddDeadLetter(new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments) { Source = source }, reason);
+        }
+
+        if (isHolder)
+        {
+            string command = applier.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
+            string fate = isKept ? "It is a dead letter; see 'dike outbox list'. " : "";
+            context.Outputs.FailedTimers.Add(new FailedTimer(command, timer.Key, context.At.Slot, fate + reason));
+        }
+    }
+}

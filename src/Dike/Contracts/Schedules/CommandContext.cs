@@ -1,0 +1,60 @@
+namespace Dike;
+
+// Timers for a point in time, and timers that repeat.
+public sealed partial class CommandContext
+{
+    /// <summary>Like <see cref="After{T}"/>, for a point in time: <c>context.At(this, due).Remind()</c>. A time in the past fires at once.</summary>
+    /// <typeparam name="T">The machine's class.</typeparam>
+    /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
+    /// <param name="time">At most <see cref="LongestDelay"/> after <see cref="Time"/>.</param>
+    /// <returns>What has the machine's commands as methods. By itself it schedules nothing.</returns>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is too far away.</exception>
+    public Schedule<T> At<T>(T machine, DateTimeOffset time)
+        where T : class
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(time, Time + LongestDelay);
+        return After(machine, time > Time ? time - Time : TimeSpan.Zero);
+    }
+
+    /// <summary>
+    /// Runs a command on this key after each period, until it is cancelled: <c>context.Every(this, TimeSpan.FromHours(1)).Sweep()</c>.
+    /// It does not drift, runs once for all times that an outage has missed, and goes on after a run that fails.
+    /// </summary>
+    /// <remarks>It replaces the key's schedule with the same command and arguments. If that has the same times, it stays as it is.</remarks>
+    /// <typeparam name="T">The machine's class.</typeparam>
+    /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
+    /// <param name="period">1 ms to <see cref="LongestDelay"/>.</param>
+    /// <returns>What has the machine's commands as methods. By itself it schedules nothing.</returns>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="period"/> lies outside its range.</exception>
+    public Schedule<T> Every<T>(T machine, TimeSpan period)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        ArgumentOutOfRangeException.ThrowIfLessThan(period, TimeSpan.FromMilliseconds(1));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(period, LongestDelay);
+        return new Schedule<T>(this, period, new Recurrence(period.Ticks, "", ""));
+    }
+
+    /// <summary>Like <see cref="Every{T}(T, TimeSpan)"/>, by a calendar: <c>context.Every(this, "0 9 1 * *", "Europe/Berlin").Bill()</c>.</summary>
+    /// <remarks>A time of day that a change of the clocks skips or repeats runs once.</remarks>
+    /// <typeparam name="T">The machine's class.</typeparam>
+    /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
+    /// <param name="cron">Minute, hour, day of the month, month and day of the week.</param>
+    /// <param name="timeZone">An IANA name, or "UTC". If the leader's host lacks the zone, the schedule waits and <c>dike status</c> warns.</param>
+    /// <returns>What has the machine's commands as methods. By itself it schedules nothing.</returns>
+    /// <exception cref="ArgumentException">The expression is invalid or never matches, or <paramref name="timeZone"/> is no zone's name.</exception>
+    public Schedule<T> Every<T>(T machine, string cron, string timeZone)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        var every = Recurrence.OfCron(cron, timeZone, Time);
+
+        // Only a unit test may read the host's zones here, because replicas could disagree about them.
+        if (_desk is null && !TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out _))
+        {
+            throw new ArgumentException($"This host has no time zone '{timeZone}'.", nameof(timeZone));
+        }
+
+        return new Schedule<T>(this, TimeSpan.Zero, every);
+    }
+}
