@@ -86,9 +86,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>The command used the outbox before its group could. No session keeps this result, so that a retry runs.</summary>
     public static StoredResult TooEarly(Dike.Paxos.Slot slot) => Aborted(
-        slot,
-        "messages, effects and cancelling timers need feature level 5; schedules, cancelling effects and some orders need level 6. "
-        + "'dike status' shows which node holds it back") with
+        slot, "messages, effects and cancelling timers need feature level 5. 'dike status' shows which node holds it back") with
     {
         Code = LevelCode,
 
