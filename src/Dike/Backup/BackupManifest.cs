@@ -45,12 +45,13 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
-        foreach (PartitionSummary partition in HasIdempotencyKeys || HasOutbox || HasEvents ? Partitions : [])
+        bool hasFlags = HasOutbox || HasEvents || Partitions.Any(partition => partition.NeedsFormat4);
+        foreach (PartitionSummary partition in HasIdempotencyKeys || hasFlags ? Partitions : [])
         {
             writer.Int32(partition.IdempotencyKeys);
         }
 
-        foreach (PartitionSummary partition in HasOutbox || HasEvents ? Partitions : [])
+        foreach (PartitionSummary partition in hasFlags ? Partitions : [])
         {
             partition.WriteOutbox(writer);
         }
