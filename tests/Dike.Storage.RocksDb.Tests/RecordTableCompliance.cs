@@ -1,6 +1,8 @@
+using Dike.Node.Packed;
 using Dike.Node.Replicated;
 using Dike.Node.Stored;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Storage.RocksDb.Tests;
 
@@ -62,7 +64,48 @@ public sealed class RecordTableCompliance : IDisposable
         Assert.Equal((0, default), (table.Bytes, _disk?.Totals ?? default));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Scan_ContinuesWhileItsRecordsGrowOrGo(bool isOnDisk)
+    {
+        IOrderedMap map = isOnDisk ? new DiskMap(OpenDisk(), RecordSpace.States) : new PackedMap();
+        byte[] keys = [.. Enumerable.Range(0, 120).Select(key => (byte)key)];
+        Array.ForEach(keys, key => map.Put([key], [0]));
+
+        List<byte> seen = [];
+        foreach (byte key in map.Scan([]).Select(record => record.Key.Span[0]).Take(2 * keys.Length))
+        {
+            seen.Add(key);
+            map.Put([key], [0], new byte[_random.Next(5000)]);
+            map.TryGet([(byte)_random.Next(keys.Length)], out _);
+            if (key % 2 == 0)
+            {
+                map.Remove([key]);
+            }
+        }
+
+        Assert.Equal(keys, seen);
+        Assert.Equal(keys.Where(key => key % 2 == 1), map.View().Select(record => record.Key.Span[0]));
+    }
+
+    [Fact]
+    public void IndexEntry_WithoutItsRecord_IsNoNewKey()
+    {
+        DiskRecords disk = OpenDisk();
+        disk.Put([RecordSpace.ResultIds, .. new byte[16]], new byte[8]);
+
+        Assert.Throws<InvalidFrameException>(() => PackedResults.OnDisk(disk).Find(0));
+    }
+
     public void Dispose() => _folder.Dispose();
+
+    private DiskRecords OpenDisk()
+    {
+        var setup = new RecordStoreSetup(_ => _folder.Reopen()) { BatchBytes = 1000 };
+        var disk = new RecordDisk(setup.Open(_folder.Data), setup, TaskScheduler.Default, error => _failure = error, 0);
+        return new DiskRecords(disk.Of(1).Begin(null, Slot.None));
+    }
 
     private void Run(bool isOnDisk, Action<DiskRecords> move, Action<int> change)
     {
@@ -71,9 +114,7 @@ public sealed class RecordTableCompliance : IDisposable
             change(step);
             if (isOnDisk && step == 100)
             {
-                var setup = new RecordStoreSetup(_ => _folder.Reopen()) { BatchBytes = 1000 };
-                var disk = new RecordDisk(setup.Open(_folder.Data), setup, TaskScheduler.Default, error => _failure = error, 0);
-                move(_disk = new DiskRecords(disk.Of(1).Begin(null, Slot.None)));
+                move(_disk = OpenDisk());
             }
             else if (_disk is not null && _random.Next(30) == 0)
             {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Packed;
@@ -7,7 +8,7 @@ namespace Dike.Node.Packed;
 /// An ordered map of byte keys and values, in pages without references, so that millions of records cost the garbage collector little.
 /// A change allocates before it writes, so a lack of memory loses nothing. Even reads are for one thread at a time.
 /// </summary>
-internal sealed class PackedMap
+internal sealed class PackedMap : IOrderedMap
 {
     /// <summary>An array's header and its entries in the lists.</summary>
     private const int BytesPerPage = 48;
@@ -28,7 +29,14 @@ internal sealed class PackedMap
     /// <summary>The memory that it takes.</summary>
     public long Bytes { get; private set; }
 
+    public long ValueBytes { get; private set; }
+
     public PackedRecord? First => Count == 0 ? null : _pages[0].RecordAt(0);
+
+    /// <summary>The record at or after the position of the last search.</summary>
+    private PackedRecord? Current => Count > 0 && _index < _pages[_page].Count ? _pages[_page].RecordAt(_index)
+        : _page + 1 < _pages.Count ? _pages[_page + 1].RecordAt(0)
+        : null;
 
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlyMemory<byte> value)
     {
@@ -37,16 +45,29 @@ internal sealed class PackedMap
         return isFound;
     }
 
-    /// <summary>Whether some key starts with these bytes.</summary>
-    public bool HasPrefix(ReadOnlySpan<byte> prefix) => Seek(prefix) || (Count > 0 && (_index < _pages[_page].Count
-        ? _pages[_page].KeyAt(_index).StartsWith(prefix)
-        : _page + 1 < _pages.Count && _pages[_page + 1].FirstKey.StartsWith(prefix)));
-
     /// <summary>The records from a key on. Valid until the map changes.</summary>
     public IEnumerable<PackedRecord> From(ReadOnlySpan<byte> key)
     {
         Seek(key);
         return Walk(_pages, _page, _index);
+    }
+
+    public IEnumerable<PackedRecord> Scan(byte[] first)
+    {
+        List<byte> last = [];
+        Seek(first);
+        while (Current is { } record)
+        {
+            last.Clear();
+            last.AddRange(record.Key.Span);
+            yield return record;
+
+            // The caller's reads and writes may have moved the position.
+            if (Seek(CollectionsMarshal.AsSpan(last)))
+            {
+                _index++;
+            }
+        }
     }
 
     /// <summary>Copies the records before <paramref name="end"/>, until they have reached <paramref name="bytes"/>.</summary>
@@ -107,8 +128,18 @@ internal sealed class PackedMap
         }
 
         Count += isFound ? 0 : 1;
+        ValueBytes += isFound ? growth : valueBytes;
         return _pages[_page].ValueAt(_index);
     }
+
+    public void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> suffix = default)
+    {
+        Span<byte> place = Put(key, value.Length + suffix.Length);
+        value.CopyTo(place);
+        suffix.CopyTo(place[value.Length..]);
+    }
+
+    void IOrderedMap.Remove(ReadOnlySpan<byte> key) => Remove(key);
 
     public bool Remove(ReadOnlySpan<byte> key)
     {
@@ -117,6 +148,7 @@ internal sealed class PackedMap
             return false;
         }
 
+        int valueBytes = _pages[_page].ValueAt(_index).Length;
         if (_pages[_page].Count > 1)
         {
             Writable(0).Remove(_index);
@@ -130,6 +162,7 @@ internal sealed class PackedMap
         }
 
         Count--;
+        ValueBytes -= valueBytes;
         Invariant.Require(Count >= _pages.Count && (Count > 0 || Bytes == 0), $"{Count} records in {_pages.Count} pages of {Bytes} bytes");
         return true;
     }

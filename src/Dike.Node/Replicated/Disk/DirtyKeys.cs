@@ -13,7 +13,7 @@ internal sealed class DirtyKeys(StateTable states, DiskRecords records)
     /// <summary>What a key's read from the store counts for.</summary>
     private const int BytesPerKey = 256;
 
-    private readonly Dictionary<string, Layer> _owed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DiskMap> _owed = new(StringComparer.Ordinal);
     private readonly Queue<string> _order = new();
     private readonly List<FrozenRecords> _waiting = [];
 
@@ -21,7 +21,8 @@ internal sealed class DirtyKeys(StateTable states, DiskRecords records)
     public FrozenRecords Freeze(Slot slot)
     {
         var frozen = new FrozenRecords(this, records.Lease.Group.Freeze(records.Lease, slot), records.Lease.Share());
-        foreach (string key in states.Live.Keys(onlyDirty: true).Where(key => _owed.TryAdd(key, frozen.Layer)))
+        var layer = new DiskMap(records, RecordSpace.States, frozen.Layer);
+        foreach (string key in states.Live.Keys(onlyDirty: true).Where(key => _owed.TryAdd(key, layer)))
         {
             _order.Enqueue(key);
         }
@@ -32,7 +33,7 @@ internal sealed class DirtyKeys(StateTable states, DiskRecords records)
     }
 
     /// <summary>The frozen layer that gets the key's next export, or null.</summary>
-    public Layer? LayerOf(string key) => _owed.Count == 0 ? null : _owed.GetValueOrDefault(key);
+    public DiskMap? LayerOf(string key) => _owed.Count == 0 ? null : _owed.GetValueOrDefault(key);
 
     public void Written(string key) => _owed.Remove(key);
 

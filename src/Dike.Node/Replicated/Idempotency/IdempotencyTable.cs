@@ -14,7 +14,7 @@ internal sealed class IdempotencyTable
 
     // How often the final results name each layout but 0.
     private readonly Dictionary<ulong, int> _layouts = [];
-    private IResultMap _packed = new PackedResults();
+    private PackedResults _packed = PackedResults.InMemory();
     private long _localBytes;
     private long _changes;
 
@@ -43,7 +43,7 @@ internal sealed class IdempotencyTable
     public void MoveTo(DiskRecords disk)
     {
         IEnumerable<IdempotencyRecord> records = All;
-        _packed = new DiskResults(disk);
+        _packed = PackedResults.OnDisk(disk);
         foreach (IdempotencyRecord record in records)
         {
             _packed.Add(record);

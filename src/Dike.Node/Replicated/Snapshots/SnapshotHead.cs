@@ -79,7 +79,7 @@ internal static class SnapshotHead
             }
             else if (weight.Results > 0)
             {
-                table.Sessions.Idempotency.Put(DiskResults.Read(record));
+                table.Sessions.Idempotency.Put(PackedResults.Unpack(record.Key.Span[1..], record.Value.Span));
             }
         }
 

@@ -21,7 +21,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
         hash.Section(SnapshotSection.States, null);
         foreach (string key in states.Live.Keys(onlyDirty: false))
         {
-            hash.Add(unchecked(-states.StoredHashOf(key)));
+            hash.Add(unchecked(-states.StoredHashOf(key, disk)));
             Hash(states, key, hash, content);
         }
     }

@@ -67,7 +67,7 @@ internal sealed class StateTable(MachineType type)
     }
 
     /// <inheritdoc cref="PackedStates.HashOf"/>
-    public UInt128 StoredHashOf(string key) => _packed.HashOf(key);
+    public UInt128 StoredHashOf(string key, DiskRecords disk) => _packed.HashOf(key, disk);
 
     public void Touch(string key) => Touched?.Invoke(key);
 

@@ -39,7 +39,7 @@ public sealed class PackedMapTests
             (byte[] key, byte[] value) = (Key(), new byte[random.Next(random.Next(10) == 0 ? mostBytes : 12)]);
             string hex = Convert.ToHexString(key);
             Assert.Equal(model.GetValueOrDefault(hex), map.TryGet(key, out var found) ? Convert.ToHexString(found.Span) : null);
-            Assert.Equal(model.Keys.Any(one => one.StartsWith(hex, StringComparison.Ordinal)), map.HasPrefix(key));
+            Assert.Equal(model.Values.Sum(one => one.Length / 2), map.ValueBytes);
             if (removes)
             {
                 Assert.Equal(model.Remove(hex), map.Remove(key));
