@@ -105,7 +105,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
             M member {Item}.New | 2 | Byte = initial
             M type {Packed} | packable
             """).Sheets.Single();
-        var writer = new ArgumentWriter(new(sheet));
+        var writer = new CallArguments(new(sheet));
         ContractLine put = sheet.Methods.Single();
 
         Assert.Equal([1, 7], writer.Encode(put, ["""{"old":7}"""]));

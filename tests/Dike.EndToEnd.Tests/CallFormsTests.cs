@@ -55,7 +55,7 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
         var schema = MachineSchema.Parse(IBookings.Contract, "Bookings");
         using var warnings = new StringWriter();
 
-        new ArgumentWriter(schema, warnings).Encode(schema.Sheet.Find(LineKind.Command, "Plan")!, ["2026-03-04", .. values]);
+        new CallArguments(schema, warnings).Encode(schema.Sheet.Find(LineKind.Command, "Plan")!, ["2026-03-04", .. values]);
 
         Assert.Matches(pattern, warnings.ToString());
     }
@@ -71,7 +71,7 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
         };
         var published = MachineSchema.Parse(contract.Published, "M");
 
-        Assert.Equal([5], new ArgumentWriter(published).Encode(published.Sheet.Methods.Single(), []));
+        Assert.Equal([5], new CallArguments(published).Encode(published.Sheet.Methods.Single(), []));
         Assert.Equal(contract.Text + "# M initial Put(n) | ?\n", contract.Schema.Text);
     }
 

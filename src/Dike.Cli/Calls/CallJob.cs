@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dike.Cli.Simulation;
 using Dike.Compatibility;
+using Dike.Json;
 using Dike.Migration;
 using MemoryPack;
 
@@ -25,7 +26,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
         }
 
         ContractLine line = machine.Find(name);
-        byte[] arguments = new ArgumentWriter(machine.Schema, terminal.Error).Encode(line, values);
+        byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(line, values);
         MethodContract method = PublishedMachine.ContractOf(line);
         try
         {
@@ -62,8 +63,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
 
         try
         {
-            var schema = new MachineSchema(sheet);
-            Print(method.Result == "void" ? null : JsonRenderer.RenderExactly(new LayoutReader(schema, schema).Result(method), result));
+            Print(method.Result == "void" ? null : JsonRenderer.RenderExactly(LayoutReader.For(sheet).Result(method), result));
         }
         catch (Exception error) when (error is FormatException or EndOfStreamException)
         {

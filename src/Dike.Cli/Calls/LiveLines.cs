@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Dike.Cli.Simulation;
 using Dike.Client;
 using Dike.Compatibility;
+using Dike.Json;
 using Dike.Migration;
 using Dike.Wire;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dike.Client;
 using Dike.Compatibility;
+using Dike.Json;
 using Dike.Migration;
 
 namespace Dike.Cli.Calls;

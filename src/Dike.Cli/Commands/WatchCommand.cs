@@ -16,7 +16,7 @@ internal sealed class WatchCommand : ICliVerb
         Command.Printing(terminal, (parsed, machine, token) =>
         {
             ContractLine query = machine.Find(parsed.GetRequiredValue(name), mustBeQuery: true);
-            byte[] arguments = new ArgumentWriter(machine.Schema, terminal.Error).Encode(query, parsed.GetValue(values) ?? []);
+            byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, parsed.GetValue(values) ?? []);
             return new LiveLines(machine).WatchAsync(parsed.GetRequiredValue(key), query, arguments, token);
         });
     }

@@ -81,10 +81,11 @@ internal sealed class BuildContracts(string node, string text)
         }
 
         return ContractDiff.OfArguments(other, own, method.Name).FirstOrDefault(change => change.Verdict == ChangeVerdict.Addition) is { } addition
-            ? new Judgement($"the build of node '{node}' cannot read these arguments yet: since then, {addition.Text}", new ArgumentLayout(other, line))
+            ? new Judgement(
+                $"the build of node '{node}' cannot read these arguments yet: since then, {addition.Text}", LayoutReader.For(other).Arguments(line))
             : default;
     }
 
     /// <summary>A reason to refuse all calls, or all but those whose arguments fit a layout.</summary>
-    private readonly record struct Judgement(string? Reason, ArgumentLayout? Unless);
+    private readonly record struct Judgement(string? Reason, Layout? Unless);
 }

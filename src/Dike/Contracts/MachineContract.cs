@@ -14,7 +14,7 @@ public sealed class MachineContract
     internal const uint TransactionTag = 0;
 
     private readonly FrozenDictionary<uint, MethodContract> _byTag;
-    private FrozenDictionary<uint, ArgumentLayout>? _layouts;
+    private FrozenDictionary<uint, Layout>? _layouts;
     private FrozenDictionary<uint, EventContract>? _events;
 
     /// <summary>Makes a contract.</summary>
@@ -176,8 +176,11 @@ public sealed class MachineContract
     /// <summary>Whether this build can read the arguments of one of its methods.</summary>
     internal Fit Check(uint tag, ReadOnlySpan<byte> arguments) => Text.Length == 0 ? Fit.Unknown : (_layouts ??= MakeLayouts())[tag].Check(arguments);
 
-    private FrozenDictionary<uint, ArgumentLayout> MakeLayouts() =>
-        Methods.ToFrozenDictionary(method => method.Tag, method => new ArgumentLayout(Sheet!, Sheet!.Find(LineKind.Command, method.Name)!));
+    private FrozenDictionary<uint, Layout> MakeLayouts()
+    {
+        var reader = LayoutReader.For(Sheet!);
+        return Methods.ToFrozenDictionary(method => method.Tag, method => reader.Arguments(Sheet!.Find(LineKind.Command, method.Name)!));
+    }
 
     /// <summary>How a value that was deferred is written.</summary>
     /// <exception cref="InvalidOperationException">No command of the machine can have deferred such a value.</exception>

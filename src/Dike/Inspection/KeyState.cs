@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Dike.Compatibility;
+using Dike.Json;
 using Dike.Migration;
 using Dike.Wire;
 

@@ -28,14 +28,14 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     public const byte NullHeader = 255;
     public const byte WideTag = 250;
 
-    /// <summary>The size of every value, or 0 if it varies.</summary>
-    private readonly int _size = WireType.HasLength(kind) ? 0 : WireType.SizeOf(kind) ?? 0;
-
     public LayoutForm Form => form;
 
     public string Type => type;
 
     public string Kind => kind;
+
+    /// <summary>The size of every value, or 0 if it varies.</summary>
+    public int Size { get; } = WireType.HasLength(kind) ? 0 : WireType.SizeOf(kind) ?? 0;
 
     /// <summary>What messages and <see cref="StateMachineAttribute.Removed"/> put before the name of a member.</summary>
     public string Label { get; init; } = "";
@@ -51,7 +51,18 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     /// <summary>The item, the key and the value, or the value of a nullable.</summary>
     public Layout[] Parts { get; set; } = [];
 
-    public LayoutMember[] Members { get; set; } = [];
+    public LayoutMember[] Members
+    {
+        get;
+        set
+        {
+            field = value;
+            RequiredMembers = value.Count(member => !member.IsAppended);
+        }
+    } = [];
+
+    /// <summary>The number of members that every value has.</summary>
+    public int RequiredMembers { get; private set; }
 
     public LayoutMember[] Cases { get; set; } = [];
 
@@ -60,6 +71,24 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     public bool HasMembers => form >= LayoutForm.Class;
 
     public bool HasHeader => form is LayoutForm.Class or LayoutForm.Union;
+
+    public bool IsBytes => kind is "list" or "memory" && Parts is [{ Type: "Byte" }];
+
+    /// <summary>Whether a value can be written as plain text, without JSON.</summary>
+    public bool IsSimple => form is LayoutForm.Scalar or LayoutForm.Enum && kind != "JsonElement";
+
+    /// <summary>Whether the only member is a scalar, as in a typed id. In JSON, that scalar can stand for the object.</summary>
+    public bool IsWrapper =>
+        form is LayoutForm.Class or LayoutForm.Struct && Cases is [] && Members is [{ Layout: { Form: LayoutForm.Scalar, IsSimple: true } }];
+
+    /// <summary>Whether it is a dictionary whose keys can be the names in a JSON object.</summary>
+    public bool HasSimpleKeys => kind is "map" or "ordered" && Parts is [{ IsSimple: true } or { IsWrapper: true }, _];
+
+    /// <summary>The <see cref="Parts"/> as one type: a key and its value have the bytes of a tuple.</summary>
+    public Layout Item => Parts is [var only] ? only : new(LayoutForm.Tuple, $"tuple<{string.Join(", ", Parts.Select(part => part.Type))}>", "tuple")
+    {
+        Members = [.. Parts.Select((part, index) => new LayoutMember("", index + 1, "", part))],
+    };
 
     /// <summary>The bytes of null, or nothing if the type has none.</summary>
     public ReadOnlySpan<byte> Null => form switch
@@ -81,7 +110,7 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     public bool IsPlain(ReadOnlySpan<byte> value) => !HasHeader || (form == LayoutForm.Class && Take(value, 1)[0] < WideTag);
 
     /// <summary>The length of the value at the start of <paramref name="bytes"/>.</summary>
-    public int Measure(ReadOnlySpan<byte> bytes, int depth = 0) => _size > 0 ? Take(bytes, _size).Length : form switch
+    public int Measure(ReadOnlySpan<byte> bytes, int depth = 0) => Size > 0 ? Take(bytes, Size).Length : form switch
     {
         _ when depth > WireType.MaxDepth => throw Malformed(),
         LayoutForm.Opaque => MeasureOpaque(bytes),
@@ -120,6 +149,12 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     {
         header = value[0] == WideTag ? 1 + sizeof(ushort) : 1;
         decimal tag = header == 1 ? value[0] : BinaryPrimitives.ReadUInt16LittleEndian(Take(value, header)[1..]);
+        return FindCase(tag) is >= 0 and int index ? index : throw Malformed();
+    }
+
+    /// <summary>The index of a tag in <see cref="Cases"/>, or -1.</summary>
+    public int FindCase(decimal tag)
+    {
         for (int index = 0; index < Cases.Length; index++)
         {
             if (Cases[index].Id == tag)
@@ -128,7 +163,7 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
             }
         }
 
-        throw Malformed();
+        return -1;
     }
 
     /// <summary>Whether two types have the same members with the same types, in any order.</summary>
@@ -143,7 +178,7 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     {
         if (form is not (LayoutForm.Struct or LayoutForm.Tuple))
         {
-            return !Null.IsEmpty ? Null.ToArray() : _size > 0 ? new byte[_size] : kind == "BigInteger" ? [1, 0, 0, 0, 0] : Empty();
+            return !Null.IsEmpty ? Null.ToArray() : Size > 0 ? new byte[Size] : kind == "BigInteger" ? [1, 0, 0, 0, 0] : Empty();
         }
 
         // The id 0 is that of a surrogate, and only the converter knows what it makes of a default.
@@ -165,9 +200,9 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
             throw Malformed();
         }
 
-        if (Parts is [{ _size: > 0 } item])
+        if (Parts is [{ Size: > 0 } item])
         {
-            return Take(bytes, at + ((long)Math.Max(count, 0) * item._size)).Length;
+            return Take(bytes, at + ((long)Math.Max(count, 0) * item.Size)).Length;
         }
 
         for (; count > 0; count--)

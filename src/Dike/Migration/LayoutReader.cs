@@ -12,6 +12,13 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
     private int _depth;
     private bool _isResult;
 
+    /// <summary>Reads a contract without its notes, which is enough to check bytes.</summary>
+    public static LayoutReader For(ContractSheet sheet)
+    {
+        var bare = new MachineSchema(sheet);
+        return new LayoutReader(bare, bare);
+    }
+
     /// <summary>The state after its format byte. A custom snapshot is its only member.</summary>
     public Layout State() => new(LayoutForm.State, "the state", "")
     {
@@ -49,8 +56,6 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
             Members = [Member(new ContractPart("", 1, method.Result, null), method.Name + "()", method.Name) with { TakesNull = false }],
         };
     }
-
-    public Layout UserType(string type) => OfUser(type, genericNames: null);
 
     private static LayoutForm FormOf(string word, int arguments) => (word, arguments) switch
     {

@@ -1,5 +1,6 @@
 using Dike.Cli.Calls;
 using Dike.Compatibility;
+using Dike.Json;
 
 namespace Dike.Testing.Tests.Cli;
 
@@ -13,7 +14,7 @@ public sealed class DurationArgumentTests
         ContractSheet sheet = new ContractSet("M command Wait | 00000001 | (delay: TimeSpan) | void").Sheets.Single();
         using var warnings = new StringWriter();
 
-        byte[] bytes = new ArgumentWriter(new(sheet), warnings).Encode(sheet.Methods.Single(), [text]);
+        byte[] bytes = new CallArguments(new(sheet), warnings).Encode(sheet.Methods.Single(), [text]);
 
         Assert.Equal(ScalarWriter.Bytes(TimeSpan.FromDays(48).Ticks), bytes);
         Assert.Matches(warning, warnings.ToString());

@@ -1,5 +1,6 @@
 using CsCheck;
 using Dike.Compatibility;
+using Dike.Migration;
 
 namespace Dike.Tests.Contracts;
 
@@ -39,7 +40,7 @@ public sealed class HostileContractTests
             (ContractSheet whole, ContractSheet other) = (new ContractSet(Text).Find("M")!, new ContractSet(text).Find("M")!);
             Assert.All(ContractSet.FindFaults(text), fault => Assert.InRange(fault.Line, 0, text.Count('\n')));
             Assert.All(ContractDiff.Of(whole, other), change => Assert.NotEmpty(change.Text));
-            Assert.All(other.Methods, method => Assert.True(Enum.IsDefined(new ArgumentLayout(other, method).Check(arguments))));
+            Assert.All(other.Methods, method => Assert.True(Enum.IsDefined(LayoutReader.For(other).Arguments(method).Check(arguments))));
             Assert.Equal(ContractDiff.FindConflict(whole, other) is null, ContractDiff.FindConflict(other, whole) is null);
         },
         iter: 3_000);

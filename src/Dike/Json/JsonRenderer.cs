@@ -1,8 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dike.Compatibility;
+using Dike.Migration;
 
-namespace Dike.Migration;
+namespace Dike.Json;
 
 /// <summary>Turns a result, an event or a state into JSON by its <see cref="Layout"/>, without the machine's assembly.</summary>
 internal sealed class JsonRenderer
@@ -92,7 +93,7 @@ internal sealed class JsonRenderer
 
     private JsonNode? Collection(Layout type, int count, int depth)
     {
-        if (count < 0 || type is { Kind: "list" or "memory", Parts: [{ Type: "Byte" }] })
+        if (count < 0 || type.IsBytes)
         {
             return count < 0 ? null : _scalars.Decode(count, Convert.ToBase64String);
         }
@@ -103,7 +104,7 @@ internal sealed class JsonRenderer
             items.Add(type.Parts is [var item] ? Read(item, depth) : Tuple(type.Parts, depth));
         }
 
-        bool hasNames = type is { Kind: "map" or "ordered", Parts: [{ Form: LayoutForm.Scalar or LayoutForm.Enum, Kind: not "JsonElement" }, _] };
+        bool hasNames = type is { Kind: "map" or "ordered", Parts: [{ IsSimple: true }, _] };
         return hasNames && items.DistinctBy(pair => $"{pair![0]}").Count() == items.Count
             ? new JsonObject(items.Select(pair => KeyValuePair.Create($"{pair![0]}", pair[1]?.DeepClone())))
             : new JsonArray([.. items]);

@@ -1,6 +1,7 @@
+using Dike.Json;
 using Dike.Migration;
 
-namespace Dike.Tests.Migration;
+namespace Dike.Tests.Json;
 
 /// <summary>The tests of <c>dike call</c> compare every form of type with generated code.</summary>
 public sealed class JsonRendererTests

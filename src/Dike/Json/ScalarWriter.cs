@@ -2,10 +2,9 @@ using System.Globalization;
 using System.Numerics;
 using System.Text;
 using Dike.Compatibility;
-using Dike.Migration;
 using Dike.Settings;
 
-namespace Dike.Cli.Calls;
+namespace Dike.Json;
 
 /// <summary>Turns the text of a scalar into its bytes. No format depends on the culture, the time zone or today's date.</summary>
 internal static class ScalarWriter

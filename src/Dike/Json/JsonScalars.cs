@@ -4,8 +4,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dike.Compatibility;
+using Dike.Migration;
 
-namespace Dike.Migration;
+namespace Dike.Json;
 
 /// <summary>Reads the scalars of a <see cref="JsonRenderer"/>. No format depends on the culture or the time zone.</summary>
 internal sealed class JsonScalars(BinaryReader input)

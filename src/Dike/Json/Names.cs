@@ -1,4 +1,4 @@
-namespace Dike.Cli.Calls;
+namespace Dike.Json;
 
 /// <summary>Matches the names that a user types with those of a contract.</summary>
 internal static class Names
