@@ -10,7 +10,8 @@ public sealed class LayersTests
     [Theory]
     [InlineData(
         "src/Dike",
-        "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Divergence Client Inspection Outboxes Backup Locks Hosting")]
+        "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Json Divergence Client Inspection "
+        + "Outboxes Backup Locks Hosting")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Options Identity Directory "
