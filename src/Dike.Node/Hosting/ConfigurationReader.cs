@@ -71,6 +71,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
     {
         ["Timeout"] = Time(value => client.Timeout = value),
         ["MaxInFlight"] = Number(value => client.MaxInFlight = value),
+        ["MaxQueuedBytes"] = Size(value => client.MaxQueuedBytes = value),
         ["MaxWatches"] = Number(value => client.MaxWatches = value),
         ["StrictArguments"] = Switch(value => client.StrictArguments = value),
     });

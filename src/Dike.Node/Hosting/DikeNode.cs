@@ -18,7 +18,7 @@ public sealed class DikeNode : IAsyncDisposable
     {
         _runtime = runtime;
         Name = options.Node.Name;
-        _client = OwnClients.Create(options, runtime.AdvertisedAddress, () => runtime.ClusterId, options.Client.MaxInFlight);
+        _client = OwnClients.Create(options, runtime.AdvertisedAddress, () => runtime.ClusterId, maxInFlight: null);
         Monitor = new NodeMonitor(runtime, Name);
         _certificates = runtime.Parts.Limits.Tls;
         _certificates?.Watch();

@@ -107,7 +107,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         options.Certificates?.Dispose();
         var startup = new StartupCalls(_lifetime, options.Platform.Time, () => _node?.Monitor.Rings);
         Func<bool>? waitsLong = options.Cluster.WaitForRestore ? () => _node?.RestoreGate?.IsShut != false && startup.Include(TimeSpan.Zero) : null;
-        return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, options.Client.MaxInFlight, waitsLong, startup);
+        return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, maxInFlight: null, waitsLong, startup);
     }
 
     private async Task StartNodeAsync(CancellationToken cancellationToken)

@@ -11,6 +11,9 @@ public sealed class NodeClientOptions
     /// <summary>The most calls that may wait for their answers at once. 1 to 1,048,576. Default: 4096.</summary>
     public int MaxInFlight { get; set; } = 4096;
 
+    /// <inheritdoc cref="DikeClientOptions.MaxQueuedBytes"/>
+    public int MaxQueuedBytes { get; set; } = CallQueue.DefaultBytes;
+
     /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxWatches { get; set; } = WatchLimit.Default;
 

@@ -131,6 +131,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
     {
         const int LargestFrame = 256 << 20;
         Range("Dike:Client:MaxInFlight", options.Client.MaxInFlight, 1, 1 << 20);
+        Range("Dike:Client:MaxQueuedBytes", options.Client.MaxQueuedBytes, 0, 1 << 30);
         Range("Dike:Client:MaxWatches", options.Client.MaxWatches, 1, 1 << 20);
         Range("Dike:Limits:MaxInFlight", limits.MaxInFlight, 1, 1 << 20);
         Range("Dike:Limits:MaxWatches", limits.MaxWatches, 1, 1 << 20);

@@ -11,8 +11,8 @@ internal static class OwnClients
     /// <param name="options">The node's.</param>
     /// <param name="address">Where the node is reached.</param>
     /// <param name="clusterId">The cluster that it belongs to.</param>
-    /// <param name="maxInFlight">The most calls at once.</param>
-    public static DikeClient Create(DikeNodeOptions options, string address, Func<Guid> clusterId, int maxInFlight)
+    /// <param name="maxInFlight">The most calls at once, without a queue. Null for the application's client, which has settings.</param>
+    public static DikeClient Create(DikeNodeOptions options, string address, Func<Guid> clusterId, int? maxInFlight)
     {
         DikeClient client = CreateUnopened(options, clusterId, maxInFlight);
         client.Open(EndpointsOf(options, address));
@@ -21,11 +21,13 @@ internal static class OwnClients
 
     /// <summary>A client for a node that does not listen yet. Calls wait until it is opened.</summary>
     public static DikeClient CreateUnopened(
-        DikeNodeOptions options, Func<Guid> clusterId, int maxInFlight, Func<bool>? waitsLong = null, IStartupCalls? startup = null)
+        DikeNodeOptions options, Func<Guid> clusterId, int? maxInFlight, Func<bool>? waitsLong = null, IStartupCalls? startup = null)
     {
-        var settings = new ClientSettings([], options.Client.Timeout, maxInFlight, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
+        int places = maxInFlight ?? options.Client.MaxInFlight;
+        var settings = new ClientSettings([], options.Client.Timeout, places, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
         {
             ClusterId = clusterId,
+            MaxQueuedBytes = maxInFlight is null ? options.Client.MaxQueuedBytes : 0,
             MaxWatches = options.Client.MaxWatches,
             StrictArguments = options.Client.StrictArguments,
             WaitsLong = waitsLong,

@@ -150,6 +150,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             [.. Settings.Cluster.Seeds], Settings.Client.Timeout, Settings.Client.MaxInFlight, Settings.Limits.MaxInternalFrameBytes,
             Settings.Cluster.Name)
         {
+            MaxQueuedBytes = Settings.Client.MaxQueuedBytes,
             MaxWatches = Settings.Client.MaxWatches,
             StrictArguments = Settings.Client.StrictArguments,
         };

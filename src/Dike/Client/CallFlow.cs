@@ -6,8 +6,8 @@ namespace Dike.Client;
 
 /// <summary>
 /// All calls from their beginning to their end: places them, sends them, reads their answers, tries again, ends them.
-/// Always holds: a call is either in flight on one link or in the waiting list; a command keeps its id through all retries; every call ends exactly once,
-/// at its deadline at the latest, unless it is a poll that awaits a change. Owned by <see cref="ClientCore"/>.
+/// Always holds: a call is queued, in flight on one link or in the waiting list; a command keeps its id through all retries;
+/// every call ends exactly once, at its deadline at the latest, unless it is a poll that awaits a change. Owned by <see cref="ClientCore"/>.
 /// </summary>
 internal sealed class CallFlow(
     ClientSettings settings,
@@ -21,32 +21,37 @@ internal sealed class CallFlow(
 {
     private readonly CallPlacer _placer = new(settings, routes, links);
     private readonly CallTable _calls = new();
+    private readonly CallQueue _queue = new(settings);
     private readonly Dictionary<long, PendingCall> _inFlight = [];
     private readonly HashSet<PendingCall> _waiting = [];
     private bool _cancelsWatches;
 
-    public int Count => _calls.Plain + _calls.Polls - Watching;
+    public int Count => _calls.Plain + _calls.Polls - Watching + _queue.Count;
 
     public int Watching => _calls.Watching;
 
     public void Begin(long id, CallRequest request, TimeSpan now)
     {
-        if (_calls.Plain >= settings.MaxInFlight && request.Poll is null)
-        {
-            shell.Complete(id, null, Fail.TooManyInFlight(request, settings.MaxInFlight));
-            return;
-        }
-
         var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero));
-        _calls.Add(call);
-        if (_cancelsWatches && request.AwaitsChange)
+        if (request.Poll is not null)
         {
-            Cancel(id, CancellationToken.None);
+            Start(call, now);
             return;
         }
 
-        alarm.Set(call.Deadline);
-        Place(call, now);
+        AdvanceQueue(now);
+        if (_queue.TryAdmit(call))
+        {
+            Start(call, now);
+        }
+        else if (_queue.TryAdd(call))
+        {
+            alarm.Set(_queue.NextExpiry);
+        }
+        else
+        {
+            shell.Complete(id, null, Fail.QueueFull(call, _calls.Plain, _queue.Count));
+        }
     }
 
     public void Cancel(long callId, CancellationToken cancellationToken)
@@ -56,15 +61,27 @@ internal sealed class CallFlow(
             LoseSightOf(call);
             End(call, null, Fail.Canceled(call, cancellationToken));
         }
+        else if (_queue.Find(callId) is { } queued)
+        {
+            _queue.Remove(queued);
+            shell.Complete(callId, null, Fail.Canceled(queued, cancellationToken));
+        }
+
+        if (_queue.Count > 0)
+        {
+            // The next tick passes the place on. The queued calls may be about to be cancelled too.
+            alarm.Set(TimeSpan.Zero);
+        }
     }
 
     /// <summary>Ends the calls that wait longer than the client's timeout. From now on, watches and event readers end instead of waiting.</summary>
     public void CancelWaits()
     {
         _cancelsWatches = true;
-        foreach (long callId in _calls.Ids())
+        foreach (long callId in Ids())
         {
-            if (_calls.Find(callId)?.Request is KeyedRequest request && (request.AwaitsChange || request.Timeout > settings.Timeout))
+            if ((_calls.Find(callId) ?? _queue.Find(callId))?.Request is KeyedRequest request
+                && (request.AwaitsChange || request.Timeout > settings.Timeout))
             {
                 Cancel(callId, CancellationToken.None);
             }
@@ -73,7 +90,7 @@ internal sealed class CallFlow(
 
     public void CancelAll()
     {
-        foreach (long callId in _calls.Ids())
+        foreach (long callId in Ids())
         {
             Cancel(callId, CancellationToken.None);
         }
@@ -136,6 +153,7 @@ internal sealed class CallFlow(
                 break;
         }
 
+        AdvanceQueue(now);
         return true;
     }
 
@@ -177,6 +195,8 @@ internal sealed class CallFlow(
                 Place(call, now);
             }
         }
+
+        AdvanceQueue(now);
     }
 
     public void EndOverdue(TimeSpan now)
@@ -204,9 +224,40 @@ internal sealed class CallFlow(
     public void SetDue(TimeSpan now)
     {
         _calls.SetDue(alarm);
+        alarm.Set(_queue.NextExpiry);
         foreach (PendingCall call in _waiting)
         {
             alarm.SetIfAhead(call.NotBefore, now);
+        }
+    }
+
+    private long[] Ids() => [.. _calls.Ids(), .. _queue.Ids];
+
+    private void Start(PendingCall call, TimeSpan now)
+    {
+        _calls.Add(call);
+        if (_cancelsWatches && call.Request.AwaitsChange)
+        {
+            Cancel(call.Id, CancellationToken.None);
+            return;
+        }
+
+        alarm.Set(call.Deadline);
+        Place(call, now);
+    }
+
+    /// <summary>Not part of <see cref="End"/>, where queued calls that fail at once would recurse.</summary>
+    private void AdvanceQueue(TimeSpan now)
+    {
+        while (_queue.FindExpired(now) is { } expired)
+        {
+            _queue.Remove(expired);
+            shell.Complete(expired.Id, null, Fail.QueuedTooLong(expired, _calls.Plain, _queue.Count));
+        }
+
+        while (_queue.TakeNext() is { } next)
+        {
+            Start(next, now);
         }
     }
 
@@ -482,6 +533,11 @@ internal sealed class CallFlow(
         WireFormat.Require(call.Link is null);
         bool isKnown = _calls.Remove(call);
         WireFormat.Require(isKnown);
+        if (call.Request.Poll is null)
+        {
+            _queue.Free(call);
+        }
+
         if (_waiting.Count > 0)
         {
             // Only then: the first hash code of an object is dear.

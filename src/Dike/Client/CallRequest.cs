@@ -17,6 +17,8 @@ internal abstract record CallRequest
 
     public virtual bool HasIdempotencyKey => false;
 
+    public int ArgumentBytes => this is KeyedRequest keyed ? keyed.Arguments.Length : 0;
+
     public Poll? Poll => (this as KeyedRequest)?.Extras?.Poll;
 
     /// <summary>Whether it is a poll that starts over at its deadline.</summary>

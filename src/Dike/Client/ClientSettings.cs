@@ -12,6 +12,9 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 {
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
+    /// <summary>Zero for the calls between groups, whose senders have their own limits and retries.</summary>
+    public int MaxQueuedBytes { get; init; }
+
     public int MaxWatches { get; init; } = WatchLimit.Default;
 
     public bool StrictArguments { get; init; }
@@ -51,6 +54,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         TlsContext? tls = options.Tls.IsEnabled ? LoadTls(options) : null;
         return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
         {
+            MaxQueuedBytes = options.MaxQueuedBytes,
             MaxWatches = options.MaxWatches,
             StrictArguments = options.StrictArguments,
             Tls = () => tls,
@@ -91,6 +95,11 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         if (options.MaxInFlight is < 1 or > 1 << 20)
         {
             yield return Fail.BadOption("MaxInFlight", options.MaxInFlight, "give 1 to 1048576");
+        }
+
+        if (options.MaxQueuedBytes is < 0 or > 1 << 30)
+        {
+            yield return Fail.BadOption("MaxQueuedBytes", options.MaxQueuedBytes, "give 0 to 1073741824");
         }
 
         if (options.MaxWatches is < 1 or > 1 << 20)

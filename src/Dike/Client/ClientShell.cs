@@ -150,6 +150,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         lock (_lock)
         {
             _core.CancelWaits();
+            ArmTimer();
         }
     }
 
@@ -296,6 +297,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         lock (_lock)
         {
             _core.Cancel(callId, cancellationToken);
+            ArmTimer();
         }
     }
 

@@ -13,8 +13,14 @@ public sealed class DikeClientOptions
     /// <summary>The longest a call may wait for its answer. Greater than zero, at most one hour. Default: 5 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The most calls in flight; further ones fail with <see cref="DikeOverloadedException"/> at once. 1 to 1,048,576. Default: 4096.</summary>
+    /// <summary>The most calls in flight; further ones wait, up to <see cref="MaxQueuedBytes"/>. 1 to 1,048,576. Default: 4096.</summary>
     public int MaxInFlight { get; set; } = 4096;
+
+    /// <summary>
+    /// The memory for calls that wait to be sent. Each counts as its arguments plus 1 KiB. Further calls fail with
+    /// <see cref="DikeOverloadedException"/> at once. 0 to 1 GiB, where 0 turns the queue off. Default: 64 MiB.
+    /// </summary>
+    public int MaxQueuedBytes { get; set; } = CallQueue.DefaultBytes;
 
     /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxWatches { get; set; } = WatchLimit.Default;

@@ -42,12 +42,19 @@ internal static class Fail
                 parameter);
     }
 
-    public static DikeOverloadedException TooManyInFlight(CallRequest request, int limit) => new(
-        $"{limit} calls of this client are in flight, which is its limit. {Unsent(request.SuppliedId, request.OutcomeIfUnsent)} "
-        + "Await answers before sending more, or raise MaxInFlight.",
-        request.SuppliedId,
+    public static DikeOverloadedException QueueFull(PendingCall call, int inFlight, int queued) => new(
+        $"{Name(call)} was refused: {inFlight} calls of this client are in flight and {queued} are queued, which is its limit. "
+        + $"{Unsent(call.RetryId, call.OutcomeIfNotNow)} Await answers before sending more, or raise MaxInFlight or MaxQueuedBytes.",
+        call.RetryId,
         RetryAfter,
-        request.OutcomeIfUnsent);
+        call.OutcomeIfNotNow);
+
+    public static DikeOverloadedException QueuedTooLong(PendingCall call, int inFlight, int queued) => new(
+        $"{Name(call)} was queued for most of its {Seconds(call)}: {inFlight} calls of this client are in flight and {queued} are queued. "
+        + $"{Unsent(call.RetryId, call.OutcomeIfNotNow)} Send less at once, or raise Timeout. If those calls wait for long, raise MaxInFlight.",
+        call.RetryId,
+        RetryAfter,
+        call.OutcomeIfNotNow);
 
     public static DikeOverloadedException TooManyWatches(int limit) => new(
         $"This client has {limit} open watches and event feeds, which is its limit. Nothing was sent. End some, or raise the client's MaxWatches.",

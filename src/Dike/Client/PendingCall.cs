@@ -57,6 +57,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>Whether the attempt in flight went to a node with another layout.</summary>
     public bool IsTranslated { get; set; }
 
+    /// <summary>Whether its place is from the reserve of <see cref="CallPlaces"/>.</summary>
+    public bool UsesReserve { get; set; }
+
     public long Correlation { get; private set; }
 
     public int Group { get; private set; } = -1;

@@ -56,6 +56,7 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         ["ClusterName"] = Text(value => options.ClusterName = value),
         ["Timeout"] = Time(value => options.Timeout = value),
         ["MaxInFlight"] = Number(value => options.MaxInFlight = value),
+        ["MaxQueuedBytes"] = Size(value => options.MaxQueuedBytes = value),
         ["MaxWatches"] = Number(value => options.MaxWatches = value),
         ["StrictArguments"] = Switch(value => options.StrictArguments = value),
         ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),

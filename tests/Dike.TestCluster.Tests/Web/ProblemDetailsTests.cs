@@ -100,6 +100,7 @@ public sealed class ProblemDetailsTests
         {
             options.Node.DataDirectory = "unused";
             options.Client.MaxInFlight = 1;
+            options.Client.MaxQueuedBytes = 0;
             options.Client.Timeout = TimeSpan.FromMinutes(1);
         });
         using IHost host = builder.Build();

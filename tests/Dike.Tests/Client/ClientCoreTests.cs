@@ -259,7 +259,7 @@ public sealed class ClientCoreTests
     }
 
     [Fact]
-    public void Begin_OverMaxInFlight_FailsAtOnceAndTheOthersGoOn()
+    public void Begin_OverMaxInFlightWithoutAQueue_FailsAtOnceAndTheOthersGoOn()
     {
         var shell = new FakeShell(2, "a");
         shell.Begin();

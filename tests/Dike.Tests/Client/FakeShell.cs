@@ -21,8 +21,14 @@ internal sealed class FakeShell : IClientShell
     }
 
     public FakeShell(int maxInFlight, params string[] endpoints)
+        : this(maxInFlight, 0, endpoints)
+    {
+    }
+
+    public FakeShell(int maxInFlight, int maxQueuedBytes, params string[] endpoints)
     {
         Settings = new ClientSettings([.. endpoints.Select(node => node + ":1")], TimeSpan.FromSeconds(5), maxInFlight, 1 << 20, "") { ClusterId = () => Known };
+        Settings = Settings with { MaxQueuedBytes = maxQueuedBytes };
         Core = new ClientCore(Settings, this, () => ++_random);
     }
 
