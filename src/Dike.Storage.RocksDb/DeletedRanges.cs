@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Dike.Storage.RocksDb;
 
-/// <summary>Deleted ranges that still take disk space. RocksDB frees it only as later writes cause compactions.</summary>
+/// <summary>Ranges whose deleted records still take disk space. RocksDB frees it only as later writes cause compactions.</summary>
 internal sealed class DeletedRanges(RocksDatabase database)
 {
     private const long LeastRangeBytes = 64 << 10;

@@ -169,6 +169,21 @@ internal sealed unsafe class RocksDatabase : IDisposable
         }
     }
 
+    /// <summary>The fraction of the data files' entries that are deletions.</summary>
+    public double DeletionShare()
+    {
+        nint files = rocksdb_livefiles(_db);
+        long entries = 0, deletions = 0;
+        for (int index = 0; index < rocksdb_livefiles_count(files); index++)
+        {
+            entries += rocksdb_livefiles_entries(files, index);
+            deletions += rocksdb_livefiles_deletions(files, index);
+        }
+
+        rocksdb_livefiles_destroy(files);
+        return (double)deletions / Math.Max(1, entries);
+    }
+
     /// <summary>Ends background work for good, and wakes the calls that wait for it.</summary>
     public void Interrupt()
     {

@@ -149,5 +149,11 @@ internal static unsafe partial class RocksNative
     public static partial nint rocksdb_livefiles_size(nint files, int index);
 
     [LibraryImport(Library)]
+    public static partial long rocksdb_livefiles_entries(nint files, int index);
+
+    [LibraryImport(Library)]
+    public static partial long rocksdb_livefiles_deletions(nint files, int index);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_livefiles_destroy(nint files);
 }

@@ -8,6 +8,7 @@ internal sealed class RocksRecordStore : IRecordStore
 {
     private const int UpkeepMs = 500;
     private const int SpaceCheckMs = 100;
+    private const double LeastDeletionShare = 0.2;
 
     private readonly RocksFolder _folder;
     private readonly RocksTuning _tuning;
@@ -30,6 +31,12 @@ internal sealed class RocksRecordStore : IRecordStore
         _tuning = tuning;
         Database = folder.Open(tuning.Settings);
         _deleted = new DeletedRanges(Database);
+        if (Database.DeletionShare() >= LeastDeletionShare)
+        {
+            // An earlier run ended before it had compacted them.
+            _deleted.Add([], GroupKeys.End);
+        }
+
         _flushed = Database.Sequence;
         _storedBytes = Database.StoredBytes;
         _upkeep = new Thread(KeepUp) { Name = "Dike RocksDB", IsBackground = true };
@@ -100,6 +107,8 @@ internal sealed class RocksRecordStore : IRecordStore
             _deleted.Add(first, end);
         }
     }
+
+    public void Reclaim(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) => _deleted.Add(first, end);
 
     public void Flush()
     {

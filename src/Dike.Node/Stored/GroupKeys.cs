@@ -66,6 +66,8 @@ internal sealed class GroupKeys(RecordDisk disk, int group)
         disk.Store.DeleteRange(KeyOf(group, id, []), KeyOf(group, id + 1, []));
     }
 
+    public void Reclaim(long id) => disk.Store.Reclaim(KeyOf(group, id, []), KeyOf(group, id + 1, []));
+
     private static void Fill(Span<byte> whole, int group, long id, ReadOnlySpan<byte> key)
     {
         BinaryPrimitives.WriteInt32BigEndian(whole, group);

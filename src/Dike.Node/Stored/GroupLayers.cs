@@ -37,6 +37,9 @@ internal sealed class GroupLayers
     /// <summary>Whether the group's latest snapshot has its records here, as of the last <see cref="Keep"/>.</summary>
     public bool IsNeeded { get; private set; }
 
+    /// <summary>The largest <see cref="Layer.PeakBytes"/> of its snapshots, as of the last <see cref="Keep"/>.</summary>
+    public long KeptBytes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>For tests: a lease that is never disposed keeps layers from being merged.</summary>
     public int Leases => _leases.Count;
 
@@ -137,6 +140,7 @@ internal sealed class GroupLayers
             _owesManifest |= _saved.RemoveAll(saved => !slots.Contains(saved.Slot)) > 0;
             _conversion = _saved.Exists(saved => saved.Layer == _conversion?.Source) ? _conversion : null;
             IsNeeded = _saved.Exists(saved => saved.Slot == slots[0]);
+            KeptBytes = _saved.Select(saved => saved.Layer.PeakBytes).DefaultIfEmpty().Max();
         }
 
         _keys.Disk.Wake(this);

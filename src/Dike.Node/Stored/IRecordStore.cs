@@ -37,6 +37,11 @@ internal interface IRecordStore : IDisposable
     /// <summary>Deletes the records from <paramref name="first"/> on and before <paramref name="end"/>, and soon frees their space.</summary>
     void DeleteRange(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end);
 
+    /// <summary>A hint that many records of a range were deleted or made smaller, so that compacting it frees space. Never throws.</summary>
+    void Reclaim(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    {
+    }
+
     /// <summary>Makes all earlier changes durable.</summary>
     void Flush();
 }

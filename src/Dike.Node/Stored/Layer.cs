@@ -10,6 +10,8 @@ namespace Dike.Node.Stored;
 /// </summary>
 internal sealed class Layer(GroupKeys keys, LayerPlace place)
 {
+    private const int LeastFreedBytes = 64 << 10;
+
     private long _refusedBytes;
 
     public LayerPlace Place { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = place;
@@ -18,7 +20,18 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
     public PackedMap? Buffer { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = new();
 
     /// <summary>Of all that it shows.</summary>
-    public RecordTotals Totals { get; set; }
+    public RecordTotals Totals
+    {
+        get;
+        set
+        {
+            field = value;
+            PeakBytes = Math.Max(PeakBytes, value.Bytes);
+        }
+    }
+
+    /// <summary>The most bytes that it, or a layer merged with it, has shown since its space was last reclaimed. Not stored.</summary>
+    public long PeakBytes { get; set; }
 
     public bool IsFull => Buffer!.Bytes >= _refusedBytes + keys.Disk.BatchBytes;
 
@@ -33,6 +46,9 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
             }
         }
     }
+
+    /// <summary>Whether enough is gone to pay for rewriting the rest: a quarter.</summary>
+    public bool HasShrunkFrom(long bytes) => bytes - Totals.Bytes >= Math.Max(LeastFreedBytes, bytes / 4);
 
     /// <summary>Empty if the key has no record. It reads downwards, the way a merge copies, so it misses nothing.</summary>
     public byte[] Find(ReadOnlySpan<byte> key)

@@ -65,5 +65,12 @@ internal sealed class LayerMerge
         // A lookup may still be on its way to the parent, whose filter lacks these keys.
         _from.Parent!.Place = Layer.Place =
             _into with { Bytes = _into.Bytes + _from.Bytes, Filter = null, History = [.. history.TakeWhile(past => (left -= past.Bytes) >= 0)] };
+
+        Layer.PeakBytes = Math.Max(Layer.PeakBytes, _from.Parent.PeakBytes);
+        if (Layer.HasShrunkFrom(Layer.PeakBytes))
+        {
+            Layer.PeakBytes = Layer.Totals.Bytes;
+            _keys.Reclaim(_into.Id);
+        }
     }
 }

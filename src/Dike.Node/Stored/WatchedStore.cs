@@ -23,6 +23,8 @@ internal sealed class WatchedStore(IRecordStore store, Action<Exception> onFaile
 
     public void DeleteRange(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) => Watch(first, end, store.DeleteRange);
 
+    public void Reclaim(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) => store.Reclaim(first, end);
+
     public void Flush() => Watch([], [], (_, _) => store.Flush());
 
     public void Dispose() => store.Dispose();

@@ -6,22 +6,27 @@ namespace Dike.Node.Groups.Snapshots;
 
 /// <summary>
 /// Completes a replica's move to the disk or back, also in a quiet group, by replacing a snapshot of the other kind. Until then each start
-/// copies all records again.
+/// copies all records again. It also replaces snapshots that keep many deleted records on disk.
 /// </summary>
 internal sealed class StoreMove(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Proposer proposer)
 {
     private const int RetryTicks = 10;
 
+    /// <summary>Slower, because a busy group may shrink and grow all the time.</summary>
+    private const int ShrunkTicks = 60;
+
     private int _ticks;
 
-    public bool IsBusy => HasOtherKind && replica.Snapshot is not null && snapshots.Failure is null
+    public bool IsBusy => (HasOtherKind || HasShrunk) && replica.Snapshot is not null && snapshots.Failure is null
         && loop.StoppedReason is null && loop.Gate.IsOpen && !loop.IsFrozen && replica.Role != ReplicaRole.Retired;
 
     private bool HasOtherKind => (snapshots.Format == SnapshotHead.Format) == (loop.Applier.Tables.Disk is null);
 
+    private bool HasShrunk => loop.Applier.Tables.Disk is { Lease.HasShrunk: true };
+
     public void Tick(GroupOutputs outputs)
     {
-        if (!IsBusy || ++_ticks % RetryTicks != 0)
+        if (!IsBusy || ++_ticks % (HasOtherKind ? RetryTicks : ShrunkTicks) != 0)
         {
             return;
         }
