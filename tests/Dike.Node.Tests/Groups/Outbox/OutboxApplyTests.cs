@@ -31,6 +31,14 @@ internal sealed partial class Postbox
     [Command]
     public void Recall(int number, CommandContext context) => context.Cancel(this).Post(number);
 
+    [Command]
+    public void Subscribe(int number, CommandContext context)
+    {
+        context.CancelAllEffects();
+        context.Every(this, "0 9 * * *", "Mars/Olympus").Take(number);
+        context.Every(this, TimeSpan.FromDays(7)).Post(number);
+    }
+
     [Command(Internal = true)]
     public void Take(int number, CommandContext context)
     {
@@ -248,6 +256,45 @@ public sealed class OutboxApplyTests
 
         Assert.Equal((2, 1, 2, 1), (Table.Messages.Count, Table.Effects.Count, Table.Inbox.Count, Table.DeadLetters.Count));
         Assert.True(Table.Head.IsPaused);
+    }
+
+    [Fact]
+    public void Schedule_RunsAtTheLeadersTime_OnAReplicaThatLacksItsZone_AndRepeatedEntriesChangeNothing()
+    {
+        Apply(LogEntry.RaiseLevel(FeatureLevels.Background));
+        Run(Step("Subscribe", 1));
+        TimerId unplanned = _applier.Timers.All.First().Id;
+        var plan = LogEntry.OfLeader(new PlanSchedule(unplanned, Start + 50), Self);
+        var fire = LogEntry.FireTimer(unplanned with { Due = Start + 50 }, Self);
+
+        Apply(LogEntry.FireTimer(unplanned, Self), plan, plan, fire);
+        Assert.Empty(Seen());
+        _time = Start + 50;
+        Apply(fire, fire, plan, fire);
+
+        Assert.Equal(["/:1"], Seen());
+        Assert.Equal(2, _applier.Timers.Schedules);
+    }
+
+    [Fact]
+    public void LogAndSnapshot_OfLevel6_HaveTheStoredBytes()
+    {
+        Apply(LogEntry.RaiseLevel(FeatureLevels.Background));
+        Run(Step("Subscribe", -1));
+        TimerId unplanned = _applier.Timers.All.First().Id;
+        _time = Start + 50;
+        Apply(LogEntry.OfLeader(new PlanSchedule(unplanned, _time), Self), LogEntry.FireTimer(unplanned with { Due = _time }, Self));
+        Run(new Delivery(SystemCommandKind.Messages, 1, 77, "far", [new Letter(1, "from", Step("Post", 1), new(Start, 6, 7, HasLooped: true))]));
+        Apply(LogEntry.Receive(Self, "key"));
+        Run(new OrderMessage(new OutboxOrder(OutboxAction.StopLoops)));
+        Prepare(Step("Subscribe", 2));
+
+        GoldenFile.Matches("BackgroundLog.hex", _log.WrittenSpan);
+        GoldenFile.Matches("BackgroundSnapshot.hex", Reload());
+
+        Assert.Equal((_time, true, 7), (Table.Head.LoopsStoppedAt, Table.DeadLetters.Oldest!.IsTimer, Table.Effects.Oldest!.Chain!.Hops));
+        Run(new FinishPart(Transaction, default, IsCommitted: true));
+        Assert.Equal((4, 0), (_applier.Timers.Schedules, Table.Effects.Count));
     }
 
     private static Applier Make() => new(
