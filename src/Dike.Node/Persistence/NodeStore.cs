@@ -29,9 +29,11 @@ internal sealed record NodeStore(ILogStore Log, Action Abandon)
     }
 
     /// <summary>The journal in files.</summary>
-    public static NodeStore OpenJournal(DataDirectory directory, StoreIdentity identity, ILogger logger)
+    public static NodeStore OpenJournal(DataDirectory directory, StoreIdentity identity, ILogger logger) =>
+        OpenJournal(directory, identity, logger, new WriteAheadLogOptions { TargetBytes = NodePlatform.Default.Budgets.Journal });
+
+    public static NodeStore OpenJournal(DataDirectory directory, StoreIdentity identity, ILogger logger, WriteAheadLogOptions sizes)
     {
-        var sizes = new WriteAheadLogOptions { TargetBytes = NodePlatform.Default.Budgets.Journal };
         WriteAheadLog journal = WriteAheadLog.Open(directory, identity, sizes, logger);
         journal.WaitForWrite();
         return new NodeStore(journal, journal.Abandon) { Write = journal.Write };
