@@ -18,8 +18,8 @@ internal static class Tier
 
     public static T Pick<T>(T quick, T full) => IsFull ? full : quick;
 
-    /// <summary>The quick tier keeps every fourth case, counted from the last, which is usually the newest.</summary>
-    public static IEnumerable<T> Sample<T>(IEnumerable<T> cases) => IsFull ? cases : cases.Reverse().Where((_, index) => index % 4 == 0);
+    /// <summary>The quick tier keeps every eighth case, counted from the last, which is usually the newest.</summary>
+    public static IEnumerable<T> Sample<T>(IEnumerable<T> cases) => IsFull ? cases : cases.Reverse().Where((_, index) => index % 8 == 0);
 
     /// <summary>Skips the calling test in the quick tier.</summary>
     public static void FullOnly() => Assert.SkipUnless(IsFull, "Runs with DIKE_TESTS=full.");

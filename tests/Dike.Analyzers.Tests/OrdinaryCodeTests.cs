@@ -40,7 +40,7 @@ public sealed class OrdinaryCodeTests
     [InlineData("readonly List<string> x = []; [Query] public List<string> A() => x.OrderBy(name => name).ToList();")]
     public async Task CorrectCode_HasNoWarning(string members) => Assert.Empty(await WarningsAsync(members));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("ILogger? x;", "DIKE0012", "reply.Logger")]
     [InlineData("IMailer? x;", "DIKE0012", "reply.Services.GetRequiredService<IMailer>()")]
     [InlineData("[Command] public void A(IDikeClient dike) { }", "DIKE0012", "restore it as; to call another machine, send a message")]

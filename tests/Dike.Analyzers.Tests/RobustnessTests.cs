@@ -89,7 +89,7 @@ public sealed class RobustnessTests
                 string text = string.Concat(tokens.Where((_, index) => !cut.Contains(index)).Select(token => token.ToFullString()));
                 await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(text));
             },
-            iter: Tier.Pick(quick: 10, full: 60),
+            iter: Tier.Pick(quick: 3, full: 60),
             threads: 1);
     }
 

@@ -43,7 +43,7 @@ public sealed class BankApiTests
         Assert.Matches("(?s)^200.*<html", await bank.SendAsync(0, "/dike"));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Dike__Node__Lissen", "x", "Lissen")]
     [InlineData("ASPNETCORE_URLS", "http://bank:7500", "address already in use")]
     public async Task FailedStart_ExitsWith1_AndSaysWhy(string setting, string value, string reason)

@@ -11,7 +11,7 @@ public sealed class BankSimulationTests
     [Fact]
     public Task Transfers_SentTwiceUnderFaults_MoveTheMoneyOnce() => DikeSimulation.RunAsync(
         new DikeTestClusterOptions().AddStateMachine<Account>(),
-        seeds: Tier.Pick(2, 30),
+        seeds: Tier.Pick(1, 30),
         workload: async run =>
         {
             var teller = new Teller(run.Client);

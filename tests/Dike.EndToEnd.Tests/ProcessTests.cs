@@ -9,12 +9,13 @@ public sealed class ProcessTests
 
     private const string Results = "somekey add 15 = 15\nsomekey add 1 = 16\nsomekey div 2 = 8\nsomekey div 0 ! division-by-zero\nsomekey read = 8\n";
 
-    [SampledTheory]
+    [Theory]
     [InlineData("1")]
     [InlineData("3")]
     [InlineData("5")]
     public async Task Run_ScriptFromStandardInput_PrintsResultsAlone(string nodes)
     {
+        Tier.FullOnly();
         SampleRun run = await SampleProcess.RunAsync(Script, "--script", "-", "--nodes", nodes);
 
         Assert.Equal(new SampleRun(ExitCode.Done, Results, ""), run);

@@ -8,19 +8,23 @@ namespace Dike.EndToEnd.Tests;
 public sealed class RollingDeployTests : WalletDeploy
 {
     [Fact]
-    public Task NewLimit_AppliesOnceAMajorityHasIt_AndStatusShowsEachStep() => UnderLoadAsync(async () =>
+    public Task NewLimit_AppliesOnceAMajorityHasIt_AndStatusShowsEachStep()
     {
-        string canary = await Cluster.RollAsync(nameof(CappedWallet), 0);
-        Assert.Contains("is on n0, and active in 0 of 4", canary, StringComparison.Ordinal);
-        Assert.Contains("replicas on n0 only vote", canary, StringComparison.Ordinal);
-        Assert.Equal(2002, await PayAsync(1000));
+        Tier.FullOnly();
+        return UnderLoadAsync(async () =>
+        {
+            string canary = await Cluster.RollAsync(nameof(CappedWallet), 0);
+            Assert.Contains("is on n0, and active in 0 of 4", canary, StringComparison.Ordinal);
+            Assert.Contains("replicas on n0 only vote", canary, StringComparison.Ordinal);
+            Assert.Equal(2002, await PayAsync(1000));
 
-        Assert.Contains("is on n0, n1, and active in 4 of 4", await Cluster.RollAsync(nameof(CappedWallet), 1), StringComparison.Ordinal);
-        await AssertCappedAsync();
+            Assert.Contains("is on n0, n1, and active in 4 of 4", await Cluster.RollAsync(nameof(CappedWallet), 1), StringComparison.Ordinal);
+            await AssertCappedAsync();
 
-        Assert.DoesNotContain("the deploy", await Cluster.RollAsync(nameof(CappedWallet), 2), StringComparison.Ordinal);
-        Assert.Equal(2013, await PayAsync(10));
-    });
+            Assert.DoesNotContain("the deploy", await Cluster.RollAsync(nameof(CappedWallet), 2), StringComparison.Ordinal);
+            Assert.Equal(2013, await PayAsync(10));
+        });
+    }
 
     [Theory]
     [InlineData(nameof(CappedWallet), 1012)]

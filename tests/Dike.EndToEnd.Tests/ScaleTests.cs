@@ -11,6 +11,7 @@ public sealed class ScaleTests
     [Fact]
     public async Task Scale_OneNodeJoinsWhileAnotherRestarts_AnswersEveryCallAndReplicasAgree()
     {
+        Tier.FullOnly();
         Dictionary<string, double> figures = await RunAsync("join-restart", "--partitions", "8");
 
         Assert.Equal((50 * 300, 0, 24), (figures["calls"], figures["calls_failed"], figures["replicas_equal"]));

@@ -71,6 +71,7 @@ public sealed class ScriptFlowTests : IDisposable
     [Fact]
     public async Task Cluster_StoppedLeader_GoesOnAndAgreesAfterItsReturn()
     {
+        Tier.FullOnly();
         await using ClusterHost host = await ClusterHost.StartAsync(3, _directory.Path, NullLoggerFactory.Instance, Token);
         await new ArithmeticRing(host.Client).CreateAsync(RunSettings.From(new RunOptions { Nodes = 3, Partitions = 2 }), Token);
         await new Operation("k", OperationKind.Add, 5).ExecuteAsync(host.Client, Token);

@@ -26,6 +26,7 @@ public sealed partial class TranscriptTests
     [InlineData("3")]
     public async Task Run_OnFewerNodes_EndsWithAgreement(string nodes)
     {
+        Tier.FullOnly();
         var terminal = new RecordedTerminal();
 
         int code = await terminal.RunAsync("--nodes", nodes, "--partitions", "4", "--seed", "7");

@@ -8,6 +8,7 @@ public sealed class WebHostTests
     [Fact]
     public async Task ThreeProcesses_RollingRestartUnderLoad_EveryWriteSucceedsOnce()
     {
+        Tier.FullOnly();
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGTERM.");
         using var bound = new CancellationTokenSource(Bound);
         using WebNode a = new("a"), b = new("b"), c = new("c");

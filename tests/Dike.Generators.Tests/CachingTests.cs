@@ -72,7 +72,10 @@ public sealed class CachingTests
 
         GeneratorRunResult result = Run(driver, compilation.ReplaceSyntaxTree(compilation.SyntaxTrees[^1], edited)).GetRunResult().Results.Single();
 
-        Assert.DoesNotContain(whole.GetDiagnostics(TestContext.Current.CancellationToken), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
+        // The bodies of so many machines take long to compile, and sharing a file changes only their declarations.
+        CancellationToken token = TestContext.Current.CancellationToken;
+        IEnumerable<Diagnostic> diagnostics = Tier.IsFull ? whole.GetDiagnostics(token) : whole.GetDeclarationDiagnostics(token);
+        Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
         Assert.Equal(files.Length, whole.GetSymbolsWithName(name => name.EndsWith("ClientExtensions", StringComparison.Ordinal), SymbolFilter.Type, TestContext.Current.CancellationToken).Count());
         Assert.InRange(result.GeneratedSources.Length, 2, FileModel.MostFiles);
         Assert.Single(OutputReasons(result), reason => reason != IncrementalStepRunReason.Cached);

@@ -73,7 +73,8 @@ public sealed class ManualTests
     /// <summary>A page may use the tutorial's Counter and the machine guide's Account without declaring them.</summary>
     private static CSharpCompilation ProjectOf(string page)
     {
-        IEnumerable<SyntaxTree> own = DocsPage.Blocks(page).Select(FileOf);
+        IEnumerable<SyntaxTree> own = DocsPage.Blocks(page)
+            .Select(block => Tier.IsFull ? block : block.Replace("seeds: 5,", "seeds: 1,", StringComparison.Ordinal)).Select(FileOf);
         string[] shared = [DocsPage.Blocks("docs/start/tutorial.md")[0], DocsPage.Blocks("docs/guides/machines.md")[0]];
         IEnumerable<SyntaxTree> missing = shared.Select(FileOf).ExceptBy(own.Select(file => file.FilePath), file => file.FilePath);
         return Consumer.Compile(Scope).AddReferences(References).AddSyntaxTrees(own.Concat(missing));

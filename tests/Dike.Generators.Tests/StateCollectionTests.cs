@@ -96,7 +96,7 @@ public sealed class StateCollectionTests
     private static readonly MachineProbe Plain = MachineProbe.Of(
         Consumer.Of(Source.Replace("StateSet", "HashSet", StringComparison.Ordinal).Replace(" State", " ", StringComparison.Ordinal)).Load(), "M");
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Pick(3, 20))];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Pick(1, 20))];
 
     [Fact]
     public void Contract_IsThatOfThePlainCollections()

@@ -204,6 +204,7 @@ public sealed class PackageTests(LocalFeed feed)
     [Fact]
     public async Task Commands_ThatRejectBeforeTheyWrite_AreFoundByABuildUnlessProofsAreOff()
     {
+        Tier.FullOnly();
         const string Source = """
             namespace Club;
             [Dike.StateMachine] internal sealed partial class Guests
@@ -218,10 +219,6 @@ public sealed class PackageTests(LocalFeed feed)
         await File.WriteAllTextAsync(Path.Combine(project, "Guests.cs"), Source, TestContext.Current.CancellationToken);
         await feed.DotnetAsync(project, 0, Build);
         await feed.DotnetAsync(project, 11, "out/Club.dll");
-        if (!Tier.IsFull)
-        {
-            return;
-        }
 
         await feed.DotnetAsync(project, 0, [.. Build, "-p:DikeProofs=false"]);
         await feed.DotnetAsync(project, 10, "out/Club.dll");
@@ -231,6 +228,7 @@ public sealed class PackageTests(LocalFeed feed)
     [Fact]
     public async Task Helpers_InAnotherProject_AreKnownByTheirSourcesAndCostThatProjectNoFacts()
     {
+        Tier.FullOnly();
         string rules = feed.MakeProject("My-Rules.Core", "Dike", "<PropertyGroup><DefineConstants>$(DefineConstants);LATE</DefineConstants><TargetName>Our.Rules</TargetName></PropertyGroup>");
         string bases = feed.MakeProject("Bases", "Dike", """<ItemGroup><ProjectReference Include="../My-Rules.Core/My-Rules.Core.csproj" /></ItemGroup>""");
         string auction = feed.MakeProject("Auction", "Dike", """<ItemGroup><ProjectReference Include="../Bases/Bases.csproj" /></ItemGroup>""");

@@ -50,6 +50,7 @@ internal sealed class NoteCluster(int size, string? parent = null) : IAsyncDispo
             Client = { Timeout = Bound },
             LoggerFactory = this,
             Platform = new NodePlatform(Time),
+            OpenStore = SmallJournal.Open,
         };
         Array.ForEach(size == 1 ? [] : _seeds, options.Cluster.Seeds.Add);
         options.StateMachines.Add<Note>();

@@ -73,7 +73,7 @@ public sealed class SimulationTests
     [InlineData(5)]
     public Task Transfers_ThroughAllFaults_AreAtomicAndAppliedOnce(int nodes) => DikeSimulation.RunAsync(
         new DikeTestClusterOptions { Nodes = nodes }.AddStateMachine<Account>(),
-        seeds: Tier.Pick(7, 100),
+        seeds: Tier.Pick(2, 100),
         TransferAsync,
         async (run, expected) => Assert.Equal(expected, await Task.WhenAll(Keys.Select(key => run.Client.Account(key).BalanceAsync()))));
 

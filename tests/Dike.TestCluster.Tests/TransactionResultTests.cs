@@ -71,7 +71,7 @@ public sealed class TransactionResultTests
     [Fact]
     public Task UnderFaults_EachCommitReturnsItsOwnValues() => DikeSimulation.RunAsync(
         Options,
-        seeds: Tier.Pick(4, 40),
+        seeds: Tier.Pick(2, 40),
         async run =>
         {
             int commits = 0;

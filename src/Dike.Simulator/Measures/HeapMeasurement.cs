@@ -9,16 +9,17 @@ namespace Dike.Testing.Measures;
 /// </summary>
 internal static class HeapMeasurement
 {
+    public const int WarmUpMinutes = 30;
+
     private const int Nodes = 3;
     private const long CallEveryUs = 200_000;
     private const long MinuteUs = 60_000_000;
-    private const int WarmUpMinutes = 30;
 
-    public static HeapMeasure Run(MeasureOptions options)
+    public static HeapMeasure Run(MeasureOptions options, int warmUpMinutes = WarmUpMinutes)
     {
         var cluster = new MeasuredCluster(1, Nodes, CallEveryUs, isRecorded: false);
         cluster.Start();
-        Run(cluster, WarmUpMinutes);
+        Run(cluster, warmUpMinutes);
         long acknowledged = cluster.Load.Acknowledged;
         long before = Held(cluster);
         Run(cluster, (int)(options.HeapHours * 60));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Reflection;
 using Dike.CodeFixes;
@@ -19,8 +20,12 @@ internal sealed class UserProject : IDisposable
 
     private static readonly AnalyzerFileReference Generator = new(typeof(Generators.DikeGenerator).Assembly.Location, new LoadedAlready());
 
+    /// <summary>The contract files of each shipped source. Many tests edit the same one, and recording it takes several compilations.</summary>
+    private static readonly ConcurrentDictionary<string, (string Name, string? Path, SourceText Text)[]> ShippedFiles = new();
+
     private readonly AdhocWorkspace _workspace;
     private Project _project;
+    private (Project Project, int MoreAnalyzers, ImmutableArray<Diagnostic> Diagnostics) _analyzed;
 
     public UserProject(string source, CSharpParseOptions? options = null, string host = WorkspaceKind.Host)
     {
@@ -40,11 +45,26 @@ internal sealed class UserProject : IDisposable
         {
             project.Reference(library);
         }
+        else if (ShippedFiles.TryGetValue(source, out var files))
+        {
+            foreach ((string name, string? path, SourceText text) in files)
+            {
+                project._project = project._project.AddAdditionalDocument(name, text, filePath: path).Project;
+            }
+
+            return project;
+        }
 
         await project.FixAllAsync(new ContractFixProvider());
         project.Write(Shipped, await project.ReadAsync(Unshipped));
         project.Write(Unshipped, "");
         Assert.Empty(await project.DiagnosticsAsync());
+        if (library is null)
+        {
+            ShippedFiles[source] = await Task.WhenAll(
+                project._project.AdditionalDocuments.Select(async file => (file.Name, file.FilePath, await file.GetTextAsync(Token))));
+        }
+
         return project;
     }
 
@@ -80,15 +100,26 @@ internal sealed class UserProject : IDisposable
     /// <summary>The errors of the compiler, and all that the analyzers say.</summary>
     public async Task<ImmutableArray<Diagnostic>> DiagnosticsAsync()
     {
+        if (_analyzed.Project == _project && _analyzed.MoreAnalyzers == MoreAnalyzers.Count)
+        {
+            return _analyzed.Diagnostics;
+        }
+
         // The workspace keeps the failures of a generator to itself.
-        Compilation written = (await _project.GetCompilationAsync(Token))!.RemoveAllSyntaxTrees().AddSyntaxTrees((await _project.Documents.Single().GetSyntaxTreeAsync(Token))!);
+        Compilation written = CSharpCompilation.Create(
+            _project.AssemblyName,
+            [(await _project.Documents.Single().GetSyntaxTreeAsync(Token))!],
+            _project.MetadataReferences,
+            (CSharpCompilationOptions?)_project.CompilationOptions);
         CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], _project.AnalyzerOptions.AdditionalFiles, (CSharpParseOptions?)_project.ParseOptions)
             .RunGeneratorsAndUpdateCompilation(written, out Compilation generated, out ImmutableArray<Diagnostic> failures, Token);
         Assert.Empty(failures);
         ImmutableArray<Diagnostic> all = await generated.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(),
             new ContractAnalyzer(), new HintAnalyzer(), .. MoreAnalyzers], _project.AnalyzerOptions)
             .GetAllDiagnosticsAsync(Token);
-        return all.RemoveAll(diagnostic => diagnostic.Id.StartsWith("CS", StringComparison.Ordinal) && diagnostic.Severity < DiagnosticSeverity.Error);
+        all = all.RemoveAll(said => said.Id.StartsWith("CS", StringComparison.Ordinal) && said.Severity < DiagnosticSeverity.Error);
+        _analyzed = (_project, MoreAnalyzers.Count, all);
+        return all;
     }
 
     public async Task AssertSaysAsync(string id, string words)

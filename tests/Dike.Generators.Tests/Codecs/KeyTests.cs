@@ -31,7 +31,7 @@ public sealed class KeyTests
         { $"readonly HashSet<(int, Seat)> all = [.. {Seats}.Select(seat => (0, seat))];", "all.Select(pair => pair.Item2)" },
     };
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Collections))]
     public void Apply_CommandChangesWhatAKeyIsComparedBy_FailsWithoutATrace(string member, string seats)
     {

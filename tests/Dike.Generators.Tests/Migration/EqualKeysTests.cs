@@ -10,7 +10,7 @@ public sealed class EqualKeysTests
     private const string Ordinal = "System.StringComparer.Ordinal";
     private const string IgnoreCase = "System.StringComparer.OrdinalIgnoreCase";
 
-    [Theory]
+    [SampledTheory]
     [InlineData("Dictionary")]
     [InlineData("SortedDictionary")]
     [InlineData("SortedList")]
@@ -38,7 +38,7 @@ public sealed class EqualKeysTests
             """));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("readonly HashSet<string> _names = new(#);", "_names.Add")]
     [InlineData("readonly SortedSet<string> _names = new(#);", "_names.Add")]
     [InlineData("readonly StateSet<string> _names = new(#);", "_names.Add")]

@@ -118,7 +118,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     public void Command_OfAnotherState_IsProvenUnlessARestoreMayDiffer(string members, bool isProven) =>
         Assert.Equal(isProven, IsProven(Build($"public sealed class C {{ public int X; }} public readonly List<C> A = []; {members}"), "Do"));
 
-    [Theory]
+    [SampledTheory]
     [InlineData("A[n] = new Lib.Item(\"a\"); A[n] = A[n] with { Name = \"b\" }; B.Count += Lib.Tools.Twice(n);", true)]
     [InlineData("B.Items = [n];", true)]
     [InlineData("B.Items = C;", false)]
@@ -218,6 +218,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     [Fact]
     public void Command_WithCodeNestedDeeperThanAStack_IsNotProven()
     {
+        Tier.FullOnly();
         string calls = string.Concat(Enumerable.Range(0, 1_500).Select(step => $"private int[] Step{step}() => {(step == 1_499 ? "[]" : $"Step{step + 1}()")};\n"));
 
         MachineProbe probe = Build($"public readonly List<int[]> A = []; {calls} [Command] public void Chain() => A.Add(Step0()); [Command] public int Sum(int n) => n{string.Concat(Enumerable.Repeat(" + n", 5_000))};");

@@ -57,7 +57,7 @@ public sealed class FirstUndoTests
 {
     private static readonly long Start = TimeSpan.FromDays(1).Ticks;
 
-    [Theory]
+    [SampledTheory]
     [InlineData(nameof(OwnTrail))]
     [InlineData(nameof(SharedTrail))]
     [InlineData(nameof(ProvenTrail))]

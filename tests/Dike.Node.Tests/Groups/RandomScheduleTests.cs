@@ -4,7 +4,7 @@ namespace Dike.Node.Tests.Groups;
 
 public sealed class RandomScheduleTests
 {
-    private static readonly int Schedules = Tier.Pick(quick: 30, full: 300);
+    private static readonly int Schedules = Tier.Pick(quick: 15, full: 300);
 
     /// <summary>Exactly once, agreement and linearizable queries under random faults. A failure names its seed; one schedule alone: <c>new RandomSchedule(seed).Run()</c>.</summary>
     [Fact]

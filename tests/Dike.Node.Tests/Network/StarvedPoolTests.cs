@@ -21,14 +21,17 @@ public sealed class StarvedPoolTests : IAsyncDisposable
     }
 
     [Fact]
-    public Task StarvedNode_Plaintext_ReplicatesRelinksAndTakesOrders() =>
-        StarvedHost.IsThisProcess ? StarvedHost.ServeAsync() : RunAsync(isTls: false);
+    public Task StarvedNode_Plaintext_ReplicatesRelinksAndTakesOrders()
+    {
+        Tier.FullOnly();
+        return StarvedHost.IsThisProcess ? StarvedHost.ServeAsync() : RunAsync(isTls: false);
+    }
 
     [Fact]
     public Task StarvedNode_Tls_ReplicatesRelinksAndTakesOrders() =>
         StarvedHost.IsThisProcess ? StarvedHost.ServeAsync() : RunAsync(isTls: true);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Client_WithoutALastingThread_IsServedByThePool(bool isTls)

@@ -42,6 +42,7 @@ public sealed class AgedFileDamageTests
     [Fact]
     public Task Start_SegmentThatIsUsedAgainHasOldBlocks_EndsInRepair()
     {
+        Tier.FullOnly();
         byte[][] old = new byte[3][];
         return TryAsync(
             cluster =>

@@ -3,7 +3,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Whole clusters on real sockets and journals: commands, failover, restarts.</summary>
 public sealed class ClusterTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(5)]
@@ -82,7 +82,7 @@ public sealed class ClusterTests
         }));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(3)]
     [InlineData(5)]
     public async Task Add_LeaderCrashes_AnotherGoesOnWithTheState(int nodes)

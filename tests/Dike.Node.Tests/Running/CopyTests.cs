@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Copies of data directories start at other addresses, within reach of their originals.</summary>
 public sealed class CopyTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData("own")]
     [InlineData("none")]
     [InlineData("original")]
@@ -48,6 +48,7 @@ public sealed class CopyTests
     [Fact]
     public async Task TornCopy_WhileItsOriginalIsDown_StopsWhenThatReturns()
     {
+        Tier.FullOnly();
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
         await using TestCluster copy = Make(founders: 3, nodes: 3);
         await cluster.StopNodeAsync(1);
@@ -61,7 +62,7 @@ public sealed class CopyTests
         await AssertRefusedAsync(() => node.Completion.WaitAsync(TestCluster.Bound));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(3)]
     [InlineData(4)]
     public async Task AllAddressesChange_TheClusterContinues_AndNeverMeetsTheFormerHosts(int moved)

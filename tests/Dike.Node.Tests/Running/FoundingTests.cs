@@ -14,7 +14,7 @@ public sealed class FoundingTests
         { 0, 1, 2 }, { 0, 2, 1 }, { 1, 0, 2 }, { 1, 2, 0 }, { 2, 0, 1 }, { 2, 1, 0 },
     };
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Orders))]
     public async Task StartAsync_OneAfterTheOtherInAnyOrder_OneCluster(int first, int second, int third)
     {
@@ -186,6 +186,7 @@ public sealed class FoundingTests
     [Fact]
     public async Task StartAsync_MajorityWithTheFounderWipedWhileTheLastRecovers_NothingIsAnsweredFromEmptyVoters()
     {
+        Tier.FullOnly();
         await using TestCluster cluster = await RestartWipedAsync(0, 1);
 
         foreach (DikeNode? node in cluster.Nodes)
@@ -236,7 +237,7 @@ public sealed class FoundingTests
     }
 
     /// <summary>After one start of the original the copy's own next start has the same number as that; after two it has a lower one.</summary>
-    [Theory]
+    [SampledTheory]
     [InlineData(1)]
     [InlineData(2)]
     public async Task StartAsync_OldCopyOfADataDirectory_RefusedByTheOthers(int startsSinceTheCopy)

@@ -10,7 +10,7 @@ public sealed class MajorityLossTests
     private const int Keys = 8;
     private const int Partitions = 2;
 
-    [Theory]
+    [SampledTheory]
     [InlineData(1)]
     [InlineData(2)]
     public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain(int level)

@@ -17,7 +17,7 @@ public sealed class ReplayCheckTests
 
     private Action<StateMachineCollection> _build = machines => machines.Add<OldPurse>();
 
-    [Theory]
+    [SampledTheory]
     [InlineData(1, 0)]
     [InlineData(3, 0)]
     [InlineData(1, 20)]

@@ -64,7 +64,7 @@ public sealed class SwitchedCallTests
         Assert.Equal(7, await cluster.Client.OldStore("b").PlusAsync(0));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]

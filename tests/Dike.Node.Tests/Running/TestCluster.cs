@@ -80,6 +80,7 @@ internal sealed class TestCluster : IAsyncDisposable
             Client = { Timeout = Bound },
             LoggerFactory = Logs[index],
             Shards = 2,
+            OpenStore = SmallJournal.Open,
         };
         foreach (string address in Addresses)
         {

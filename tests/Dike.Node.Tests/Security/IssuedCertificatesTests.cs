@@ -59,7 +59,7 @@ public sealed class IssuedCertificatesTests : IDisposable
         });
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("CN={node}.dike.test,OU=dike-node", "", "{node}.dike.test", null)]
     [InlineData("", "dike.test {node}.dike.test", "{node}.dike.test", "*.dike.test")]
     [InlineData("CN=dike", "*.dike.test", "*.dike.test", "*.dike.test")]

@@ -78,7 +78,7 @@ public sealed class SecuritySettingsTests
         Assert.Equal(warnings, log.Count(2710));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData("48:00:00", 48 * 24, 1)]
     [InlineData("24:00:00", 24 * 24, 1)]
     [InlineData("23:00:00", 23, 0)]

@@ -28,7 +28,7 @@ public sealed class DurabilityStormTests
     public static TheoryData<Durability, int> Runs =>
     [
         .. from durability in new[] { Durability.Buffered, Durability.Memory }
-           from seed in Enumerable.Range(1, Tier.Pick(quick: 4, full: 30))
+           from seed in Enumerable.Range(1, Tier.Pick(quick: 2, full: 30))
            select (durability, seed),
     ];
 

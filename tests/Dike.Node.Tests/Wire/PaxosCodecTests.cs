@@ -94,11 +94,13 @@ public sealed class PaxosCodecTests
     }
 
     [Fact]
-    public void Read_Garbage_IsReadOrRefusedButNothingElse() => Gen.Byte.Array[0, 200].Seeded().Sample(ReadsOrRefuses, iter: 20_000);
+    public void Read_Garbage_IsReadOrRefusedButNothingElse() =>
+        Gen.Byte.Array[0, 200].Seeded().Sample(ReadsOrRefuses, iter: Tier.Pick(quick: 2_000, full: 20_000));
 
     [Fact]
     public void Read_GarbageBehindAKnownKind_IsReadOrRefusedButNothingElse() =>
-        Gen.Select(Gen.Byte[1, 24], Gen.Byte.Array[0, 200]).Seeded().Sample((kind, rest) => ReadsOrRefuses([kind, .. rest]), iter: 20_000);
+        Gen.Select(Gen.Byte[1, 24], Gen.Byte.Array[0, 200])
+            .Seeded().Sample((kind, rest) => ReadsOrRefuses([kind, .. rest]), iter: Tier.Pick(quick: 2_000, full: 20_000));
 
     [Theory]
     [InlineData(0)]

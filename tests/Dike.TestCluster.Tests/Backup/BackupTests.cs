@@ -107,7 +107,7 @@ public sealed class BackupTests
     public async Task BackupsAndRestores_ThroughAllFaults_SplitNoTransactionAndKeepWhatWasAcknowledged()
     {
         List<(byte[] Backup, int[] Acknowledged)> taken = [];
-        int seeds = Tier.Pick(3, 40);
+        int seeds = Tier.Pick(1, 40);
         DikeTestClusterOptions options = Options().Configure(node => node.Limits.MaxFrameBytes = 512 << 10);
         await DikeSimulation.RunAsync(options, seeds, run => BackUpDuringTransactionsAsync(run, taken), _ => Task.CompletedTask);
 

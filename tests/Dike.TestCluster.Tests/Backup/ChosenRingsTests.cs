@@ -58,7 +58,7 @@ public sealed class ChosenRingsTests
     public async Task OtherRingCoordinates_ThroughAllFaults_NoTransactionIsSplitOrLost()
     {
         List<(byte[] Backup, int[] Acknowledged)> taken = [];
-        await DikeSimulation.RunAsync(Options(), Tier.Pick(4, 40), run => BackUpDuringTransactionsAsync(run, taken), _ => Task.CompletedTask);
+        await DikeSimulation.RunAsync(Options(), Tier.Pick(1, 40), run => BackUpDuringTransactionsAsync(run, taken), _ => Task.CompletedTask);
 
         Assert.Contains(taken, one => one.Acknowledged.Sum() > 0);
         foreach ((byte[] backup, int[] acknowledged) in taken)

@@ -79,7 +79,7 @@ public sealed class RestoreTests
     [Fact]
     public Task ClientWritesMeanwhile_ItsCommandIsKept_AndTheRestoreIsWholeOrRefused() => DikeSimulation.RunAsync(
         Options(),
-        Tier.Pick(8, 60),
+        Tier.Pick(3, 60),
         async run =>
         {
             Task<Exception?> restore = Record.ExceptionAsync(() => run.Client.RestoreAsync(Stored)).AsTask();

@@ -10,7 +10,7 @@ public sealed class BoardTests
     [Fact]
     public Task UnderFaults_BoardsMatchThePlainObject() => DikeSimulation.RunAsync(
         new DikeTestClusterOptions().AddStateMachine<Board>(ring => ring.Partitions = 3),
-        seeds: Tier.Pick(4, 40),
+        seeds: Tier.Pick(2, 40),
         PlayAsync,
         async run => Assert.Equal(await run.Client.Board("a").ShowAsync(), await run.Client.Board("c").ShowAsync()));
 

@@ -14,6 +14,7 @@ public sealed class DashboardBrowserTests
     [Fact]
     public async Task Page_WithAThousandGroups_FollowsTheClusterAndShowsMarkupAsText()
     {
+        Tier.FullOnly();
         await using IBrowser browser = await Chromium.LaunchAsync();
         var cluster = new ScriptedCluster(Markup, 1000);
         await using WebApplication app = await TestApp.StartAsync(

@@ -110,7 +110,7 @@ public sealed class AgreementCheckerTests
                     }
                 }
             },
-            iter: 1_000);
+            iter: Tier.Pick(quick: 100, full: 1_000));
 
     [Theory]
     [MemberData(nameof(BadNames))]

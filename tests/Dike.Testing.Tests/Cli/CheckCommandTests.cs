@@ -19,7 +19,7 @@ internal sealed partial class Turnstile
 
 public sealed class CheckCommandTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]

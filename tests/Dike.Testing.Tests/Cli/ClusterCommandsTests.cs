@@ -165,6 +165,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
             Node = { Name = name, Listen = "127.0.0.1:0", DataDirectory = Path.Combine(_directory, name) },
             Cluster = { MaxFeatureLevel = maxFeatureLevel },
             Client = { Timeout = Bound },
+            OpenStore = SmallJournal.Open,
         };
         _nodes.ForEach(node => options.Cluster.Seeds.Add(node.Address));
         options.StateMachines.Add<SimulatedMachine>();

@@ -34,6 +34,7 @@ public sealed class KioskNode : IAsyncLifetime
             Node = { Name = "a", Listen = _node?.Address ?? Loopback.OfItsOwn(), DataDirectory = _files.PathOf("data") },
             Client = { Timeout = TimeSpan.FromMinutes(1) },
             Access = { ShowData = true },
+            OpenStore = SmallJournal.Open,
         };
         Identify(options.Tls, "a");
         options.Access.Authorize = request =>

@@ -18,7 +18,7 @@ public sealed class MachineDeployTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory]
     [InlineData(0, 1, 2)]
     [InlineData(2, 1, 0)]
     public async Task AddedMachine_GetsItsRingAtTheEnd_AndCanBeRolledBackAndForth(int first, int second, int third)
@@ -38,7 +38,7 @@ public sealed class MachineDeployTests : IAsyncDisposable
         Assert.Equal(1, await _nodes.Client.Logbook("k").AppendAsync(7, Token));
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task DroppedMachine_WithData_IsNamedAndKeptUntilItIsDeleted(bool hasSnapshot)
@@ -61,6 +61,7 @@ public sealed class MachineDeployTests : IAsyncDisposable
     [Fact]
     public async Task RenamedMachine_IsNamedToCallersAndOperators_UntilTheOldRingIsDeleted()
     {
+        Tier.FullOnly();
         const string Advice = "[StateMachine(\"Logbook\")]. To delete the ring, run 'dike rings delete Logbook'";
         await StartAsync(hasLogbook: true);
         await _nodes.Client.Logbook("k").AppendAsync(7, Token);

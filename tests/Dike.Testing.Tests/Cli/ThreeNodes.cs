@@ -60,6 +60,7 @@ internal sealed class ThreeNodes(RecordedCommandLine cli) : IAsyncDisposable
             Node = { Name = Name(index), Listen = _addresses[index], DataDirectory = DirectoryOf(index), Listener = Interlocked.Exchange(ref _listeners[index], null) },
             Client = { Timeout = Bound },
             BufferedInterval = TimeSpan.FromMinutes(1),
+            OpenStore = SmallJournal.Open,
         };
         Array.ForEach(_addresses, options.Cluster.Seeds.Add);
         options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);

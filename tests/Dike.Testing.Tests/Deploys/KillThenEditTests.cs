@@ -93,7 +93,7 @@ public sealed class KillThenEditTests
         Assert.Equal(0, run.Switches);
     });
 
-    [Theory]
+    [SampledTheory]
     [InlineData(1)]
     [InlineData(3)]
     public Task OneRefusedPartition_KeepsAllOthersForThePreviousBuild(int nodes) => RunAsync(nodes, async run =>
@@ -144,7 +144,7 @@ public sealed class KillThenEditTests
         Assert.Equal(((305, 300), 1024), (await run.BalancesAsync(), await run.PayAsync(10)));
     });
 
-    [Theory]
+    [SampledTheory]
     [InlineData(1, false)]
     [InlineData(3, false)]
     [InlineData(3, true)]
@@ -265,6 +265,7 @@ public sealed class KillThenEditTests
     public void Development_SavesBeforeAnswering_OnlyOnOneHost(string seeds, bool saves)
     {
         var options = new DikeNodeOptions();
+        options.OpenStore = SmallJournal.Open;
         Array.ForEach(seeds.Split(',', StringSplitOptions.RemoveEmptyEntries), options.Cluster.Seeds.Add);
         Assert.False(options.SavesBeforeAnswering);
 

@@ -8,7 +8,7 @@ namespace Dike.Testing.Tests.Deploys;
 /// <summary>Backups after the rollback of a deploy that added a machine.</summary>
 public sealed class RolledBackMachineTests
 {
-    [Theory]
+    [SampledTheory]
     [InlineData(1, 1, 0)]
     [InlineData(3, 3, 0)]
     [InlineData(3, 2, 0)]
@@ -38,7 +38,7 @@ public sealed class RolledBackMachineTests
         Assert.Equal(1001, await target.Client.Wallet("key").SpentAsync());
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(true)]
     [InlineData(false)]
     public Task WithData_IsNeverLeftOut_ThoughOneReplicaIsEmpty(bool allRun) => BellScript.RunAsync(

@@ -7,9 +7,9 @@ namespace Dike.Testing.Tests.Deploys;
 
 public sealed class RollingDeployTests
 {
-    [Theory]
-    [InlineData(3)]
+    [SampledTheory]
     [InlineData(5)]
+    [InlineData(3)]
     public Task UnderLoad_NoCallFails_AndTheFeeChangesOnceEachWay(int nodes) => RunAsync(nodes, async run =>
     {
         List<long> fees = [1];

@@ -60,7 +60,7 @@ public sealed class MeasureRunTests
     [Fact]
     public void Run_Heap_CountsWhatWasDone()
     {
-        HeapMeasure heap = HeapMeasurement.Run(Small);
+        HeapMeasure heap = HeapMeasurement.Run(Small, warmUpMinutes: Tier.Pick(quick: 1, full: HeapMeasurement.WarmUpMinutes));
 
         // Five calls a second for three minutes, three of four of them commands.
         Assert.InRange(heap.Acknowledged, 600, 700);

@@ -14,7 +14,7 @@ public sealed class SkipRetryTests
 
     public static MatrixTheoryData<string, string, int> Calls => new(["command", "coordinator", "participant"], ["wait", "id", "key"], [1, 3]);
 
-    [Theory]
+    [SampledTheory]
     [MemberData(nameof(Calls))]
     public Task Retry_DuringTheSkip_IsRefused(string place, string retry, int nodes) => RunAsync(nodes, async (cluster, client) =>
     {

@@ -15,10 +15,10 @@ public sealed class MembershipSimulationTests
     {
         using RecordedCommandLine first = new(_ => null), second = new(_ => null);
 
-        Assert.True(await first.RunAsync("simulate", workload, "--seeds", "2") == 0, first.Output);
-        await second.RunAsync("simulate", workload, "--seeds", "2");
+        Assert.True(await first.RunAsync("simulate", workload, "--seeds", Tier.Pick(quick: "1", full: "2")) == 0, first.Output);
+        await second.RunAsync("simulate", workload, "--seeds", Tier.Pick(quick: "1", full: "2"));
 
-        Assert.Contains("skew", first.Output, StringComparison.Ordinal);
+        Assert.Contains(Tier.Pick(quick: "Faults: ", full: "skew"), first.Output, StringComparison.Ordinal);
         Assert.Equal(first.Output, second.Output);
     }
 

@@ -34,9 +34,8 @@ public sealed class SimulatorTests
     [Fact]
     public void Run_AnotherSeed_AnotherTrace() => Assert.NotEqual(Simulator.Run(Mixed(7)).TraceHash, Simulator.Run(Mixed(9)).TraceHash);
 
-    [Theory]
+    [SampledTheory]
     [InlineData(1, 1)]
-    [InlineData(3, 3)]
     [InlineData(5, 3)]
     [InlineData(5, 5)]
     [InlineData(2, 2)]
@@ -44,6 +43,7 @@ public sealed class SimulatorTests
     [InlineData(6, 4)]
     [InlineData(6, 6)]
     [InlineData(7, 7)]
+    [InlineData(3, 3)]
     public void Run_WithoutFaults_EverythingIsAcknowledgedAndNobodyLosesLeadership(int nodes, int replicas)
     {
         List<string> lines = [];
@@ -80,7 +80,7 @@ public sealed class SimulatorTests
         Assert.Equal("LeadershipTransfer never fired", result.Invalid);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(nameof(FaultKind.LeaderIsolation), 6)]
     [InlineData(nameof(FaultKind.CompetingCandidates), 2)]
     [InlineData(nameof(FaultKind.AimedReplay), 2)]
@@ -103,6 +103,7 @@ public sealed class SimulatorTests
     [Fact]
     public void Run_DisksRotAgainAndAgain_LostEntriesAreGivenBack()
     {
+        Tier.FullOnly();
         int repaired = 0;
         int replaced = 0;
         for (int seed = 0; seed < 20; seed++)

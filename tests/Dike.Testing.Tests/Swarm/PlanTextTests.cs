@@ -43,7 +43,7 @@ public sealed class PlanTextTests
                 Assert.Equal(plan.Faults.AsEnumerable(), read.Faults);
                 Assert.Equal(plan with { Faults = [] }, read with { Faults = [] });
             },
-            iter: 1_000);
+            iter: Tier.Pick(quick: 100, full: 1_000));
 
     [Fact]
     public void Parse_AnyRate_GivesItBackExactly() =>

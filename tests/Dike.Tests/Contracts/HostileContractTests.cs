@@ -43,5 +43,5 @@ public sealed class HostileContractTests
             Assert.All(other.Methods, method => Assert.True(Enum.IsDefined(LayoutReader.For(other).Arguments(method).Check(arguments))));
             Assert.Equal(ContractDiff.FindConflict(whole, other) is null, ContractDiff.FindConflict(other, whole) is null);
         },
-        iter: 3_000);
+        iter: Tier.Pick(quick: 300, full: 3_000));
 }

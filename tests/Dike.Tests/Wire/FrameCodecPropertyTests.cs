@@ -110,7 +110,8 @@ public sealed class FrameCodecPropertyTests
 
     [Fact]
     public void Read_RandomBytes_NothingButInvalidFrameExceptionAndLittleMemory() =>
-        Gen.Select(Gen.Int[0, 80], Gen.Byte.Array[0, 300]).Seeded().Sample((kind, body) => ReadBounded((FrameKind)kind, body), iter: 10_000);
+        Gen.Select(Gen.Int[0, 80], Gen.Byte.Array[0, 300])
+            .Seeded().Sample((kind, body) => ReadBounded((FrameKind)kind, body), iter: Tier.Pick(quick: 1_000, full: 10_000));
 
     [Fact]
     public void Read_FramesWithChangedBytes_NothingButInvalidFrameExceptionAndLittleMemory() =>
@@ -125,7 +126,7 @@ public sealed class FrameCodecPropertyTests
 
                 ReadBounded(frame.Kind, body);
             },
-            iter: 10_000);
+            iter: Tier.Pick(quick: 1_000, full: 10_000));
 
     [Theory]
     [InlineData(FrameLimits.MaxNodes, 2 * sizeof(uint))]

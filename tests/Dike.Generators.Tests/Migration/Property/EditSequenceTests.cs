@@ -17,7 +17,7 @@ public sealed class EditSequenceTests
     public void EveryValue_ArrivesRightOrIsRefused()
     {
         int first = int.TryParse(Environment.GetEnvironmentVariable("DIKE_FIRST_SEED"), out int given) ? given : 1;
-        int[] seeds = [.. Enumerable.Range(first, Tier.Pick(quick: 16, full: 200))];
+        int[] seeds = [.. Enumerable.Range(first, Tier.Pick(quick: 4, full: 200))];
         Build[][] sequences = [.. seeds.Select(seed => new Editor(seed).Draw(BuildCount))];
         string[][] sources = [.. sequences.Zip(seeds, (builds, seed) => builds.Select((_, index) => SourceOf(builds, index, seed)).ToArray())];
         Assembly[] assemblies = [.. Enumerable.Range(0, BuildCount).Select(index => Consumer.Of([.. sources.Select(all => all[index])]).Load())];

@@ -61,7 +61,7 @@ public sealed class RestoreEquivalenceTests
                 Assert.Equal(Write(whole, 1).Info, Write(restored, 1).Info);
                 Assert.Equal(StateHash.Compute(whole), SnapshotLoader.Load(Write(whole, 1), 1, Machine(isShared)).Hash);
             },
-            iter: 400);
+            iter: Tier.Pick(quick: 40, full: 400));
 
     [Fact]
     public void Continue_WithChangesInBetween_GivesTheBytesOfOneTakenAtOnce() =>
@@ -97,7 +97,7 @@ public sealed class RestoreEquivalenceTests
                 Assert.Equal(checkpoint, writer.Checkpoint);
                 Assert.False(applier.States.IsCaptured);
             },
-            iter: 1_000);
+            iter: Tier.Pick(quick: 100, full: 1_000));
 
     [Fact]
     public void Load_AnyByteChanged_IsRefused()

@@ -13,7 +13,7 @@ public sealed class TransactionScheduleTests
     {
         int seeds = Environment.GetEnvironmentVariable("DIKE_TRANSACTION_SEEDS") is { } asked
             ? int.Parse(asked, CultureInfo.InvariantCulture)
-            : Tier.Pick(quick: 15, full: 200);
+            : Tier.Pick(quick: 5, full: 200);
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
         for (int seed = 1; seed <= seeds; seed++)
         {
