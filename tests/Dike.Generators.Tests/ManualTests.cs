@@ -15,6 +15,7 @@ public sealed class ManualTests
 {
     private const string Scope = """
         global using System.IO;
+        global using System.Net.Http;
         global using Dike.Node;
         global using Dike.Testing;
         global using Microsoft.AspNetCore.Builder;

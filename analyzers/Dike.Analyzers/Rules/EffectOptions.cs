@@ -10,7 +10,8 @@ internal static class EffectOptions
 
     public static string? FindFault(string option, object? value) => (option, value) switch
     {
-        ("Result", _) or ("GiveUpAfter", null) => null,
+        ("Result", _) or ("GiveUpAfter" or "RateLimitPerNode", null) => null,
+        ("RateLimitPerNode", _) => IsRate($"{value}") ? null : $"{option} is '{value}'; write a count and a period, such as 10/s or 100/5m",
         ("MaxConcurrency", _) => value is >= 1 and <= MaxConcurrency ? null : "MaxConcurrency must be 1 to 65,536",
         _ => TicksOf(value as string ?? "") switch
         {
@@ -19,6 +20,13 @@ internal static class EffectOptions
             _ => null,
         },
     };
+
+    private static bool IsRate(string text)
+    {
+        string[] parts = text.Split('/');
+        return parts.Length == 2 && int.TryParse(parts[0], NumberStyles.Integer, CultureInfo.InvariantCulture, out int count) && count > 0
+            && TicksOf(parts[1].Any(char.IsDigit) ? parts[1] : $"1{parts[1]}") > 0;
+    }
 
     /// <summary>Zero if it is not a duration.</summary>
     private static decimal TicksOf(string text)

@@ -1,4 +1,5 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Groups;
 using Dike.Node.Runtime;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -25,6 +26,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     private volatile StopCountdown? _countdown;
     private bool _hasLifecycle;
     private bool _isStopped;
+    private volatile bool _isClientClosed;
 
     public HostedNode(IOptions<DikeNodeOptions> options, IHostApplicationLifetime lifetime)
     {
@@ -42,7 +44,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     public DikeNode? Node => Volatile.Read(ref _isStopped) ? null : _node;
 
     /// <summary>The host's client, or null after the stop. Before the start its calls wait.</summary>
-    public IDikeClient? Client => Volatile.Read(ref _isStopped) ? null : _client.Value;
+    public IDikeClient? Client => _isClientClosed ? null : _client.Value;
 
     public Task StartingAsync(CancellationToken cancellationToken)
     {
@@ -90,6 +92,8 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
             await node.DisposeAsync().ConfigureAwait(false);
         }
 
+        // Only now, because the effects and consumers that the node has waited for may call the cluster.
+        _isClientClosed = true;
         if (_client.IsValueCreated)
         {
             await _client.Value.DisposeAsync().ConfigureAwait(false);
@@ -113,6 +117,10 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     private async Task StartNodeAsync(CancellationToken cancellationToken)
     {
         DikeClient client = _client.Value;
+        CancellationToken started = _lifetime.ApplicationStarted;
+        _options.Value.HostPhase = () => _countdown?.Left < _options.Value.MaxStopDelay / 2 ? HostPhase.Stopping
+            : started.IsCancellationRequested ? HostPhase.Running
+            : HostPhase.Starting;
         DikeNode node;
         try
         {

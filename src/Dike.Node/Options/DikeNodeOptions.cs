@@ -73,6 +73,7 @@ public sealed class DikeNodeOptions
     /// How long the node of a stopping host waits for requests and other hosted services before it saves and stops. Halfway, the host's client
     /// cancels its watches and long waits. Keep it well below the time after which the process is killed. 0 to 1 h. Default: 5 s.
     /// </summary>
+    /// <remarks>It also bounds the wait for running effects and consumers, at a stop and before any other planned handover.</remarks>
     public TimeSpan MaxStopDelay { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
@@ -125,6 +126,9 @@ public sealed class DikeNodeOptions
 
     /// <inheritdoc cref="Replicated.CacheLimits.EvictsNow"/>
     internal Func<bool>? EvictsNow { get; set; }
+
+    /// <summary>A node without a host counts as running.</summary>
+    internal Func<Groups.HostPhase> HostPhase { get; set; } = static () => Groups.HostPhase.Running;
 
     /// <summary>Asked after an effect has succeeded. True drops that success and runs it again, as a new leader would.</summary>
     internal Func<bool>? RepeatsEffect { get; set; }

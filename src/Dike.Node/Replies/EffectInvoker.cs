@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Dike.Client;
@@ -19,12 +20,14 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
     /// <summary>An attempt that ignores its token frees its place at the timeout, but keeps its scope and perhaps a thread.</summary>
     private const int MaxAbandoned = 256;
 
+    private const long MaxRetryAfterMs = 365 * TimeSpan.MillisecondsPerDay;
+
     private static readonly Histogram<double> Duration = Instrumentation.Duration("dike.effect.duration", "One attempt of an effect.");
 
     private readonly IServiceProvider _services = options.Services ?? ReplyRunner.NoServices.Instance;
     private readonly NodePlatform _platform = options.Platform;
     private readonly ConcurrentDictionary<(AttemptPolicy, Type, bool), long> _nextLineMs = new();
-    private readonly ConcurrentDictionary<AttemptPolicy, int> _abandoned = new();
+    private readonly ConcurrentDictionary<AttemptPolicy, ImmutableList<string>> _abandoned = new();
 
     /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
     public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, RingActivity? activity, Task cancelled)
@@ -34,9 +37,10 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return null;
         }
 
-        if (_abandoned.GetValueOrDefault(attempt.Policy) >= MaxAbandoned)
+        // A key's own count twice, so that one key cannot use up the limit of all.
+        if (_abandoned.TryGetValue(attempt.Policy, out ImmutableList<string>? keys) && keys.Count + keys.Count(attempt.Key.Equals) >= MaxAbandoned)
         {
-            return new AttemptOutcome($"{MaxAbandoned} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
+            return new AttemptOutcome($"{keys.Count} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
         }
 
         // The attempt that made room for this one has left its span behind.
@@ -44,6 +48,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         TagList tags = [new(Instrumentation.NodeTag, options.Node.Name), new("dike.effect", attempt.Policy.Name)];
         using Activity? span =
             Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
+        long startMs = _platform.MonotonicMs;
         long start = _platform.Time.GetTimestamp();
         (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
         if (error is null && options.RepeatsEffect?.Invoke() == true)
@@ -68,7 +73,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         Duration.Record(_platform.Time.GetElapsedTime(start).TotalSeconds, tags);
         if (error is not null)
         {
-            return Fail(attempt, error);
+            return Fail(attempt, error, startMs);
         }
 
         return attempt is EffectAttempt effect ? End(effect, done, null) : new AttemptOutcome(null, IsFinal: true);
@@ -89,16 +94,16 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return outcome;
         }
 
-        _ = CountAsAbandonedAsync(attempt.Policy, body);
+        _ = CountAsAbandonedAsync(attempt.Policy, attempt.Key, body);
         Exception? inCallback = Cancel(source);
         return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Options.Timeout}.", inCallback));
     }
 
-    private async Task CountAsAbandonedAsync(AttemptPolicy effect, Task body)
+    private async Task CountAsAbandonedAsync(AttemptPolicy effect, string key, Task body)
     {
-        _abandoned.AddOrUpdate(effect, 1, static (_, count) => count + 1);
+        _abandoned.AddOrUpdate(effect, _ => [key], (_, keys) => keys.Add(key));
         await body.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _abandoned.AddOrUpdate(effect, 0, static (_, count) => count - 1);
+        _abandoned.AddOrUpdate(effect, _ => [], (_, keys) => keys.Remove(key));
     }
 
     private static AggregateException? Cancel(CancellationTokenSource source)
@@ -170,10 +175,14 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         static AttemptOutcome Unstored(string why) => new(OutboxTable.Shorten($"It ran, but its result cannot be stored: {why}"), IsFinal: true);
     }
 
-    private AttemptOutcome Fail(WorkAttempt attempt, Exception error)
+    private AttemptOutcome Fail(WorkAttempt attempt, Exception error, long startMs)
     {
         long nowMs = _platform.MonotonicMs;
-        bool isFinal = attempt is EffectAttempt effect && (error is PermanentEffectException || nowMs >= effect.GiveUpAtMs);
+        long? giveUpAtMs = (attempt as EffectAttempt)?.GiveUpAt(startMs);
+
+        // The clock counts whole milliseconds, so one more keeps the retry from coming early.
+        long? waitMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms } ? Math.Min((long)ms + 1, MaxRetryAfterMs) : null;
+        bool isFinal = attempt is EffectAttempt && (error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
         (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal);
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {
@@ -182,6 +191,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
 
         string text = OutboxTable.Shorten(error is PermanentEffectException ? error.Message : $"{error.GetType()}: {error.Message}");
-        return isFinal ? End((EffectAttempt)attempt, null, text) : new AttemptOutcome(text, IsFinal: false);
+        return isFinal ? End((EffectAttempt)attempt, null, text)
+            : new AttemptOutcome(text, IsFinal: false) { RetryAfterMs = waitMs, GiveUpAtMs = giveUpAtMs };
     }
 }

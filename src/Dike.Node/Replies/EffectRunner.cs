@@ -6,20 +6,40 @@ using Dike.Storage;
 
 namespace Dike.Node.Replies;
 
-/// <summary>Bounds how many attempts of each effect a node runs at once, across its groups. Thread-safe.</summary>
-internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform, ShardQueue queue, NodeTelemetry telemetry) : IEffectRunner
+/// <summary>Bounds how many attempts of each effect a node runs at once and how fast it starts them, across its groups. Thread-safe.</summary>
+internal sealed class EffectRunner(
+    EffectInvoker invoker, DikeNodeOptions options, ShardQueue queue, NodeTelemetry telemetry, CancellationToken stopping) : IEffectRunner, IWorkHost
 {
+    /// <summary>A host may be waiting for held work in a way that no group sees.</summary>
+    private const int MaxHostStartMs = 30_000;
+
+    /// <summary>Timers are about so coarse, so starts that are spaced more closely go together.</summary>
+    private const int TimerGrainMs = 20;
+
     private readonly Lock _lock = new();
+    private readonly NodePlatform _platform = options.Platform;
+    private readonly long _createdMs = options.Platform.MonotonicMs;
     private readonly Dictionary<AttemptPolicy, Gate> _gates = [];
+    private readonly HashSet<WorkAttempt> _waiting = [];
     private readonly Dictionary<WorkAttempt, TaskCompletionSource> _cancellations = [];
+
+    public HostPhase Phase => options.HostPhase() switch
+    {
+        HostPhase.Starting when _platform.MonotonicMs - _createdMs > MaxHostStartMs => HostPhase.Running,
+        var phase => phase,
+    };
+
+    public long DrainMs => (long)options.MaxStopDelay.TotalMilliseconds;
+
+    public long StopByMs { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = long.MaxValue;
 
     public void Run(GroupId group, WorkAttempt attempt)
     {
         lock (_lock)
         {
-            Gate gate = _gates.GetValueOrDefault(attempt.Policy) ?? (_gates[attempt.Policy] = new Gate { Free = attempt.Policy.MaxConcurrency });
-            _cancellations[attempt] = new TaskCompletionSource();
-            gate.Waiting.Enqueue((group, attempt));
+            Gate gate = _gates.GetValueOrDefault(attempt.Policy) ?? (_gates[attempt.Policy] = new Gate(attempt.Policy));
+            _waiting.Add(attempt);
+            gate.Turns.Add((group, attempt.Key), (group, attempt));
             StartNext(gate);
         }
     }
@@ -28,23 +48,63 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
     {
         lock (_lock)
         {
+            _waiting.Remove(attempt);
             if (_cancellations.Remove(attempt, out TaskCompletionSource? cancellation))
             {
                 // Elsewhere, because it runs the user's callbacks.
-                _ = platform.RunAsync(() => Task.FromResult(cancellation.TrySetResult()));
+                _ = _platform.RunAsync(() => Task.FromResult(cancellation.TrySetResult()));
             }
+        }
+    }
+
+    public bool TryRecall(WorkAttempt attempt)
+    {
+        lock (_lock)
+        {
+            return _waiting.Remove(attempt);
+        }
+    }
+
+    public long NextStartMs(AttemptPolicy policy)
+    {
+        lock (_lock)
+        {
+            return _gates.GetValueOrDefault(policy) is { IsAsleep: true, Turns.Taken: 0 } gate ? (long)gate.NextStartMs : 0;
         }
     }
 
     private void StartNext(Gate gate)
     {
-        while (gate.Free > 0 && gate.Waiting.TryDequeue(out (GroupId Group, WorkAttempt Attempt) next))
+        long nowMs = _platform.MonotonicMs;
+        while (gate.NextStartMs <= nowMs && gate.Turns.TryTake(out (GroupId Group, WorkAttempt Attempt) next))
         {
-            if (_cancellations.TryGetValue(next.Attempt, out TaskCompletionSource? cancellation))
+            if (!_waiting.Remove(next.Attempt))
             {
-                gate.Free--;
-                _ = platform.RunAsync(() => RunAsync(gate, next.Group, next.Attempt, cancellation.Task));
+                gate.Turns.Release((next.Group, next.Attempt.Key));
+                continue;
             }
+
+            double spacingMs = next.Attempt.Policy.SpacingMs;
+            gate.NextStartMs = Math.Max(gate.NextStartMs, nowMs - Math.Max(0, TimerGrainMs - spacingMs)) + spacingMs;
+            var cancellation = new TaskCompletionSource();
+            _cancellations.Add(next.Attempt, cancellation);
+            _ = _platform.RunAsync(() => RunAsync(gate, next.Group, next.Attempt, cancellation.Task));
+        }
+
+        if (gate is { IsAsleep: false, Turns.HasWaiting: true } && gate.NextStartMs > nowMs && !stopping.IsCancellationRequested)
+        {
+            gate.IsAsleep = true;
+            _ = WakeAsync(gate, TimeSpan.FromMilliseconds(Math.Min(int.MaxValue, Math.Ceiling(gate.NextStartMs - nowMs))));
+        }
+    }
+
+    private async Task WakeAsync(Gate gate, TimeSpan wait)
+    {
+        await Task.Delay(wait, _platform.Time, stopping).ConfigureAwait(false);
+        lock (_lock)
+        {
+            gate.IsAsleep = false;
+            StartNext(gate);
         }
     }
 
@@ -61,7 +121,7 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
             lock (_lock)
             {
                 _cancellations.Remove(attempt);
-                gate.Free++;
+                gate.Turns.Release((group, attempt.Key));
                 StartNext(gate);
             }
 
@@ -72,10 +132,13 @@ internal sealed class EffectRunner(EffectInvoker invoker, NodePlatform platform,
         }
     }
 
-    private sealed class Gate
+    private sealed class Gate(AttemptPolicy policy)
     {
-        public Queue<(GroupId Group, WorkAttempt Attempt)> Waiting { get; } = new();
+        public KeyTurns<(GroupId, string), (GroupId, WorkAttempt)> Turns { get; } = new(policy.MaxConcurrency);
 
-        public int Free { get; set; }
+        public double NextStartMs { get; set; } = double.MinValue;
+
+        /// <summary>Whether a timer runs until <see cref="NextStartMs"/>.</summary>
+        public bool IsAsleep { get; set; }
     }
 }

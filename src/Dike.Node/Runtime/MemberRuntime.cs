@@ -132,11 +132,16 @@ internal sealed class MemberRuntime : IAsyncDisposable
     }
 
     /// <summary>Hands over what this node leads; gives up after <paramref name="patience"/>: then the others elect.</summary>
-    public async Task HandOverAsync(TimeSpan patience)
+    /// <remarks>Each group first waits for its running effects and consumers, for at most <paramref name="workPatience"/>.</remarks>
+    public async Task HandOverAsync(TimeSpan workPatience, TimeSpan patience)
     {
         var done = new TaskCompletionSource();
-        _queue.Post(new HandOverAsked(() => Complete(done)));
-        await Task.WhenAny(done.Task, Task.Delay(patience, _loop.Platform.Time)).ConfigureAwait(false);
+        _queue.Post(new HandOverAsked(() => Complete(done), (long)workPatience.TotalMilliseconds));
+        for (TimeSpan left = patience; left > TimeSpan.Zero && !done.Task.IsCompleted;)
+        {
+            await Task.WhenAny(done.Task, Task.Delay(left, _loop.Platform.Time)).ConfigureAwait(false);
+            left = patience - TimeSpan.FromMilliseconds(Math.Min(int.MaxValue, (double)_loop.Platform.MonotonicMs - Shard.LastDrainingMs));
+        }
     }
 
     /// <summary>Has every group save its state for the next build. It never ends if the node fails meanwhile.</summary>

@@ -34,6 +34,8 @@ internal static class NodeComposition
             Platform = options.Platform,
             Telemetry = telemetry,
         };
+        var invoker = new EffectInvoker(options, host.Loggers, logger, host.Stopping);
+        var effects = new EffectRunner(invoker, options, host.Queue, telemetry, host.Stopping);
         options.StateMachines.LimitCaches(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, options.EvictsNow);
         Shard shard = MakeShard(new ShardSetup
         {
@@ -46,7 +48,7 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = GroupOptionsOf(tuning.Groups, options, host) with { Telemetry = telemetry },
+            GroupOptions = GroupOptionsOf(tuning.Groups, options, host) with { Telemetry = telemetry, Work = effects },
             SavesAtRest = options.SavesAtRest,
             Stops = host.Stops,
             ElectionTimeout = options.ElectionTimeout,
@@ -67,7 +69,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
-            Effects = new EffectRunner(new EffectInvoker(options, host.Loggers, logger, host.Stopping), options.Platform, host.Queue, telemetry),
+            Effects = effects,
             CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,

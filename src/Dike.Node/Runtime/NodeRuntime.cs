@@ -25,6 +25,9 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>What reply delegates get when the host has used up the time for the stop.</summary>
     private static readonly TimeSpan LeastReplyPatience = TimeSpan.FromSeconds(1);
 
+    /// <summary>What effects and consumers get then: enough to log those that have ended.</summary>
+    private static readonly TimeSpan LeastWorkPatience = TimeSpan.FromMilliseconds(250);
+
     private readonly DikeNodeOptions _options;
     private readonly NodeFiles _files;
     private readonly IAsyncDisposable _listener;
@@ -43,7 +46,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     private Task? _ending;
     private MemberRuntime? _member;
     private Exception? _failure;
-    private TimeSpan _replyPatience = ReplyPatience;
+    private TimeSpan? _stopWithin;
 
     private NodeRuntime(DikeNodeOptions options, NodeFiles files, IBoundPort listener)
     {
@@ -128,12 +131,12 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the node as planned. Reply delegates get about <paramref name="left"/>, so that the save comes before a kill.</summary>
+    /// <summary>Ends the node as planned. Running user code gets about <paramref name="left"/>, so that the save comes before a kill.</summary>
     public Task EndWithinAsync(TimeSpan left)
     {
         lock (_gate)
         {
-            _replyPatience = TimeSpan.FromTicks(Math.Clamp(left.Ticks, LeastReplyPatience.Ticks, ReplyPatience.Ticks));
+            _stopWithin ??= left;
             return DisposeAsync().AsTask();
         }
     }
@@ -143,9 +146,14 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         if (Volatile.Read(ref _member) is { } leading)
         {
+            long start = _options.Platform.Time.GetTimestamp();
+            var workPatience = TimeSpan.FromTicks(Math.Max((_stopWithin ?? _options.MaxStopDelay).Ticks, LeastWorkPatience.Ticks));
+
             // While everything still runs: a follower that is told so leads at once, one that is not waits for the election timeout first.
-            await leading.HandOverAsync(HandOverTimeouts * _options.ElectionTimeout).ConfigureAwait(false);
-            await leading.Replies.DrainAsync(_replyPatience).ConfigureAwait(false);
+            await leading.HandOverAsync(workPatience, HandOverTimeouts * _options.ElectionTimeout).ConfigureAwait(false);
+            TimeSpan left = (_stopWithin ?? ReplyPatience) - _options.Platform.Time.GetElapsedTime(start);
+            var replyPatience = TimeSpan.FromTicks(Math.Clamp(left.Ticks, LeastReplyPatience.Ticks, ReplyPatience.Ticks));
+            await leading.Replies.DrainAsync(replyPatience).ConfigureAwait(false);
             if (_options.SavesAtRest && _parts.Local.Features.Active >= FeatureLevels.Revisions)
             {
                 await Task.WhenAny(leading.SaveAsync(), _failed.Task).ConfigureAwait(false);

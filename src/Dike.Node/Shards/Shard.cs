@@ -90,6 +90,9 @@ internal sealed class Shard
     /// <summary>The groups, for whoever looks on from outside between turns, on the shard's thread.</summary>
     public GroupTable Groups => _groups;
 
+    /// <summary>The monotonic time at which a stop last waited for effects or consumers. Any thread may read it.</summary>
+    public long LastDrainingMs { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = long.MinValue;
+
     public RestoreGate RestoreGate => _setup.RestoreGate;
 
     public IReadOnlyList<ApplyShard> ApplyShards => _setup.Shards;
@@ -264,6 +267,7 @@ internal sealed class Shard
                 break;
             case HandOverAsked asked:
                 _onHandedOver = asked.Done;
+                _setup.GroupOptions.Work?.StopByMs = shared.MonotonicMs + asked.DrainMs;
                 _node.Stop(shared);
                 break;
             default:
@@ -472,7 +476,7 @@ internal sealed class Shard
         _recent.EndTurn(isTick);
         _backups.EndTurn(Routes, now);
         _groups.Release();
-        EndHandOver();
+        EndHandOver(now.MonotonicMs);
         _scheduler.EndTurn(now);
         _groups.IsInTurn = false;
         _isWhole = true;
@@ -544,18 +548,27 @@ internal sealed class Shard
         }
     }
 
-    private void EndHandOver()
+    private void EndHandOver(long nowMs)
     {
-        if (_onHandedOver is { } done && !_groups.All.Any(IsHandingOver))
+        if (_onHandedOver is not null && nowMs < _setup.GroupOptions.Work?.StopByMs && _groups.All.Any(IsDraining))
+        {
+            LastDrainingMs = nowMs;
+        }
+        else if (_onHandedOver is { } done && !_groups.All.Any(IsHandingOver))
         {
             _onHandedOver = null;
             done();
         }
     }
 
+    /// <summary>When nodes stop together, a leader still needs its followers to log what has ended.</summary>
+    private bool IsDraining(GroupHost host) => host is { IsHalted: false, IsBlocked: false, Summary: { HasWorkAtStop: true } group }
+        && (group.IsLeader || (group.LeaderNode is { } leader && _cluster?.HasResigned(leader) == true));
+
     /// <summary>A leader with held inputs may not have heard of the stop yet.</summary>
     private static bool IsHandingOver(GroupHost host) =>
-        !host.IsHalted && !host.IsBlocked && (host.Summary.IsTransferring || (host.Summary.IsLeader && host.Loan?.Held.Count > 0));
+        !host.IsHalted && !host.IsBlocked
+        && (host.Summary.IsTransferring || (host.Summary.IsLeader && (host.Summary.HasWorkAtStop || host.Loan?.Held.Count > 0)));
 
     private void OnHalted(GroupHost host, Exception error)
     {

@@ -91,7 +91,8 @@ internal sealed record GroupCallEnded(GroupId Group, GroupCall Call, StoredResul
 }
 
 /// <summary>The node will stop as planned: it hands over all that it leads, and calls <paramref name="Done"/> on the shard's thread when nothing is being handed over any more.</summary>
-internal sealed record HandOverAsked(Action Done) : ShardInput;
+/// <remarks>Its groups first wait for running effects and consumers, for at most <paramref name="DrainMs"/>.</remarks>
+internal sealed record HandOverAsked(Action Done, long DrainMs = 0) : ShardInput;
 
 /// <summary>The delegate that computes a reply has ended.</summary>
 internal sealed record ReplyEnded(GroupId Group, CommandId CommandId, ReadOnlyMemory<byte>? Value, string? Failure) : GroupInput(Group)

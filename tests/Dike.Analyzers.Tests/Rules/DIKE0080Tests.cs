@@ -41,5 +41,11 @@ public sealed class DIKE0080Tests
         [Effect(GiveUpAfter = "99999999999999999999999d")] static Task I() => null!; // DIKE0080 GiveUpAfter
         [Effect(MaxConcurrency = 0)] static Task J() => null!; // DIKE0080 1 to 65,536
         [Effect(MaxConcurrency = 65_537)] static Task K() => null!; // DIKE0080 1 to 65,536
+        [Effect(RateLimitPerNode = "10/s")] static Task L() => null!;
+        [Effect(RateLimitPerNode = "100 / 5 min")] static Task M() => null!;
+        [Effect(RateLimitPerNode = null)] static Task N() => null!;
+        [Effect(RateLimitPerNode = "10")] static Task O() => null!; // DIKE0080 a count and a period
+        [Effect(RateLimitPerNode = "0/s")] static Task P() => null!; // DIKE0080 a count and a period
+        [Effect(RateLimitPerNode = "10/")] static Task Q() => null!; // DIKE0080 a count and a period
         """));
 }

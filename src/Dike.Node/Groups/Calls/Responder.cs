@@ -17,6 +17,9 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
     /// <summary>How many commands are waited for that have deferred their replies.</summary>
     public int Waiting => _waits.Count;
 
+    /// <summary>The keys of those commands.</summary>
+    public IEnumerable<string> AwaitedKeys => _waits.Commands.Select(command => _waits.Find(command)!.Key);
+
     /// <summary>Who waits for something that was applied.</summary>
     public IEnumerable<CallTicket> Tickets => _replies.Tickets.Concat(_waits.Tickets);
 

@@ -36,10 +36,12 @@ internal sealed class GroupCore
     private readonly GroupOrders _orders;
     private readonly TransactionJob _transactions;
     private readonly LeaderTurn _turn;
+    private readonly HostHold _hold;
     private readonly GroupTelemetry? _telemetry;
     private CallTicket? _submitting;
     private long _steppedAtMs;
     private bool _isInside;
+    private bool _resignsWhenDrained;
 
     /// <param name="description">The group as its members know it.</param>
     /// <param name="machine">Its machine.</param>
@@ -77,12 +79,14 @@ internal sealed class GroupCore
         _responder = new Responder(_commands, _applier, _leadership);
         _reader = new Reader(_replica, _applier, _leadership) { Events = new(_applier, options.Cluster, options.DurabilityOf(Machine)) };
         _redirects = new Redirects(_commands, _responder, _reader, _leadership);
-        Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start);
+        _hold = new HostHold(_applier, _responder, options.Work);
+        Drain = new WorkDrain(_replica, _leadership, _proposer, _hold, options.Work);
+        Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start) { TryDrain = () => Drain.TryDrain(_steppedAtMs) };
         Deploy.Takeover.Expect(recovered);
         bool savesFirst = options.SavesBeforeAnswering && _applier.Tables.Revision.Build.Own is not null;
         OutputGate = savesFirst ? new OutputGate(_replica, _loop, _snapshots, _leadership) : null;
         Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
-        Members.Keeper.Refuse = Deploy.Refuse;
+        Members.Keeper.Refuse = next => Deploy.Refuse(next) ?? (Drain.TryDrain(_steppedAtMs) ? null : "effects or consumers are still running");
         _transactions = new TransactionJob(_replica, _applier, _proposer, _commands, options);
         _admission = new CallAdmission(_commands, _responder, _reader, _leadership)
         {
@@ -97,16 +101,9 @@ internal sealed class GroupCore
             Move = new StoreMove(_replica, _loop, _snapshots, _proposer),
         };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
-        Outbox = new OutboxJob(_replica, _applier, _proposer, options);
+        Outbox = new OutboxJob(_replica, _applier, _proposer, _leadership, _hold, options);
         Feed = new FeedJob(_replica, _applier, _proposer, options.FeedOf(Machine));
-        _proposer.Jobs =
-        [
-            _transactions,
-            new InboxJob(_replica, _applier, _proposer),
-            new TimerJob(_replica, _applier, _proposer, options),
-            Outbox,
-            Feed,
-        ];
+        _proposer.Jobs = ListJobs();
         _turn = new LeaderTurn(_proposer, _progress, _redirects, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
@@ -131,6 +128,14 @@ internal sealed class GroupCore
     public OutboxJob Outbox { get; }
 
     public FeedJob Feed { get; }
+
+    public WorkDrain Drain { get; }
+
+    /// <summary>Whether the node stops, and this leader waits for attempts, or another leader may have some that need this replica's vote.</summary>
+    public bool HasWorkAtStop => Drain.IsStopping && (IsLeader ? _resignsWhenDrained : HasQuorum && HasPendingWork);
+
+    private bool HasPendingWork => (_applier.Outbox.Effects.Count > 0 && !_applier.Outbox.Head.IsPaused)
+        || Feed.Policy.Consumers.Any(consumer => ConsumerRun.HasWork(consumer, _applier));
 
     public TransactionJob Transactions => _transactions;
 
@@ -302,6 +307,10 @@ internal sealed class GroupCore
         {
             _progress.Absorb(now, outputs);
         }
+        else
+        {
+            _hold.NoteCommand(incoming);
+        }
 
         _submitting = null;
         Leave();
@@ -439,8 +448,7 @@ internal sealed class GroupCore
     public void SetMayLead(bool mayLead, Moment now, GroupOutputs outputs)
     {
         Enter(now);
-        _progress.MayLead = mayLead;
-        _replica.SetMayLead(mayLead && _progress.IsFit, outputs.Paxos);
+        FollowMayLead(mayLead, now, outputs);
         Leave(now, outputs);
     }
 
@@ -461,6 +469,7 @@ internal sealed class GroupCore
         _snapshots.Tick(outputs);
         _progress.Move.Tick(outputs);
         Deploy.Tick();
+        Drain.Tick();
         OutputGate?.Tick();
         if (_loop.CompareOnTick(_leadership.IsUp, outputs) && IsLeader)
         {
@@ -490,7 +499,14 @@ internal sealed class GroupCore
             _commands.EndLinger();
         }
 
+        int attempts = outputs.Attempts.Count;
         _turn.End(now, outputs, runsTimers);
+        Drain.Filter(attempts, Deploy, outputs);
+        if (_resignsWhenDrained && !outputs.IsSuspended)
+        {
+            FollowMayLead(mayLead: false, now, outputs);
+        }
+
         OutputGate?.Save(outputs);
         _progress.EndTurn(outputs);
         _reader.ServeWatches(now, outputs);
@@ -517,6 +533,26 @@ internal sealed class GroupCore
         Deploy.Halt();
         Array.ForEach(_proposer.Jobs, job => job.Stop(outputs));
         _telemetry?.Halt();
+    }
+
+    private LeaderJob[] ListJobs() =>
+    [
+        _transactions,
+        new InboxJob(_replica, _applier, _proposer),
+        new TimerJob(_replica, _applier, _proposer, _options),
+        Outbox,
+        Feed,
+        Drain,
+    ];
+
+    private void FollowMayLead(bool mayLead, in Moment now, GroupOutputs outputs)
+    {
+        _resignsWhenDrained = !mayLead && Drain.DelaysStop(now.MonotonicMs);
+        if (!_resignsWhenDrained)
+        {
+            _progress.MayLead = mayLead;
+            _replica.SetMayLead(mayLead && _progress.IsFit, outputs.Paxos);
+        }
     }
 
     private void Enter(in Moment now)

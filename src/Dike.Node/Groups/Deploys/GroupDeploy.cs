@@ -35,6 +35,9 @@ internal sealed class GroupDeploy
         Takeover = new Takeover(replica, loop, snapshots, leadership, Peers, _standby, options) { AcceptsReplay = start.AcceptsReplay };
     }
 
+    /// <summary>Lets running effects and consumers end before the pause, in which their results cannot be logged. True once they have.</summary>
+    public required Func<bool> TryDrain { get; init; }
+
     public DeployPeers Peers { get; }
 
     public Takeover Takeover { get; }
@@ -111,7 +114,7 @@ internal sealed class GroupDeploy
     {
         bool serves = _leadership.CanServe && _leadership.HasCaughtUp(Applied);
         ulong successor = serves && Peers.Successors() is [var first, ..] && first.Build != Latest?.Id ? first.Build : 0;
-        _pause.Follow(successor, _snapshots.StateBytes + _replica.LogBytes);
+        _pause.Follow(successor, _snapshots.StateBytes + _replica.LogBytes, TryDrain);
         if (IsWaiting)
         {
             _standby.Advance(outputs);

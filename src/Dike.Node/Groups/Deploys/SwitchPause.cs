@@ -30,7 +30,8 @@ internal sealed class SwitchPause(InFlightBudget node)
     /// <summary>Begins, keeps or ends the pause.</summary>
     /// <param name="successor">The build of a waiting majority, or 0.</param>
     /// <param name="stateBytes">About how much there is to hand over.</param>
-    public void Follow(ulong successor, long stateBytes)
+    /// <param name="tryDrain">Asked when nothing else keeps the pause from beginning.</param>
+    public void Follow(ulong successor, long stateBytes, Func<bool> tryDrain)
     {
         int bytes = (int)Math.Clamp(stateBytes, LeastBytes, int.MaxValue);
         if (Successor != 0 && _ticks > (PatienceTicks + (stateBytes / BytesPerTick)) << _failures)
@@ -42,7 +43,7 @@ internal sealed class SwitchPause(InFlightBudget node)
         else if (successor != Successor)
         {
             End();
-            if (successor != 0 && _restTicks == 0 && node.HasRoomFor(bytes))
+            if (successor != 0 && _restTicks == 0 && node.HasRoomFor(bytes) && tryDrain())
             {
                 node.Take(bytes);
                 (Successor, _bytes) = (successor, bytes);

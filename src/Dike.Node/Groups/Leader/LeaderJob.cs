@@ -11,6 +11,9 @@ internal abstract class LeaderJob
     /// <summary>Whether it needs ticks.</summary>
     public virtual bool IsBusy => false;
 
+    /// <summary>Whether an attempt has ended that the log does not show yet, so that another leader would repeat it.</summary>
+    public virtual bool HasUnlogged => false;
+
     /// <summary>Whether time has made a command due, so that the group needs a turn although nobody calls.</summary>
     public virtual bool IsDue(in Moment now) => false;
 

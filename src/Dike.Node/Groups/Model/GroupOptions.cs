@@ -21,6 +21,9 @@ internal sealed record GroupOptions
     /// <summary>Null where a group runs without a node.</summary>
     public IDeployBarrier? Barrier { get; init; }
 
+    /// <summary>Null where a group runs without a node.</summary>
+    public IWorkHost? Work { get; init; }
+
     /// <summary>Whether each replica has an <see cref="OutputGate"/>.</summary>
     public bool SavesBeforeAnswering { get; init; }
 

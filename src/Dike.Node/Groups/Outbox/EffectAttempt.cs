@@ -12,5 +12,10 @@ internal sealed class EffectAttempt(EffectPolicy policy, OutboxItem effect) : Wo
     /// <summary>A failure from this monotonic time on is the last.</summary>
     public required long GiveUpAtMs { get; init; }
 
+    /// <summary>If set, the effect does not give up until so long after this attempt has started.</summary>
+    public long? GraceMs { get; init; }
+
+    public long GiveUpAt(long startMs) => Math.Max(GiveUpAtMs, (startMs + GraceMs) ?? GiveUpAtMs);
+
     public override Task RunAsync(EffectContext context) => policy.Handler.InvokeAsync(effect.Arguments.Span, context);
 }

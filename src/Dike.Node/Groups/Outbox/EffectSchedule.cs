@@ -1,16 +1,19 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Dike.Node.Replicated;
-using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
 /// <summary>When a leader tries which effect. Each method has its own queue, so a service that hangs delays no other. Not replicated.</summary>
-internal sealed class EffectSchedule(Applier applier, GroupOptions options)
+internal sealed class EffectSchedule(Applier applier, Leadership leadership, HostHold hold, GroupOptions options)
 {
+    /// <summary>How long an effect is retried whose time an outage has used up. With all of it anew, deploys could keep it forever.</summary>
+    private const long MaxGraceMs = 5 * TimeSpan.MillisecondsPerMinute;
+
     private readonly OutboxTable _table = applier.Outbox;
     private readonly MethodQueue[] _queues = [.. applier.Type.Effects.Select(policy => new MethodQueue(policy))];
     private readonly SortedDictionary<long, Run> _runs = [];
+    private readonly SortedDictionary<string, List<Run>> _heldForHost = new(StringComparer.Ordinal);
     private long _queuedThrough;
     private int _failing;
 
@@ -19,7 +22,9 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
 
     /// <summary>The monotonic time of the next attempt: 0 while one runs, and null if none will.</summary>
     public long? NextDueMs => _table.Head.IsPaused ? null
-        : _queues.Min(queue => queue.Running > 0 ? 0 : queue.Due.TryPeek(out Run? run, out _) ? run.DueMs : (long?)null);
+        : _queues.Min(queue => queue.Ready.Taken > 0 ? options.Work?.NextStartMs(queue.Policy) ?? 0
+            : queue.Ready.HasWaiting ? 0
+            : queue.Due.TryPeek(out Run? run, out _) ? run.DueMs : (long?)null);
 
     public (int Attempts, string? Error) Describe(OutboxItem effect) =>
         _runs.TryGetValue(effect.Sequence, out Run? run) ? (run.Attempts, run.Error) : default;
@@ -31,11 +36,22 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
             Add(effect, now.MonotonicMs);
         }
 
+        if (_heldForHost.Count > 0)
+        {
+            ReleaseHeld(now.MonotonicMs);
+        }
+
         foreach (MethodQueue queue in _table.Head.IsPaused ? [] : _queues)
         {
-            while (queue.Running < queue.Policy.MaxConcurrency && queue.Due.TryPeek(out Run? run, out _) && run.DueMs <= now.MonotonicMs)
+            while (queue.Due.TryPeek(out Run? run, out _) && run.DueMs <= now.MonotonicMs)
             {
-                Start(queue.Due.Dequeue(), queue, now, outputs);
+                run.IsInLine = true;
+                queue.Ready.Add(run.Key, queue.Due.Dequeue());
+            }
+
+            while (queue.Ready.TryTake(out Run? run))
+            {
+                Start(run, queue, now, outputs);
             }
         }
     }
@@ -49,8 +65,7 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
         }
 
         run.Attempt = null;
-        run.Queue!.Running--;
-        Invariant.Require(run.Queue.Running >= 0, $"{run.Queue.Running} attempts of {attempt.Policy.Name}");
+        run.Queue!.Ready.Release(run.Key);
         if (outcome.IsFinal)
         {
             Remove(run);
@@ -58,10 +73,13 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
         }
 
         Fail(run, $"{attempt.Policy.Name}: {outcome.Error}");
+        run.GiveUpAtMs = outcome.GiveUpAtMs == long.MaxValue ? null : outcome.GiveUpAtMs ?? run.GiveUpAtMs;
 
         // An attempt that the node could not start is never the last, and must not be repeated without a pause.
-        long latestMs = attempt.GiveUpAtMs > now.MonotonicMs ? attempt.GiveUpAtMs : now.MonotonicMs + TimeSpan.MillisecondsPerSecond;
-        Enqueue(run, Math.Min(latestMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence)));
+        long giveUpAtMs = outcome.GiveUpAtMs ?? attempt.GiveUpAtMs;
+        long latestMs = giveUpAtMs > now.MonotonicMs ? giveUpAtMs : now.MonotonicMs + TimeSpan.MillisecondsPerSecond;
+        long usualMs = Math.Min(latestMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence));
+        Enqueue(run, (now.MonotonicMs + outcome.RetryAfterMs) ?? usualMs);
         return false;
     }
 
@@ -75,13 +93,14 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
             if (isGone || _table.Head.IsPaused)
             {
                 Cancel(run, outputs);
+                run.GiveUpAtMs = null;
             }
 
             if (isGone)
             {
                 Remove(run);
             }
-            else if (run.Attempt is null)
+            else if (run.Attempt is null && !run.IsInLine)
             {
                 Enqueue(run, retriesNow ? 0 : run.DueMs);
             }
@@ -112,7 +131,7 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
         {
             outputs.CancelledAttempts.Add(attempt);
             run.Attempt = null;
-            run.Queue!.Running--;
+            run.Queue!.Ready.Release(run.Key);
         }
     }
 
@@ -121,30 +140,57 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
     private void Add(OutboxItem effect, long nowMs)
     {
         MethodQueue? queue = Array.Find(_queues, one => one.Policy.Handler.Method.Tag == effect.Method);
-        var run = new Run(effect.Sequence, queue, options.Telemetry?.BoxedTraceOf(applier.Description.Group.Value, effect.Origin));
+        var run = new Run(effect.Sequence, effect.Key, queue, options.Telemetry?.BoxedTraceOf(applier.Description.Group.Value, effect.Origin));
         _runs.Add(_queuedThrough = effect.Sequence, run);
-        Enqueue(run, nowMs);
+        if (hold.Holds(effect))
+        {
+            run.IsInLine = true;
+            _heldForHost.TryAdd(run.Key, []);
+            _heldForHost[run.Key].Add(run);
+        }
+        else
+        {
+            Enqueue(run, nowMs);
+        }
+
         if (queue is null)
         {
             Fail(run, $"This build of {applier.Contract.Name} has no effect with the number {effect.Method:x8}. Deploy one that has, or discard it.");
         }
     }
 
+    private void ReleaseHeld(long nowMs)
+    {
+        foreach (string key in hold.Phase == HostPhase.Starting ? hold.AwaitedKeys : [.. _heldForHost.Keys])
+        {
+            foreach (Run run in _heldForHost.Remove(key, out List<Run>? runs) ? runs : [])
+            {
+                run.IsInLine = false;
+                Enqueue(run, nowMs);
+            }
+        }
+    }
+
     private void Start(Run run, MethodQueue queue, in Moment now, GroupOutputs outputs)
     {
+        run.IsInLine = false;
+
         // The result of an earlier leader's attempt may have arrived.
         if (_table.Effects.Find(run.Sequence) is not { } effect)
         {
+            queue.Ready.Release(run.Key);
             Remove(run);
             return;
         }
 
         long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Since) / TimeSpan.TicksPerMillisecond;
-        queue.Running++;
         outputs.Attempts.Add(run.Attempt = new EffectAttempt(queue.Policy, effect)
         {
             Number = ++run.Attempts,
-            GiveUpAtMs = (now.MonotonicMs + queue.Policy.GiveUpAfterMs - ageMs) ?? long.MaxValue,
+
+            // What cuts a leader off from its peers may cut it off from the service too.
+            GiveUpAtMs = (leadership.IsCutOff ? null : run.GiveUpAtMs ?? (now.MonotonicMs + queue.Policy.GiveUpAfterMs - ageMs)) ?? long.MaxValue,
+            GraceMs = run.GiveUpAtMs is null ? Math.Min(queue.Policy.GiveUpAfterMs ?? 0, MaxGraceMs) : null,
             Trace = run.Trace?.Value,
         });
     }
@@ -170,12 +216,18 @@ internal sealed class EffectSchedule(Applier applier, GroupOptions options)
 
         public PriorityQueue<Run, (long DueMs, long Sequence)> Due { get; } = new();
 
-        public int Running { get; set; }
+        public KeyTurns<string, Run> Ready { get; } = new(policy.MaxConcurrency);
     }
 
-    private sealed record Run(long Sequence, MethodQueue? Queue, StrongBox<ActivityContext>? Trace)
+    private sealed record Run(long Sequence, string Key, MethodQueue? Queue, StrongBox<ActivityContext>? Trace)
     {
         public long DueMs { get; set; }
+
+        /// <summary>Whether it waits for the host or for a place, and not for its time.</summary>
+        public bool IsInLine { get; set; }
+
+        /// <summary>Null until it has failed under this leader, and again after a pause or a lost quorum.</summary>
+        public long? GiveUpAtMs { get; set; }
 
         public int Attempts { get; set; }
 

@@ -5,12 +5,15 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>Delivers a group's messages, runs its effects, and logs which are done.</summary>
-internal sealed class OutboxJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options)
+internal sealed class OutboxJob(Replica replica, Applier applier, Proposer proposer, Leadership leadership, HostHold hold, GroupOptions options)
     : TermJob<OutboxJob.Term>(replica, applier, proposer)
 {
     private const int MaxAcknowledged = 4_096;
 
     public override bool IsBusy => Replica.IsLeader && (Applier.Outbox.HasWork || Current is { IsIdle: false });
+
+    /// <summary>A result that the group refuses does not count, because it may be waiting for the handover.</summary>
+    public override bool HasUnlogged => Current is { } term && (term.Done.Count + term.GivenUp.Count > 0 || term.Results.IsDelivering);
 
     /// <summary>Why some pending work does not end, as far as this leader knows; or null.</summary>
     public string? Error =>
@@ -80,7 +83,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     protected override Term BeginTerm()
     {
         Applier.Outbox.Cancelled = [];
-        return new(Applier, options);
+        return new(Applier, new EffectSchedule(Applier, leadership, hold, options), options);
     }
 
     protected override void EndTerm(Term term, GroupOutputs outputs)
@@ -106,7 +109,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         return true;
     }
 
-    internal sealed class Term(Applier applier, GroupOptions options)
+    internal sealed class Term(Applier applier, EffectSchedule effects, GroupOptions options)
     {
         private (int All, int Retries) _orders = applier.Outbox.Orders;
 
@@ -114,7 +117,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
         public MessageRouter Router { get; } = new(applier.Outbox, applier.Description, options);
 
-        public EffectSchedule Effects { get; } = new(applier, options);
+        public EffectSchedule Effects => effects;
 
         public ResultLanes Results { get; } = new(applier.Description, options);
 

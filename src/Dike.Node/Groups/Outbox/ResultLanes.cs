@@ -13,6 +13,8 @@ internal sealed class ResultLanes(GroupDescription group, GroupOptions options)
 
     public int Count => _lanes.Sum(one => one.Lane.Count);
 
+    public bool IsDelivering => _lanes.Exists(static one => one.Lane is { Count: > 0, Error: null });
+
     public string? Error => _lanes.Select(one => ErrorOf(one.Effect)).FirstOrDefault(error => error is not null);
 
     public string? ErrorOf(uint effect) => Find(effect) is { Count: > 0, Error: { } error } ? $"A result cannot be logged yet. {error}" : null;

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Dike.Settings;
 
 namespace Dike.Node.Replicated;
@@ -22,6 +23,7 @@ internal abstract class AttemptPolicy
         _longestDelayMs = Math.Max(_firstDelayMs, Parse(options.MaxRetryDelay));
         GiveUpAfterMs = options.GiveUpAfter is null ? null : Parse(options.GiveUpAfter);
         MaxConcurrency = options.MaxConcurrency > 0 ? options.MaxConcurrency : throw Invalid("MaxConcurrency must be 1 or more");
+        SpacingMs = options.RateLimitPerNode is null ? 0 : ParseSpacing(options.RateLimitPerNode);
     }
 
     public MachineContract Machine { get; }
@@ -38,6 +40,9 @@ internal abstract class AttemptPolicy
 
     public int MaxConcurrency { get; }
 
+    /// <summary>The time between two starts on one node; 0 without a rate limit.</summary>
+    public double SpacingMs { get; }
+
     /// <summary>Exponential, and up to a quarter shorter by <paramref name="random"/>, so that effects which failed together spread out.</summary>
     public long DelayMs(int failures, ulong random) =>
         (long)Math.Ceiling(Math.Min(_longestDelayMs, Math.ScaleB(_firstDelayMs, failures - 1)) * (1 - (random % 251 / 1_000.0)));
@@ -45,6 +50,11 @@ internal abstract class AttemptPolicy
     private long Parse(string text) => SettingText.TryParseDuration(text, out TimeSpan duration) && duration > TimeSpan.Zero
         ? (long)Math.Ceiling(duration.TotalMilliseconds)
         : throw Invalid($"{SettingText.Quote(text)} is not a positive duration. Write it like 30s, 5m or 1h");
+
+    private double ParseSpacing(string rate) =>
+        rate.Split('/') is [string number, string period] && int.TryParse(number, CultureInfo.InvariantCulture, out int count) && count > 0
+            ? (double)Parse(period.Any(char.IsDigit) ? period : $"1{period}") / count
+            : throw Invalid($"{SettingText.Quote(rate)} is not a rate. Write it like 10/s or 100/5m");
 
     private DikeConfigurationException Invalid(string problem) => new($"The effect {Name} has an invalid option: {problem}.", CommandId.None);
 }

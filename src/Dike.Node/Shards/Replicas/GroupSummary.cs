@@ -24,6 +24,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public bool IsTransferring { get; } = core.IsTransferring;
 
+    public bool HasWorkAtStop { get; } = core.HasWorkAtStop;
+
     public bool HasCaughtUp { get; } = core.HasCaughtUp;
 
     public bool HasQuorum { get; } = core.HasQuorum;

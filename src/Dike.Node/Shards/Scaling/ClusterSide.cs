@@ -95,6 +95,9 @@ internal sealed class ClusterSide
     /// <summary>Without a durable map, a restart could bring back an older one, by which the new replica would be deleted.</summary>
     public bool Admits(int group, Invite invite) => _control.Map is not { } map || (_scaling.Maps.IsDurable && Reaper.Admits(map, group, invite));
 
+    /// <summary>Whether a node has said that it must not lead, as one does that stops.</summary>
+    public bool HasResigned(string node) => _control.Places.IndexOf(node) is >= 0 and int place && _gossip.NoteOf(place) is { MayLead: false };
+
     public void Tick(in Moment now)
     {
         if (_control.Map is { } map && (--_untilLook <= 0 || _driver.IsBusy || !_control.IsMapCurrent))
@@ -102,7 +105,10 @@ internal sealed class ClusterSide
             _untilLook = LookTicks;
             _control.IsMapCurrent = _control.IsMapCurrent || _groups.Directory is { IsHalted: false, Core.HasCaughtUp: true }
                 || _gossip.Notes.Any(note => note.IsCurrent && note.MapVersion <= map.Version);
-            _gossip.Say(new NodeNote(_scaling.Claim(), map.Version, _control.IsMapCurrent, _control.Liveness.MayLead, _driver.Look(map, now)));
+
+            // Leadership does not return to a host that would keep the group's effects waiting.
+            bool mayLead = _control.Liveness.MayLead && _setup.GroupOptions.Work?.Phase is null or HostPhase.Running;
+            _gossip.Say(new NodeNote(_scaling.Claim(), map.Version, _control.IsMapCurrent, mayLead, _driver.Look(map, now)));
             _scaling.Maps.WriteLate();
         }
 

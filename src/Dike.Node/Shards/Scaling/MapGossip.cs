@@ -133,7 +133,7 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
 
     private bool Reaches(int from, int to) => to >= 0 && (Core.ConnectedOf(from) & (1u << to)) != 0;
 
-    private NodeNote? NoteOf(int place) => Core.IsUp(place) ? _peers[place].Note : null;
+    public NodeNote? NoteOf(int place) => Core.IsUp(place) ? _peers[place].Note : null;
 
     private void Talk(int place, Peer peer)
     {

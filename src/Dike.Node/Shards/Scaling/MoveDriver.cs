@@ -125,6 +125,12 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
 
         foreach (string node in candidates.Where(node => gossip.CanLead(node, placement)))
         {
+            if (!host.Core.Drain.TryDrain(now.MonotonicMs))
+            {
+                IsBusy = true;
+                return true;
+            }
+
             host.Step(static (core, to, moment, outputs) => core.Transfer(to, moment, outputs), node, now);
             if (host.Core.IsTransferring)
             {

@@ -35,8 +35,14 @@ public sealed class EffectAttribute : Attribute
     public string MaxRetryDelay { get; init; } = "5m";
 
     /// <summary>An attempt that fails this long after the command is the last. Default: never.</summary>
+    /// <remarks>After an outage or a pause, the effect is still retried for this long, up to 5 minutes.</remarks>
     public string? GiveUpAfter { get; init; }
 
     /// <summary>How many attempts of this effect a node runs at once. 1 to 65,536. Default: 64.</summary>
+    /// <remarks>One key gets at most half of what the other keys leave, rounded up.</remarks>
     public int MaxConcurrency { get; init; } = 64;
+
+    /// <summary>How many attempts of this effect a node starts, evenly spaced: <c>10/s</c>, <c>100/5m</c>. Default: no limit.</summary>
+    /// <remarks>It spans all keys and partitions of one node, and counts retries. Three nodes can start three times as many.</remarks>
+    public string? RateLimitPerNode { get; init; }
 }
