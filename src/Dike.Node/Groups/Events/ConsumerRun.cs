@@ -77,6 +77,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
         {
             // Starting again with one event gets as far as a poisonous one, and ends timeouts of batches that are too large.
             (_batchSize, _dueMs) = (1, now.MonotonicMs + policy.DelayMs(++Failures, now.Entropy));
+            _dueMs = (now.MonotonicMs + outcome.RetryAfterMs) ?? _dueMs;
         }
     }
 

@@ -11,6 +11,8 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
 
     public FeedPolicy Policy => policy;
 
+    public override bool HasUnlogged => Array.Exists(Current ?? [], static run => run.Unlogged is not null);
+
     public override bool IsBusy =>
         Applier.Events.Last > 0 && Replica.IsLeader && (HasWork() || Array.Exists(Current ?? [], static run => run.IsUnderWay));
 
