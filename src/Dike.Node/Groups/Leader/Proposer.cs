@@ -30,6 +30,9 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>Set once, by the <see cref="GroupCore"/>.</summary>
     public LeaderJob[] Jobs { get; set; } = [];
 
+    /// <summary>Whether this replica has ever gathered a command as the leader.</summary>
+    public bool HasHadCommands { get; private set; }
+
     public RevisionPlan Revisions { get; } = new(replica, applier, options);
 
     /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
@@ -80,6 +83,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         PendingCommand[] gathered = commands.TakeGathered();
         if (replica.IsLeader)
         {
+            HasHadCommands |= gathered.Length > 0;
             Extend(gathered, isRestore: false, now, outputs);
             RaiseVersion(gathered.Length > 0, now, outputs);
             RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueWork(now)), now, outputs);

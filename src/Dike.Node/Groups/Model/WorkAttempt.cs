@@ -33,4 +33,7 @@ internal sealed record AttemptOutcome(string? Error, bool IsFinal, byte[]? Resul
 
     /// <summary>When an effect that has run and failed gives up, in monotonic time; otherwise null.</summary>
     public long? GiveUpAtMs { get; init; }
+
+    /// <summary>How long a consumer's successful batch has run, without its wait for a place.</summary>
+    public TimeSpan Elapsed { get; init; }
 }
