@@ -1,8 +1,11 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
 using System.Text.Json;
 using Dike.Cli.Simulation;
 using Dike.Cli.Status;
 using Dike.Outboxes;
+using Dike.Settings;
 using Dike.Wire;
 using static System.FormattableString;
 
@@ -11,10 +14,13 @@ namespace Dike.Cli.Commands;
 /// <summary><c>consumers</c>: the consumers of events.</summary>
 internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
 {
+    private const string TimeHelp = "A time with its zone (2027-01-31T09:00:00Z), an age (2h), or 'oldest'.";
+
     private readonly Argument<string> _name = new("NAME") { Description = "The consumer, as 'list' shows it." };
     private readonly Option<string> _ring = OutboxCommand.RingOption("--ring", "Only the consumers of this ring.");
     private readonly Option<Guid> _event = new("--event") { HelpName = "ID", Required = true, Description = "The event, as 'list' shows it." };
     private readonly Option<bool> _json = new("--json") { Description = "Writes a JSON document." };
+    private readonly Option<DateTimeOffset> _to = new("--to") { HelpName = "TIME", Required = true, Description = TimeHelp, CustomParser = TimeOf };
 
     public Command Command => field ??= new("consumers", "Lists, pauses and repairs the consumers of events.")
     {
@@ -23,7 +29,34 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
         Order(new("resume", "Lets a paused or removed consumer continue."), ConsumerAction.Resume),
         Order(Remove(), ConsumerAction.Remove),
         Order(new("skip", "Makes a consumer pass over its next event in one partition, for good.") { _event }, ConsumerAction.Skip),
+        Order(new("rewind", "Moves a paused consumer back, so that it gets retained events again.") { _to }, ConsumerAction.Rewind),
+        Order(new("accept-gap", "Ends the warning that a consumer has missed events."), ConsumerAction.AcceptGap),
     };
+
+    /// <summary>The default value stands for the oldest events, because a required option cannot be null.</summary>
+    private static DateTimeOffset TimeOf(ArgumentResult result)
+    {
+        string text = result.Tokens[0].Value;
+        string[] formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+        if (DateTimeOffset.TryParseExact(text, formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time))
+        {
+            return time;
+        }
+
+        // An age needs its unit, or 09:00:00 would pass for nine hours ago.
+        DateTimeOffset now = TimeProvider.System.GetUtcNow();
+        if (text is [.., >= 'a'] && SettingText.TryParseDuration(text, out TimeSpan age) && age > TimeSpan.Zero && age.Ticks < now.UtcTicks)
+        {
+            return now - age;
+        }
+
+        if (text != "oldest")
+        {
+            result.AddError($"--to cannot be {SettingText.Quote(text)}. It takes: {TimeHelp}");
+        }
+
+        return default;
+    }
 
     private static Command Remove()
     {
@@ -49,6 +82,7 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
                     "It was removed, so it continues at the oldest retained events that it has not handled. It misses any that were dropped.",
                 (ConsumerAction.Pause, DikeConsumerState.Removed) => "It stays removed, and no events are kept for it.",
                 (ConsumerAction.Remove, not DikeConsumerState.Removed) => Invariant($"Events that it had not handled: {before.Lag:N0}."),
+                (ConsumerAction.Rewind, _) => $"It stays paused until 'dike consumers resume {before.Name}'.",
                 _ => null,
             },
             action == ConsumerAction.Resume && before.IsHeld ? "It is still held until 'dike outbox resume'." : null,
@@ -73,7 +107,8 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
         return command.Connected(terminal, OutboxCommand.OrderSeconds, async (parsed, client, token) =>
         {
             (string name, Guid id) = (parsed.GetRequiredValue(_name), parsed.GetValue(_event));
-            DikeConsumerChange change = await new ConsumerCalls(client.Admin, parsed.GetValue(_ring), token).OrderAsync(action, name, id);
+            DikeConsumerChange change = await new ConsumerCalls(client.Admin, parsed.GetValue(_ring), token)
+                .OrderAsync(action, name, id, action == ConsumerAction.Rewind && parsed.GetValue(_to) is { UtcTicks: > 0 } to ? to : null);
             if (action == ConsumerAction.Skip && change is { ChangedPartitions: 0, Problems: [] })
             {
                 change = change with { Problems = [$"Nothing was skipped: {id} is not a next event of '{name}'. See 'dike consumers list'."] };

@@ -21,7 +21,7 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
     private readonly Argument<string?> _id = new("ID") { Arity = ArgumentArity.ZeroOrOne, Description = "One entry, as 'list' shows it." };
     private readonly Option<bool> _all = new("--all") { Description = "All selected entries, in place of an ID." };
     private readonly Option<string> _ring = RingOption("--ring", "Only the outboxes of this ring.");
-    private readonly Option<string> _peer = RingOption("--peer", "Only messages to or from this ring.");
+    private readonly Option<string> _peer = RingOption("--peer", "Only messages to or from this ring, or the parked events of consumer:NAME.");
     private readonly Option<bool> _messages = new("--messages") { Description = "Selects pending messages." };
     private readonly Option<bool> _effects = new("--effects") { Description = "Selects pending effects." };
     private readonly Option<bool> _dead = new("--dead-letters") { Description = "Selects dead letters." };

@@ -12,6 +12,8 @@ internal static class ConsumerText
         Invariant($"Consumer '{consumer.Name}' of ring '{consumer.Ring}': {StateOf(consumer)}, partitions {consumer.Partitions:N0}")
         + (consumer.State == DikeConsumerState.Removed ? "" : Invariant($", lag {consumer.Lag:N0}"))
         + (consumer.Lag > 0 ? $", oldest {OutboxText.Age(consumer.OldestAge)}" : "")
+        + (consumer.ParkedEvents > 0 ? Invariant($", parked {consumer.ParkedEvents:N0}") : "")
+        + (consumer.MissedUntil is { } missed ? Invariant($", missed events up to {missed:u}") : "")
         + (consumer.UsagePercent > 0 ? Invariant($", fills {consumer.UsagePercent}% of an outbox.") : ".")
         + (consumer is { LastError: { } error, FailingEvents: [] } ? $" Last error: {error}" : "");
 
@@ -29,6 +31,8 @@ internal static class ConsumerText
             consumer.State == DikeConsumerState.Paused ? "paused" : null,
             consumer.IsHeld ? "held until 'dike outbox resume'" : null,
             consumer.IsAbandoned ? "abandoned (a leader's build does not register it)" : null,
+            consumer.IsUnstarted ? "not started" : null,
+            consumer.IsReadingStates ? "reading states" : null,
             consumer.LastError is null ? null : "failing",
         ];
         return consumer.State == DikeConsumerState.Removed ? "removed" : string.Join(" and ", states.OfType<string>().DefaultIfEmpty("running"));

@@ -36,6 +36,7 @@ internal static class OutboxText
             OutboxEntryKind.Received => $"received message {entry.Method} from {peer} to {own}",
             OutboxEntryKind.Effect => $"effect {entry.Method} of {own}, effect id {entry.EffectId}",
             OutboxEntryKind.Timer => $"timer {entry.Method} of {own}",
+            OutboxEntryKind.Event => $"event {entry.EffectId} of {own}, parked by {entry.Method}",
             _ => $"result {entry.Method} for {own}, effect id {entry.EffectId}",
         };
         yield return entry.IsDeadLetter

@@ -36,6 +36,8 @@ internal static class NodeGauges
         CreateByFeed("dike.events.reach", "s", "How far back no event is missing.", feed => (long)feed.Reach.TotalSeconds);
         CreateByConsumer("dike.consumer.lag", "{event}", "Events that the consumer has not handled.", parts => parts.Sum(one => one.Lag));
         CreateByConsumer("dike.consumer.oldest_age", "s", "Its oldest event's age.", parts => (long)parts.Max(one => one.OldestAge).TotalSeconds);
+        CreateByConsumer("dike.consumer.parked", "{event}", "Its events among the dead letters.", parts => parts.Sum(one => one.ParkedEvents));
+        CreateFlag("dike.consumer.missed", "1 while it has missed events.", one => one.MissedUntil is not null);
         CreateFlag("dike.consumer.failing", "1 while its last batch in a partition has failed.", one => one.LastError is not null);
         CreateFlag("dike.consumer.paused", "1 while it is paused or held.", one => one.IsHeld || one.State == DikeConsumerState.Paused);
         CreateFlag("dike.consumer.abandoned", "1 while it keeps events, and the node does not register it.", one => one.IsAbandoned);

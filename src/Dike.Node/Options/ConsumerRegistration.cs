@@ -18,6 +18,8 @@ internal static class ConsumerRegistration
             : options.MaxBatchSize is < 1 or > 65_536 ? "MaxBatchSize must be 1 to 65,536"
             : options.MaxConcurrency < 1 ? "MaxConcurrency must be 1 or more"
             : options.Timeout <= TimeSpan.Zero || options.MaxRetryDelay <= TimeSpan.Zero ? "Timeout and MaxRetryDelay must be above zero"
+            : !Enum.IsDefined(options.Start) ? "Start must be Oldest, Now or CurrentStates"
+            : options.Start == DikeConsumerStart.CurrentStates && machine.Scope != StateScope.Key ? "CurrentStates needs a state for each key"
             : null;
         if (problem is not null)
         {
@@ -31,7 +33,8 @@ internal static class ConsumerRegistration
             MaxRetryDelay = TextOf(options.MaxRetryDelay),
             MaxConcurrency = options.MaxConcurrency,
         };
-        known.Add(new ConsumerPolicy(machine, name, retries) { MaxBatchSize = options.MaxBatchSize, ConsumeAsync = consume });
+        StartConsumer? start = options.Start == DikeConsumerStart.Oldest ? null : new(name, options.Start == DikeConsumerStart.CurrentStates);
+        known.Add(new ConsumerPolicy(machine, name, retries) { MaxBatchSize = options.MaxBatchSize, Start = start, ConsumeAsync = consume });
     }
 
     /// <summary>Its awaits keep the synchronization context, by which a virtual node holds the batch on its thread.</summary>

@@ -3,7 +3,10 @@ namespace Dike.Node;
 /// <summary>How a node runs an <see cref="IDikeConsumer"/>.</summary>
 public sealed class DikeConsumerOptions
 {
-    /// <summary>The most events in a batch. 1 to 65,536. Default: 1,000.</summary>
+    /// <summary>Where a new name starts. A name that has a position keeps it. Default: at the oldest retained events.</summary>
+    public DikeConsumerStart Start { get; set; }
+
+    /// <summary>The most events in a batch. Batches start small, and grow while they are quick. 1 to 65,536. Default: 1,000.</summary>
     public int MaxBatchSize { get; set; } = 1_000;
 
     /// <summary>How many batches, each of another partition, the node runs at once. 1 or more. Default: 64.</summary>

@@ -40,7 +40,7 @@ public sealed class StateMachineCollection
     /// <summary>Registers a durable consumer of a machine's events, in all its rings. Register it on every node.</summary>
     /// <typeparam name="TMachine">The machine's class.</typeparam>
     /// <typeparam name="TConsumer">Taken from the host's services, or else created from them.</typeparam>
-    /// <param name="name">Names its position. A new name starts at the oldest retained events.</param>
+    /// <param name="name">Names its position. A new name starts at <see cref="DikeConsumerOptions.Start"/>.</param>
     /// <param name="configure">Changes how this node runs it.</param>
     /// <returns>This object.</returns>
     public StateMachineCollection AddConsumer<TMachine, [DynamicallyAccessedMembers(PublicConstructors)] TConsumer>(

@@ -76,7 +76,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return Fail(attempt, error, startMs);
         }
 
-        return attempt is EffectAttempt effect ? End(effect, done, null) : new AttemptOutcome(null, IsFinal: true);
+        return attempt is EffectAttempt effect ? End(effect, done, null)
+            : new AttemptOutcome(null, IsFinal: true) { Elapsed = _platform.Time.GetElapsedTime(start) };
     }
 
     private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(WorkAttempt attempt, Task cancelled)
@@ -183,10 +184,10 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         // The clock counts whole milliseconds, so one more keeps the retry from coming early.
         long? waitMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms } ? Math.Min((long)ms + 1, MaxRetryAfterMs) : null;
         bool isFinal = attempt is EffectAttempt && (error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
-        (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal);
+        (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal || attempt is ConsumerBatch { Parks: true });
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {
-            string next = isFinal ? "it gives up" : "it will be retried";
+            string next = isFinal ? "it gives up" : attempt is ConsumerBatch { Parks: true } ? "the event is parked" : "it will be retried";
             OutboxLog.EffectFailed(logger, options.Node.Name, attempt.Number, attempt.Policy.Name, attempt.Id, attempt.Key, next, error);
         }
 

@@ -16,8 +16,9 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
         from consumer in leader.Feed.Policy.Consumers
         let position = leader.Applier.Events.Find(consumer.Consumer) ?? new(consumer.Consumer)
         where position.State == DikeConsumerState.Running && !(ignoresPaused && leader.Applier.Outbox.Head.IsPaused)
-        from next in leader.Applier.Events.Retained.After(position.Through).Take(1)
-        let item = new OutboxItem(WorkKind.Event, next.Key, next.Type, default) { Sequence = next.Sequence, PeerKey = consumer.Consumer }
+        where ConsumerRun.IsBehind(position, leader.Applier) || (consumer.Start is not null && leader.Feed.OwesStart(consumer.Consumer))
+        let next = leader.Applier.Events.Retained.After(position.Through).FirstOrDefault()
+        let item = new OutboxItem(WorkKind.Event, next.Key ?? "", next.Type, default) { Sequence = next.Sequence, PeerKey = consumer.Consumer }
         select new PendingWork(leader.Description.Ring, leader.Description.Partition, leader, item);
 
     public override string ToString() => $"Ring '{Ring}', partition {Partition}: " + (
@@ -26,7 +27,8 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
         : Item.Kind == WorkKind.Event ? DescribeConsumer(Leader, Item)
         : Describe(Leader, Item));
 
-    private static string DescribeConsumer(GroupCore leader, OutboxItem next) => $"consumer '{next.PeerKey}', at an event of key '{next.Key}'. " + (
+    private static string DescribeConsumer(GroupCore leader, OutboxItem next) =>
+        $"consumer '{next.PeerKey}', at {(next.Sequence == 0 ? "its start or a parked event" : $"an event of key '{next.Key}'")}. " + (
         leader.Applier.Outbox.Head.IsPaused
             ? "It is paused with the effects, as after a restore. Call Client.Admin.ResumeEffectsAsync()."
             : $"Last error: {leader.Feed.Find(next.PeerKey)?.Error ?? "none."}");

@@ -17,7 +17,7 @@ public sealed record DikeConsumerStatus(string Ring, string Name, DikeConsumerSt
     /// <summary>Whether some partition keeps events for it, although its leader's build does not register it.</summary>
     public bool IsAbandoned { get; init; }
 
-    /// <summary>The number of events after its replicated position; 0 if it is removed.</summary>
+    /// <summary>The events after its replicated position; 0 if it is removed. A partition adds 1 until it has started and read its states.</summary>
     public long Lag { get; init; }
 
     /// <summary>The age of the oldest of those, or zero.</summary>
@@ -32,6 +32,24 @@ public sealed record DikeConsumerStatus(string Ring, string Name, DikeConsumerSt
     /// <summary>The next event of each partition where that has failed in a batch of its own. A <see cref="NodeStatus"/> leaves them out.</summary>
     public ImmutableArray<DikeFailingEvent> FailingEvents { get; init; } = [];
 
+    /// <summary>How many of its events are dead letters.</summary>
+    public long ParkedEvents { get; init; }
+
+    /// <summary>The time of the last event that was dropped before the consumer got it. Null without such a gap, or once it is accepted.</summary>
+    public DateTimeOffset? MissedUntil { get; init; }
+
+    /// <summary>The time of the last event that is no longer retained, or null. A rewind must start later.</summary>
+    public DateTimeOffset? TrimmedUntil { get; init; }
+
+    /// <summary>Whether it starts from the current states, and has yet to get some.</summary>
+    public bool IsReadingStates { get; init; }
+
+    /// <summary>Whether a leader registers it with another start than the oldest events.</summary>
+    internal bool HasOwnStart { get; init; }
+
+    /// <summary>Whether such a leader has yet to log that start.</summary>
+    internal bool IsUnstarted { get; init; }
+
     /// <summary>Adds up the parts of each consumer.</summary>
     internal static IEnumerable<DikeConsumerStatus> Sum(IEnumerable<DikeConsumerStatus> parts) => parts.OrderByDescending(one => one.OldestAge)
         .GroupBy(one => (one.Ring, one.Name, one.State), (_, same) => same.First() with
@@ -40,6 +58,12 @@ public sealed record DikeConsumerStatus(string Ring, string Name, DikeConsumerSt
             IsHeld = same.Any(one => one.IsHeld),
             IsAbandoned = same.Any(one => one.IsAbandoned),
             Lag = same.Sum(one => one.Lag),
+            ParkedEvents = same.Sum(one => one.ParkedEvents),
+            MissedUntil = same.Max(one => one.MissedUntil),
+            TrimmedUntil = same.Max(one => one.TrimmedUntil),
+            IsReadingStates = same.Any(one => one.IsReadingStates),
+            HasOwnStart = same.Any(one => one.HasOwnStart),
+            IsUnstarted = same.Any(one => one.IsUnstarted),
             UsagePercent = same.Max(one => one.UsagePercent),
             LastError = same.FirstOrDefault(one => one.LastError is not null)?.LastError,
             FailingEvents = [.. same.SelectMany(one => one.FailingEvents)],

@@ -59,4 +59,22 @@ public static class DikeConsumerAdmin
     public static Task<DikeConsumerChange> SkipConsumerEventAsync(
         this IDikeAdmin admin, string name, Guid eventId, string? ring = null, CancellationToken cancellationToken = default) =>
         new ConsumerCalls(admin, ring, cancellationToken).OrderAsync(ConsumerAction.Skip, name, eventId);
+
+    /// <summary>Moves a paused consumer back, so that it gets retained events again when it is resumed. It never moves forward.</summary>
+    /// <param name="admin">The cluster.</param>
+    /// <param name="name">The consumer.</param>
+    /// <param name="from">The <see cref="DikeEvent.Time"/> from which events come again, or null for all that are retained.</param>
+    /// <param name="ring">The ring. Required if several have a consumer of that name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>What was done, and the partitions that did not confirm it.</returns>
+    /// <exception cref="DikeConfigurationException">The consumer is unknown or not paused, or events since that time were dropped.</exception>
+    public static Task<DikeConsumerChange> RewindConsumerAsync(
+        this IDikeAdmin admin, string name, DateTimeOffset? from, string? ring = null, CancellationToken cancellationToken = default) =>
+        new ConsumerCalls(admin, ring, cancellationToken).OrderAsync(ConsumerAction.Rewind, name, from: from);
+
+    /// <summary>Clears <see cref="DikeConsumerStatus.MissedUntil"/> and its warning.</summary>
+    /// <inheritdoc cref="PauseConsumerAsync"/>
+    public static Task<DikeConsumerChange> AcceptConsumerGapAsync(
+        this IDikeAdmin admin, string name, string? ring = null, CancellationToken cancellationToken = default) =>
+        new ConsumerCalls(admin, ring, cancellationToken).OrderAsync(ConsumerAction.AcceptGap, name);
 }

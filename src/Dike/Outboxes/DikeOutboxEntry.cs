@@ -17,7 +17,7 @@ public sealed record DikeOutboxEntry(string Id, OutboxEntryKind Kind, string Rin
     /// <summary>The key in <see cref="PeerRing"/>, or null.</summary>
     public string? PeerKey { get; init; }
 
-    /// <summary>The <see cref="EffectContext.Id"/> of an effect or its result; otherwise null.</summary>
+    /// <summary>The <see cref="EffectContext.Id"/> of an effect or its result, or the id of a parked event; otherwise null.</summary>
     public Guid? EffectId { get; init; }
 
     /// <summary>How long it has had this <see cref="Id"/>.</summary>

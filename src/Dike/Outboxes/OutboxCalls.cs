@@ -10,6 +10,9 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
     private readonly ToolChannel _tools = ToolChannel.Of(admin);
     private readonly Lock _gate = new();
 
+    /// <summary>The protocol that a node must speak for this request.</summary>
+    public ushort LeastProtocol { get; set; } = Protocols.Outbox;
+
     public async Task<OutboxReport> ListAsync(int maxEntries)
     {
         (List<RingOutbox> totals, ImmutableArray<DikeOutboxEntry> first, long selected) = ([], [], 0);
@@ -96,7 +99,7 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
             Ring = at.Ring,
             Partition = at.Partition,
             Timeout = _tools.Settings.Timeout,
-            LeastProtocol = Protocols.Outbox,
+            LeastProtocol = LeastProtocol,
         };
         return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, OutboxPage.Read);
     }

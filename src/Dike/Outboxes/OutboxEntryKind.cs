@@ -17,4 +17,7 @@ public enum OutboxEntryKind
 
     /// <summary>A timer, or a run of a schedule, whose command threw.</summary>
     Timer = 4,
+
+    /// <summary>An event that a consumer has parked. Its method is <c>consumer:NAME</c>, and its effect id is the event's id.</summary>
+    Event = 5,
 }

@@ -92,7 +92,7 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     public override Frame ForProtocol(ushort protocol) => this with
     {
         FeatureLevel = protocol < Protocols.LevelsInStatus ? null : FeatureLevel,
-        Notices = protocol < Protocols.Findings ? null : Notices,
+        Notices = protocol < Protocols.Findings || Notices is null ? null : Notices with { Consumers = Notices.Consumers.ForProtocol(protocol) },
     };
 
     public override void Write(WireWriter writer)

@@ -37,4 +37,6 @@ internal enum SystemCommandKind : byte
 
     // These need FeatureLevels.Background.
     PlanSchedule = 26,
+    StartConsumer = 27,
+    ConsumerProgress = 28,
 }

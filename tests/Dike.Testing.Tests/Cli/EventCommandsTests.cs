@@ -28,6 +28,12 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
     [InlineData(1, "no consumer 'adit'", "ops", "consumers pause adit")]
     [InlineData(2, "Add --yes", "ops", "consumers remove audit")]
     [InlineData(2, "--event", "ops", "consumers skip audit --event 1")]
+    [InlineData(2, "--to", "ops", "consumers rewind audit")]
+    [InlineData(2, "with its zone", "ops", "consumers rewind audit --to 2027-01-31T09:00:00")]
+    [InlineData(2, "with its zone", "ops", "consumers rewind audit --to 09:00:00")]
+    [InlineData(1, "not paused", "ops", "consumers rewind audit --to oldest --ring Kiosk")]
+    [InlineData(1, "not paused", "ops", "consumers rewind audit --to 2027-01-31T09:00:00Z --ring Kiosk")]
+    [InlineData(1, "not paused", "ops", "consumers rewind audit --to 2027-01-31T09:00:00.5+01:00 --ring Kiosk")]
     public async Task Refusal_SaysWhy(int code, string message, string caller, string line) =>
         Assert.Matches(message, await RunAsync(code, caller, line.Split(' ')));
 
@@ -137,7 +143,10 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         Assert.Matches("\"state\": \"Running\"", await OrderAsync("consumers pause audit --json"));
         Assert.Matches("Consumers are held", await OrderAsync("outbox pause"));
         Assert.Matches("paused and held until", await OrderAsync("consumers list"));
-        Assert.Matches("not handled: 0", await OrderAsync("consumers remove audit --yes"));
+        Assert.Matches("changed: 1.*\n.*stays paused", await OrderAsync("consumers rewind audit --to 2h"));
+        Assert.Matches("changed: 0", await OrderAsync("consumers accept-gap audit"));
+        Assert.Matches("Entries: 0", await OrderAsync("outbox list --peer consumer:audit"));
+        Assert.Matches("not handled: 1", await OrderAsync("consumers remove audit --yes"));
         Assert.Matches("oldest retained events.*\n.*still held", await OrderAsync("consumers resume audit"));
 
         Task<string> OrderAsync(string line, int code = ExitCode.Done) => RunAsync(code, "ops", [.. line.Split(' '), "--ring", "stuck"]);

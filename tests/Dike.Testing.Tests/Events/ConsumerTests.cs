@@ -32,8 +32,9 @@ public sealed class ConsumerTests
         async run =>
         {
             (run.Cluster.Services, _listener.FailsAt) = (_listener, one => one.Data is Rung { Times: 7 });
-            await run.RingAsync("a", 60);
+            await run.RingAsync("a", 10);
             await HeardAsync(run, 6);
+            await run.RingAsync("a", 50);
 
             var full = await Assert.ThrowsAsync<DikeOverloadedException>(() => run.RingAsync("b"));
 

@@ -52,17 +52,37 @@ internal sealed partial class Chime
     public int Times() => _times;
 }
 
+[StateMachine(nameof(Bell), ClientName = nameof(MuteBell), Removed = ["event:Rung"])]
+internal sealed partial class MuteBell
+{
+    private int _times;
+
+    [Command]
+    public int Ring(int times, string note) => _times += times + note.Length;
+}
+
 internal sealed class Listener : IDikeConsumer, IServiceProvider
 {
     public List<DikeEvent> Heard { get; } = [];
 
     public Func<DikeEvent, bool> FailsAt { get; set; } = _ => false;
 
+    /// <summary>The events that it parks.</summary>
+    public Func<DikeEvent, bool> IsBad { get; set; } = _ => false;
+
+    /// <summary>Runs before each batch, with its size.</summary>
+    public Func<int, Task> WorkAsync { get; set; } = _ => Task.CompletedTask;
+
     public object? GetService(Type serviceType) => serviceType == typeof(Listener) ? this : null;
 
-    public Task ConsumeAsync(IReadOnlyList<DikeEvent> events, CancellationToken cancellationToken)
+    public async Task ConsumeAsync(IReadOnlyList<DikeEvent> events, CancellationToken cancellationToken)
     {
-        Heard.AddRange(events.Any(FailsAt) ? throw new PermanentEffectException("deaf") : events);
-        return Task.CompletedTask;
+        await WorkAsync(events.Count);
+        if (events.Any(IsBad))
+        {
+            throw new PermanentEffectException("off key");
+        }
+
+        Heard.AddRange(events.Any(FailsAt) ? throw new IOException("deaf") : events);
     }
 }

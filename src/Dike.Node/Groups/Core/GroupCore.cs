@@ -102,7 +102,7 @@ internal sealed class GroupCore
         };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
         Outbox = new OutboxJob(_replica, _applier, _proposer, _leadership, _hold, options);
-        Feed = new FeedJob(_replica, _applier, _proposer, options.FeedOf(Machine));
+        Feed = new FeedJob(_replica, _applier, _proposer, options.FeedOf(Machine), options.ClusterLevel);
         _proposer.Jobs = ListJobs();
         _turn = new LeaderTurn(_proposer, _progress, _redirects, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =

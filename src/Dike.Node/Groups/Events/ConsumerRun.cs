@@ -1,26 +1,25 @@
-using System.Collections.Immutable;
 using Dike.Node.Replicated;
 using Dike.Paxos;
-using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
 /// <summary>Feeds one consumer a batch at a time, while this replica leads. It runs ahead of the logged position. Not replicated.</summary>
-internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
+internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<bool> hasLevel)
 {
-    private const int MaxBatchBytes = 4 << 20;
+    /// <summary>Bounds the errors in one batch of the log.</summary>
+    private const int MaxUnloggedLetters = 32;
 
     private readonly EventLog _log = applier.Events;
+    private readonly BatchSize _size = new(policy);
+    private readonly List<(long Sequence, string Error)> _parked = [];
+    private readonly List<SystemCommand> _retried = [];
+    private ConsumerPosition _at = new(policy.Consumer);
     private ConsumerBatch? _attempt;
-    private long _through;
-    private long _logged;
+    private bool _hasMoved;
+    private long _lastRetry;
     private long _dueMs;
-    private int _batchSize = policy.MaxBatchSize;
 
     public ConsumerPolicy Policy => policy;
-
-    /// <summary>The sequence up to which it has handled events.</summary>
-    public long Through => _through;
 
     /// <summary>How often the next event has failed in a row.</summary>
     public int Failures { get; private set; }
@@ -28,35 +27,57 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
     /// <summary>The last of those failures, or null.</summary>
     public string? Error { get; private set; }
 
-    /// <summary>Whether a batch runs, or the position is yet to be logged.</summary>
-    public bool IsUnderWay => _attempt is not null || _through > _logged;
+    /// <summary>The sequence of the event that was alone in the last failed batch, or 0.</summary>
+    public long Failing { get; private set; }
 
-    /// <summary>The entry that logs the position, or null.</summary>
-    public Consumed? Unlogged => _through > _logged ? new(policy.Consumer, _through) : null;
+    /// <summary>Whether a batch runs, or the position is yet to be logged.</summary>
+    public bool IsUnderWay => _attempt is not null || HasUnlogged;
+
+    public bool HasUnlogged => _hasMoved || _retried.Count > 0;
+
+    /// <summary>The entries that log the position, and the outcomes of retries.</summary>
+    public SystemCommand[] ToEntries() =>
+        [.. _retried, hasLevel() || _at.IsExtended ? new ConsumerProgress(_at, [.. _parked]) : new Consumed(policy.Consumer, _at.Through)];
 
     /// <summary>The monotonic time of its next step, or null if it has none.</summary>
     public long? NextDueMs => IsUnderWay ? 0 : HasWork(policy, applier) ? _dueMs : null;
 
     public static bool HasWork(ConsumerPolicy policy, Applier applier) => !applier.Outbox.Head.IsPaused
-        && applier.Events.Find(policy.Consumer) is { State: DikeConsumerState.Running } logged && applier.Events.Retained.HasAfter(logged.Through);
+        && applier.Events.Find(policy.Consumer) is { State: DikeConsumerState.Running } logged && IsBehind(logged, applier);
 
-    public void Logged() => _logged = _through;
+    /// <summary>Whether events, states or retries wait for a consumer.</summary>
+    public static bool IsBehind(ConsumerPosition position, Applier applier) => applier.Events.Retained.HasAfter(position.Through)
+        || position.StatesAfter is not null || applier.Outbox.DeadLetters.Parked?.NextRetry(position.Name, 0) > 0;
+
+    public void Logged()
+    {
+        _hasMoved = false;
+        _parked.Clear();
+        _retried.Clear();
+    }
 
     public void Advance(long nowMs, GroupOutputs outputs)
     {
-        // The log is ahead when a term begins, and after an operator's skip.
-        (long logged, bool hasWork) = (_log.Find(policy.Consumer)?.Through ?? 0, HasWork(policy, applier));
-        if (logged > _through || !hasWork)
+        // The log is ahead when a term begins, and after an operator's skip. A rewind voids what is not logged.
+        ConsumerPosition logged = _log.Find(policy.Consumer) ?? _at;
+        bool isOvertaken = logged.Generation != _at.Generation || logged.Through > _at.Through;
+        bool hasWork = HasWork(policy, applier);
+        if (isOvertaken)
         {
-            Stop(outputs);
-            (_through, _logged, _dueMs, Failures, Error) = (Math.Max(_through, logged), Math.Max(_logged, logged), 0, 0, null);
+            _at = logged;
+            _parked.Clear();
         }
 
-        if (hasWork && _attempt is null && _dueMs <= nowMs && _log.Retained.HasAfter(_through))
+        if (isOvertaken || !hasWork)
         {
-            ImmutableArray<StoredEvent> events = EventReads.Take(_log.Retained.After(_through), _batchSize, MaxBatchBytes, out _);
-            _attempt = new ConsumerBatch(policy, applier.Description.Ring, events) { Number = Failures + 1 };
-            outputs.Attempts.Add(_attempt);
+            Stop(outputs);
+            ClearFailures();
+        }
+
+        if (hasWork && _attempt is null && _parked.Count + _retried.Count < MaxUnloggedLetters && NextBatch(nowMs) is { } next)
+        {
+            _attempt = next;
+            outputs.Attempts.Add(next);
         }
     }
 
@@ -67,17 +88,41 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
             return;
         }
 
-        Invariant.Require(attempt.Through > _through, $"a batch up to {attempt.Through} after {_through}");
-        (_attempt, Error) = (null, outcome.Error);
-        if (outcome.Error is null)
+        _attempt = null;
+        if (attempt.Letter != 0)
         {
-            (_through, _batchSize, Failures) = (attempt.Through, Math.Min(policy.MaxBatchSize, 2 * _batchSize), 0);
+            _lastRetry = attempt.Letter;
+            _retried.Add(outcome.Error is { } error ? new GiveUp(attempt.Letter, error) : new Acknowledge([attempt.Letter]));
+        }
+        else if (outcome.Error is null)
+        {
+            _size.Succeeded(attempt.Page.Count, outcome.Elapsed);
+            Pass(attempt.Page);
+        }
+        else if (attempt.Parks)
+        {
+            _parked.Add((attempt.Page.First.Sequence, outcome.Error));
+            Pass(attempt.Page);
+        }
+        else if (attempt is { HasBadEvent: true, Page.Count: > 1 })
+        {
+            // The sink is up, so the search for the bad event needs no pause.
+            _size.Failed();
         }
         else
         {
-            // Starting again with one event gets as far as a poisonous one, and ends timeouts of batches that are too large.
-            (_batchSize, _dueMs) = (1, now.MonotonicMs + policy.DelayMs(++Failures, now.Entropy));
-            _dueMs = (now.MonotonicMs + outcome.RetryAfterMs) ?? _dueMs;
+            _size.Failed();
+            Error = outcome.Error;
+            Failing = attempt.Page.IsOneEvent ? attempt.Page.First.Sequence : 0;
+            Failures++;
+            _dueMs = now.MonotonicMs + (outcome.RetryAfterMs ?? policy.DelayMs(Failures, now.Entropy));
+
+            // An operator can skip only the logged position's next event. The entry also notes a gap before a skip could hide it.
+            if (Failing > _at.Through + 1 && (_at.StatesAfter is not null || (_at.Through < _log.Trimmed && hasLevel())))
+            {
+                _at = _at with { Through = Failing - 1 };
+                _hasMoved = true;
+            }
         }
     }
 
@@ -88,5 +133,44 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
             outputs.CancelledAttempts.Add(_attempt);
             _attempt = null;
         }
+    }
+
+    private ConsumerBatch? NextBatch(long nowMs)
+    {
+        ItemList letters = applier.Outbox.DeadLetters;
+        if (letters.Parked?.NextRetry(policy.Consumer, _lastRetry) is > 0 and long letter)
+        {
+            var alone = new ConsumerPage([ParkedEvents.ToEvent(letters.Find(letter)!)], [], _at);
+            return new(policy, applier.Description.Ring, applier.Type, alone) { Number = 1, Letter = letter };
+        }
+
+        if (_dueMs > nowMs || (_at.StatesAfter is null && !_log.Retained.HasAfter(_at.Through)))
+        {
+            return null;
+        }
+
+        var page = ConsumerPage.After(_at, _size.Next, applier);
+        if (page.Count == 0)
+        {
+            Pass(page);
+            return null;
+        }
+
+        return new(policy, applier.Description.Ring, applier.Type, page) { Number = Failures + 1, MayPark = hasLevel() };
+    }
+
+    private void Pass(ConsumerPage page)
+    {
+        Invariant.Require(page.End.Generation == _at.Generation && page.End.Through >= _at.Through, $"a batch up to {page.End} after {_at}");
+        _at = page.End;
+        _hasMoved = true;
+        ClearFailures();
+    }
+
+    private void ClearFailures()
+    {
+        _dueMs = 0;
+        Failures = 0;
+        Error = null;
     }
 }

@@ -1,26 +1,54 @@
 using Dike.Node.Replicated;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
 /// <summary>Logs a group's event settings, runs its consumers, and logs their positions.</summary>
-internal sealed class FeedJob(Replica replica, Applier applier, Proposer proposer, FeedPolicy policy)
+internal sealed class FeedJob(Replica replica, Applier applier, Proposer proposer, FeedPolicy policy, Func<int> clusterLevel)
     : TermJob<ConsumerRun[]>(replica, applier, proposer)
 {
+    private readonly StartConsumer[] _starts = [.. policy.Consumers.Select(one => one.Start).OfType<StartConsumer>()];
+    private (ConfigurationId, Ballot) _startedIn;
+    private Slot _startedThrough;
     private bool _isConfigured;
 
     public FeedPolicy Policy => policy;
 
-    public override bool HasUnlogged => Array.Exists(Current ?? [], static run => run.Unlogged is not null);
+    public override bool HasUnlogged => Array.Exists(Current ?? [], static run => run.HasUnlogged);
 
-    public override bool IsBusy =>
-        Applier.Events.Last > 0 && Replica.IsLeader && (HasWork() || Array.Exists(Current ?? [], static run => run.IsUnderWay));
+    public override bool IsBusy => (Applier.Events.Last > 0 || !policy.Consumers.IsEmpty) && Replica.IsLeader
+        && (HasWork() || Array.Exists(Current ?? [], static run => run.IsUnderWay));
 
     /// <inheritdoc cref="ConsumerRun.NextDueMs"/>
     public long? NextDueMs => Current is not { } runs ? null : policy.IsMissingFrom(Applier.Events) ? 0 : runs.Min(run => run.NextDueMs);
 
     /// <summary>Null unless this replica leads and has begun its work.</summary>
     public ConsumerRun? Find(string name) => Array.Find(Current ?? [], run => run.Policy.Consumer == name);
+
+    /// <summary>For a consumer with its own start. An unused group waits for its first command, because an entry ties it to a build.</summary>
+    public bool OwesStart(string name) => Applier.Events.Find(name) is null && (Applier.Version.Number > 0 || Proposer.HasHadCommands || !HasLevel());
+
+    public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && HasLevel() && !Applier.IsClosed;
+
+    /// <summary>A start goes before the leader's first command, so that the consumer misses no event of a build that registers it.</summary>
+    public override void AddDue(in Moment now, GroupOutputs outputs)
+    {
+        if (!IsDue(now) || (_startedIn == (Replica.Configuration, Replica.Promised) && Proposer.IsUnderWay(_startedThrough)))
+        {
+            return;
+        }
+
+        _startedIn = (Replica.Configuration, Replica.Promised);
+        foreach (StartConsumer start in _starts)
+        {
+            _startedThrough = Proposer.AddDue(LogEntry.OfLeader(start, Proposer.Self), now, outputs);
+        }
+    }
+
+    public override string? FindWarning(long utcTicks) => FindUnstarted() is { } start && !HasLevel()
+        ? $"The consumer '{start.Name}' has not started, because its Start needs feature level 6. 'dike status' shows which node holds it back."
+        : null;
 
     public override void Ended(WorkAttempt attempt, AttemptOutcome outcome, in Moment now, GroupOutputs outputs)
     {
@@ -33,7 +61,7 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
     protected override ConsumerRun[] BeginTerm()
     {
         _isConfigured = false;
-        return [.. policy.Consumers.Select(consumer => new ConsumerRun(consumer, Applier))];
+        return [.. policy.Consumers.Select(consumer => new ConsumerRun(consumer, Applier, HasLevel))];
     }
 
     protected override void EndTerm(ConsumerRun[] term, GroupOutputs outputs) => Array.ForEach(term, run => run.Stop(outputs));
@@ -46,13 +74,14 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
         }
 
         bool owesSettings = !_isConfigured && policy.IsMissingFrom(Applier.Events);
-        if (!IsLogDue(now) || !(owesSettings || Array.Exists(term, static run => run.Unlogged is not null)))
+        if (!IsLogDue(now) || !(owesSettings || Array.Exists(term, static run => run.HasUnlogged)))
         {
             return false;
         }
 
-        FeedCommand[] settings = owesSettings ? [new ConfigureFeed(policy.Retention, [.. policy.Consumers.Select(one => one.Consumer)])] : [];
-        if (!Log([.. settings, .. term.Select(run => run.Unlogged).OfType<Consumed>()], now, outputs))
+        IEnumerable<string> fromOldest = policy.Consumers.Where(one => one.Start is null).Select(one => one.Consumer);
+        FeedCommand[] settings = owesSettings ? [new ConfigureFeed(policy.Retention, [.. fromOldest])] : [];
+        if (!Log([.. settings, .. term.Where(run => run.HasUnlogged).SelectMany(run => run.ToEntries())], now, outputs))
         {
             return false;
         }
@@ -62,9 +91,25 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
         return true;
     }
 
+    /// <summary>A node that has just started may know the level only from the group's log.</summary>
+    private bool HasLevel() => Math.Max(Applier.Tables.Level, clusterLevel()) >= FeatureLevels.Background;
+
+    private StartConsumer? FindUnstarted()
+    {
+        foreach (StartConsumer start in _starts)
+        {
+            if (OwesStart(start.Name))
+            {
+                return start;
+            }
+        }
+
+        return null;
+    }
+
     private bool HasWork()
     {
-        bool hasWork = policy.IsMissingFrom(Applier.Events);
+        bool hasWork = policy.IsMissingFrom(Applier.Events) || FindUnstarted() is not null;
         foreach (ConsumerPolicy consumer in policy.Consumers)
         {
             hasWork |= ConsumerRun.HasWork(consumer, Applier);

@@ -87,6 +87,18 @@ internal sealed class EventLog
         return null;
     }
 
+    /// <summary>The last event that was dropped before a consumer got it, or 0.</summary>
+    public long MissedBy(ConsumerPosition consumer) =>
+        consumer.Through < Trimmed && consumer.State != DikeConsumerState.Removed ? Trimmed : consumer.Missed;
+
+    /// <summary>Why a rewind must change nothing, or null. The client has checked the same, but the log may have moved on since.</summary>
+    public string? RefuseRewind(ConsumerOrder order) => Find(order.Name) is { State: not DikeConsumerState.Paused }
+        ? "The consumer is not paused. Pause it, and rewind again."
+        : order.From != 0 && order.From <= Trimmed ? "Events of that time are no longer retained. Rewind to a later time." : null;
+
+    /// <summary>A backup is about to fill the empty group, so the consumers that have started on it must start again.</summary>
+    public void ForgetStarts() => SetConsumers(Consumers.RemoveAll(consumer => consumer.Generation > 0));
+
     /// <inheritdoc cref="OutboxTable.BeginBatch"/>
     public void BeginBatch(long logTime, ulong seed)
     {
@@ -114,7 +126,10 @@ internal sealed class EventLog
         bool hasChanged = message switch
         {
             ConfigureFeed settings => Configure(settings),
-            Consumed done => Find(done.Name) is { } consumer && Put(consumer with { Through = Math.Max(consumer.Through, done.Through) }),
+            Consumed done => Find(done.Name) is { Generation: 0 } known && Put(known with { Through = Math.Max(known.Through, done.Through) }),
+            ConsumerProgress progress => Advance(Find(progress.Reached.Name)!, progress.Reached),
+            StartConsumer start => Find(start.Name) is null
+                && Put(new(start.Name, Through: Last) { Generation = 1, StatesAfter = start.ReadsStates ? "" : null }),
             _ => Obey(((ConsumerOrderMessage)message).Order),
         };
         Trim();
@@ -138,9 +153,31 @@ internal sealed class EventLog
         return differs;
     }
 
+    private bool Advance(ConsumerPosition known, ConsumerPosition reached) => Put(known with
+    {
+        Through = Math.Max(known.Through, reached.Through),
+        Missed = MissedBy(known),
+        StatesAfter = known.StatesAfter is null || (reached.StatesAfter is { } key && string.CompareOrdinal(key, known.StatesAfter) < 0)
+            ? known.StatesAfter
+            : reached.StatesAfter,
+    });
+
     private bool Obey(ConsumerOrder order)
     {
         ConsumerPosition? known = Find(order.Name);
+        if (order.Action == ConsumerAction.Rewind)
+        {
+            // Sequences follow log time. The generation rises even if the position stays, because the leader may be ahead of it.
+            long before = Math.Max(Trimmed, order.From - 1);
+            return known is not null && Put(known with { Through = Math.Min(known.Through, before), Generation = known.Generation + 1 })
+                && before < known.Through;
+        }
+
+        if (order.Action == ConsumerAction.AcceptGap)
+        {
+            return known is not null && Put(known with { Through = Math.Max(known.Through, Trimmed), Missed = 0 });
+        }
+
         if (order.Action == ConsumerAction.Skip)
         {
             return known is not null && Retained.After(known.Through).FirstOrDefault() is { Sequence: > 0 } next && next.Id == order.Event
@@ -156,7 +193,7 @@ internal sealed class EventLog
     private bool Put(ConsumerPosition next)
     {
         ConsumerPosition? known = Find(next.Name);
-        Invariant.Require(next.Through >= (known?.Through ?? 0), $"{known} goes back to {next.Through}");
+        Invariant.Require(next.Through >= (known?.Through ?? 0) || next.Generation > known?.Generation, $"{known} goes back to {next.Through}");
         SetConsumers(known is null ? Consumers.Add(next) : Consumers.Replace(known, next));
         return next != known;
     }

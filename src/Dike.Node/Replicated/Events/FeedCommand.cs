@@ -8,13 +8,16 @@ internal abstract record FeedCommand(SystemCommandKind Kind) : SystemCommand(Kin
 {
     public override bool IsCallable => this is ConsumerOrderMessage;
 
-    public override int Level => FeatureLevels.Outbox;
+    public override int Level =>
+        this is ConsumerOrderMessage { Order.Action: >= ConsumerAction.Rewind } ? FeatureLevels.Background : FeatureLevels.Outbox;
 
     public static FeedCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
     {
         SystemCommandKind.ConfigureFeed => new ConfigureFeed(Retention.Read(ref reader), reader.Strings()),
         SystemCommandKind.Consumed => new Consumed(reader.String(ConsumerOrder.MaxNameLength), reader.Int64()),
         SystemCommandKind.ConsumerOrder => new ConsumerOrderMessage(ConsumerOrder.Read(ref reader)),
+        SystemCommandKind.StartConsumer => new StartConsumer(reader.String(ConsumerOrder.MaxNameLength), reader.Bool()),
+        SystemCommandKind.ConsumerProgress => ConsumerProgress.Read(ref reader),
         _ => null,
     };
 
@@ -44,8 +47,23 @@ internal sealed record Consumed(string Name, long Through) : FeedCommand(SystemC
     }
 }
 
+/// <summary>From the group's leader: a new consumer starts after the events so far. A known one stays where it is.</summary>
+internal sealed record StartConsumer(string Name, bool ReadsStates) : FeedCommand(SystemCommandKind.StartConsumer)
+{
+    protected override void Write(WireWriter writer)
+    {
+        writer.String(Name);
+        writer.Bool(ReadsStates);
+    }
+}
+
 /// <summary>From an operator.</summary>
 internal sealed record ConsumerOrderMessage(ConsumerOrder Order) : FeedCommand(SystemCommandKind.ConsumerOrder)
 {
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
+        Order.Action == ConsumerAction.Rewind && context.Applier.Events.RefuseRewind(Order) is { } reason
+            ? StoredResult.Rejected(context.At.Slot, "not-rewound", reason)
+            : base.Execute(entry, context);
+
     protected override void Write(WireWriter writer) => Order.Write(writer);
 }

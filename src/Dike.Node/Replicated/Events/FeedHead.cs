@@ -15,9 +15,6 @@ internal readonly record struct Retention(long Ticks, long Bytes)
     }
 }
 
-/// <summary>A consumer has handled the events up to <paramref name="Through"/>.</summary>
-internal sealed record ConsumerPosition(string Name, DikeConsumerState State = DikeConsumerState.Running, long Through = 0);
-
 /// <summary>What an <see cref="EventLog"/> has besides its events. See its properties of the same names.</summary>
 internal sealed record FeedHead(long Last, long Trimmed, Retention Retention, ImmutableArray<ConsumerPosition> Consumers)
 {
@@ -25,18 +22,13 @@ internal sealed record FeedHead(long Last, long Trimmed, Retention Retention, Im
         reader.Int64(),
         reader.Int64(),
         Retention.Read(ref reader),
-        reader.List(static (ref one) => new ConsumerPosition(one.String(ConsumerOrder.MaxNameLength), (DikeConsumerState)one.Byte(), one.Int64())));
+        reader.List(ConsumerPosition.Read));
 
     public void Write(WireWriter writer)
     {
         writer.Int64(Last);
         writer.Int64(Trimmed);
         Retention.Write(writer);
-        writer.List(Consumers, consumer =>
-        {
-            writer.String(consumer.Name);
-            writer.Byte((byte)consumer.State);
-            writer.Int64(consumer.Through);
-        });
+        writer.List(Consumers, consumer => consumer.Write(writer));
     }
 }

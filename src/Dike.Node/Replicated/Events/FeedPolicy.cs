@@ -4,12 +4,17 @@ namespace Dike.Node.Replicated;
 
 /// <summary>A consumer that this build registers.</summary>
 internal sealed class ConsumerPolicy(MachineContract machine, string consumer, EffectAttribute retries)
-    : AttemptPolicy(machine, new MethodContract(0, $"consumer:{consumer}", IsQuery: false, Consistency.Linearizable, ""), retries)
+    : AttemptPolicy(machine, new MethodContract(0, Prefix + consumer, IsQuery: false, Consistency.Linearizable, ""), retries)
 {
+    public const string Prefix = "consumer:";
+
     /// <summary>The name of its position.</summary>
     public string Consumer => consumer;
 
     public required int MaxBatchSize { get; init; }
+
+    /// <summary>The entry that adds it. Null if it starts at the oldest events, by a <see cref="ConfigureFeed"/>.</summary>
+    public StartConsumer? Start { get; init; }
 
     /// <summary>Creates the user's consumer and calls it.</summary>
     public required Func<DikeEvent[], EffectContext, Task> ConsumeAsync { get; init; }
@@ -26,7 +31,7 @@ internal sealed record FeedPolicy(Retention Retention, ImmutableArray<ConsumerPo
         bool differs = log.Retention != Retention;
         foreach (ConsumerPolicy consumer in Consumers)
         {
-            differs |= log.Find(consumer.Consumer) is null;
+            differs |= consumer.Start is null && log.Find(consumer.Consumer) is null;
         }
 
         return differs && log.Last > 0;

@@ -139,6 +139,7 @@ internal sealed class CallMigration
     private bool Drops(uint method) => _stored.Find(method) is { } known && _schema.Drops(known.Name);
 
     private bool Drops(OutboxItem item, OutboxHead head) => (item.IsTimer && !CanConvert(item))
+        || (item.Kind == WorkKind.Event && Events.Convert(item.Method, item.Key, item.Arguments) is null)
         || (Drops(item.Method) && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name));
 
     /// <summary>A timer that has failed holds up no deploy.</summary>

@@ -22,6 +22,9 @@ internal sealed class ItemList
     /// <summary>The part of <see cref="Bytes"/> that failed timers take.</summary>
     public long TimerBytes { get; private set; }
 
+    /// <summary>Null until it has had a parked event.</summary>
+    public ParkedEvents? Parked { get; private set; }
+
     public OutboxItem? Oldest => Count == 0 ? null : _items[_first];
 
     /// <summary>Valid until the list changes.</summary>
@@ -91,6 +94,10 @@ internal sealed class ItemList
         Bytes += bytes;
         LoopBytes += item.Chain is { HasLooped: true } ? bytes : 0;
         TimerBytes += item.IsTimer ? bytes : 0;
+        if (item.Kind == WorkKind.Event)
+        {
+            (Parked ??= new()).Note(item, isAdded: sign > 0);
+        }
     }
 
     private void CloseGaps()

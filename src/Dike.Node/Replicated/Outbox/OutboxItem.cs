@@ -21,7 +21,7 @@ internal enum WorkKind : byte
     /// <summary>Only in a <see cref="CommandOutput"/>: the timers to cancel.</summary>
     Cancellation = 5,
 
-    /// <summary>Likewise: an event for the <see cref="EventLog"/>.</summary>
+    /// <summary>Likewise: an event for the <see cref="EventLog"/>. Among the dead letters, one of the <see cref="ParkedEvents"/>.</summary>
     Event = 6,
 
     /// <summary>Likewise: the effect to cancel, or all of the key if the id is empty.</summary>

@@ -68,7 +68,7 @@ internal sealed class OutboxTable
     /// <summary>A copy of all items, list by list.</summary>
     public OutboxItem[] ToArray() => Count == 0 ? [] : [.. Messages.All, .. Effects.All, .. Inbox.All, .. DeadLetters.All];
 
-    public ItemList ListOf(OutboxItem item) => item.Failure is not null ? DeadLetters
+    public ItemList ListOf(OutboxItem item) => item.Failure is not null || item.Kind == WorkKind.Event ? DeadLetters
         : item.Kind == WorkKind.Message ? Messages
         : item.Kind == WorkKind.Effect ? Effects
         : Inbox;
@@ -109,7 +109,8 @@ internal sealed class OutboxTable
 
     public void Add(OutboxItem item)
     {
-        Invariant.Require(item.Sequence <= Head.LastSequence && item.Kind < WorkKind.Cancellation, $"{item.Kind} {item.Sequence}");
+        Invariant.Require(
+            item.Sequence <= Head.LastSequence && item.Kind is < WorkKind.Cancellation or WorkKind.Event, $"{item.Kind} {item.Sequence}");
         ItemList list = ListOf(item);
         list.Add(item);
         if (list == Inbox)

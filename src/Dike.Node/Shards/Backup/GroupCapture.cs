@@ -83,20 +83,24 @@ internal sealed class GroupCapture
         besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
-        NeedsFormat4 = applier.Timers.Schedules > 0,
+        NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any(),
         Outbox = outbox,
         Events = events,
     };
 
     private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
-        ? new EventSummary(events.Count, NamesOf(events.After(0).Select(one => one.Type), applier))
+        ? new EventSummary(events.Count, NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))
         : null;
+
+    private static IEnumerable<uint> ParkedTypes(Applier applier) =>
+        applier.Outbox.DeadLetters.All.Where(item => item.Kind == WorkKind.Event).Select(item => item.Method);
 
     private static OutboxSummary? SummarizeOutbox(Applier applier)
     {
         OutboxTable table = applier.Outbox;
         ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All)
-            .Where(item => item.Kind != WorkKind.Message && !item.IsTimer).ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
+            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.Event) && !item.IsTimer)
+            .ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
         return !table.Head.IsUsed ? null : new OutboxSummary(
             table.Messages.Count + table.Inbox.Count,
             table.Effects.Count,

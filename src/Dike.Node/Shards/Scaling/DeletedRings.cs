@@ -39,5 +39,5 @@ internal static class DeletedRings
     }
 
     private static bool OwesEvents(GroupCore core) =>
-        FeedSample.PositionsOf(core).Any(one => one.State != DikeConsumerState.Removed && core.Applier.Events.Retained.HasAfter(one.Through));
+        FeedSample.PositionsOf(core).Any(one => one.State != DikeConsumerState.Removed && ConsumerRun.IsBehind(one, core.Applier));
 }

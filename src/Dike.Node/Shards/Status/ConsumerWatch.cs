@@ -29,8 +29,8 @@ internal sealed class ConsumerWatch(ShardSetup setup)
         }
 
         // In a rolling deploy, a new consumer is briefly abandoned wherever the old build leads.
-        IEnumerable<DikeConsumerStatus> stuck =
-            Consumers.Where(one => one.OldestAge >= OutboxWatch.WarningAge || one.UsagePercent >= OutboxWatch.WarningPercent);
+        IEnumerable<DikeConsumerStatus> stuck = Consumers.Where(one =>
+            one.MissedUntil is not null || one.OldestAge >= OutboxWatch.WarningAge || one.UsagePercent >= OutboxWatch.WarningPercent);
         foreach (string warning in stuck.Select(WarningOf).OfType<string>())
         {
             _nextLogMs = nowMs + LogIntervalMs;
@@ -54,13 +54,23 @@ internal sealed class ConsumerWatch(ShardSetup setup)
                 + $"Register it again, or run 'dike consumers remove {consumer.Name}'.";
         }
 
+        if (consumer.MissedUntil is { } missed)
+        {
+            yield return Invariant($"It has missed events up to {missed:u}, which were dropped before it started or while it was removed. ")
+                + $"Register it under a new name with Start = CurrentStates, or run 'dike consumers accept-gap {consumer.Name}'.";
+        }
+
         if (consumer.UsagePercent >= OutboxWatch.WarningPercent)
         {
             yield return Invariant($"Its events take {consumer.UsagePercent}% of Dike:Limits:MaxOutboxBytes in a partition, ")
                 + "which refuses commands from 100%. Let it catch up, remove it, or raise the limit.";
         }
 
-        if (consumer.LastError is { } error && consumer.OldestAge >= OutboxWatch.WarningAge)
+        if (consumer is { IsReadingStates: true, LastError: { } cause })
+        {
+            yield return $"It is failing while it reads the current states.{NodeNotices.BeforeError}{cause}";
+        }
+        else if (consumer.LastError is { } error && consumer.OldestAge >= OutboxWatch.WarningAge)
         {
             yield return Invariant($"It is failing, and its oldest event has waited {(long)consumer.OldestAge.TotalMinutes} min. ")
                 + $"See 'dike consumers list'.{NodeNotices.BeforeError}{error}";

@@ -47,17 +47,30 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
     {
         (EventLog log, ConsumerRun? run) = (core.Applier.Events, core.Feed.Find(position.Name));
         int next = log.Retained.IndexAfter(position.Through);
-        var status = new DikeConsumerStatus(core.Description.Ring, position.Name, position.State) { IsHeld = core.Applier.Outbox.Head.IsPaused };
+        var status = new DikeConsumerStatus(core.Description.Ring, position.Name, position.State)
+        {
+            IsHeld = core.Applier.Outbox.Head.IsPaused,
+            ParkedEvents = core.Applier.Outbox.DeadLetters.Parked?.CountOf(position.Name) ?? 0,
+            TrimmedUntil = ConsumerStatusCodec.TimeOf(log.Trimmed),
+            HasOwnStart = core.Feed.Policy.Consumers.Any(one => one.Consumer == position.Name && one.Start is not null),
+        };
+        if (status.HasOwnStart && core.Feed.OwesStart(position.Name))
+        {
+            return status with { IsUnstarted = true, Lag = 1 };
+        }
+
         return position.State == DikeConsumerState.Removed ? status : status with
         {
             IsAbandoned = !core.Feed.Policy.Consumers.Any(one => one.Consumer == position.Name),
-            Lag = log.Retained.Count - next,
+            Lag = log.Retained.Count - next + (position.StatesAfter is null ? 0 : 1),
+            IsReadingStates = position.StatesAfter is not null,
+            MissedUntil = ConsumerStatusCodec.TimeOf(log.MissedBy(position)),
             OldestAge = AgeAt(next, log.Retained, utcTicks),
             UsagePercent = next == 0 ? int.CreateSaturating(100 * log.PinnedBytes / options.MaxOutboxBytes) : 0,
             LastError = run?.Error,
 
             // The first failure is that of a whole batch, and its first event may not be the cause.
-            FailingEvents = run is { Failures: > 1 } && run.Through == position.Through && next < log.Retained.Count
+            FailingEvents = run is { Failures: > 1 } && next < log.Retained.Count && run.Failing == log.Retained[next].Sequence
                 ? [Describe(log.Retained[next], run, core.Applier.Contract)]
                 : [],
         };

@@ -28,11 +28,13 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         (int attempts, string? error) = core.Outbox.Describe(item);
         string? method = item.Kind == WorkKind.Message
             ? core.Applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId)?.Method
+            : item.Kind == WorkKind.Event ? item.PeerRing
             : core.Applier.Contract.Find(item.Method)?.Name;
         OutboxEntryKind kind = item.Kind switch
         {
             WorkKind.Message => OutboxEntryKind.Message,
-            WorkKind.Effect => OutboxEntryKind.Effect,
+            WorkKind.Event when Sink.Protocol >= Protocols.Background => OutboxEntryKind.Event,
+            WorkKind.Effect or WorkKind.Event => OutboxEntryKind.Effect,
             WorkKind.Received when item.IsTimer && Sink.Protocol >= Protocols.Background => OutboxEntryKind.Timer,
             WorkKind.Received => OutboxEntryKind.Received,
             _ => OutboxEntryKind.Result,
@@ -43,7 +45,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
             IsDeadLetter = item.Failure is not null,
             PeerRing = item.PeerRing,
             PeerKey = item.PeerKey,
-            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result ? item.EffectId : null,
+            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result or WorkKind.Event ? item.EffectId : null,
             Age = OutboxWatch.AgeOf(item, utcTicks),
             Attempts = attempts,
             LastError = error,
@@ -52,7 +54,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
 
     private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
     {
-        ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, setup.GroupOptions, utcTicks).Consumers;
+        ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, setup.GroupOptions, utcTicks).Consumers.ForProtocol(Sink.Protocol);
         (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));
         IEnumerable<OutboxItem>[] lists =
         [

@@ -9,6 +9,7 @@ public sealed class DikeEvent(string key, object? data)
     public string Key => key;
 
     /// <summary>What was published. Null if the reader's build is too old to know the <see cref="Type"/>.</summary>
+    /// <remarks>A consumer that starts from the current states first gets a copy of each key's machine here.</remarks>
     public object? Data => data;
 
     /// <summary>The name under which its type is declared.</summary>

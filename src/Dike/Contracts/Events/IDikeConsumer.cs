@@ -10,5 +10,6 @@ public interface IDikeConsumer
     /// <param name="events">One or more events of one partition.</param>
     /// <param name="cancellationToken">Cancelled at the timeout, at a pause, and when the node stops leading.</param>
     /// <returns>A task that ends when the events are safely handled.</returns>
+    /// <exception cref="PermanentEffectException">Throw it for a bad event, which then becomes a dead letter while later ones continue.</exception>
     Task ConsumeAsync(IReadOnlyList<DikeEvent> events, CancellationToken cancellationToken);
 }

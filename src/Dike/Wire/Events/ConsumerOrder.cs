@@ -7,13 +7,18 @@ internal enum ConsumerAction : byte
     Resume = 2,
     Remove = 3,
     Skip = 4,
+
+    // These need FeatureLevels.Background.
+    Rewind = 5,
+    AcceptGap = 6,
 }
 
 /// <summary>An operator's order to one group, sent like an <see cref="OutboxOrder"/>. Its result is 1 if it changed something, else 0.</summary>
 /// <param name="Action">What to do.</param>
-/// <param name="Name">The consumer. A group that has not heard of it yet adds it, unless the action is Skip.</param>
+/// <param name="Name">The consumer. A group that has not heard of it yet adds it, if the action sets its state.</param>
 /// <param name="Event">For Skip: the event to pass over, if it is the consumer's next.</param>
-internal sealed record ConsumerOrder(ConsumerAction Action, string Name, Guid Event = default)
+/// <param name="From">For Rewind: the time of the first event to repeat, in ticks, or 0 for the oldest retained one.</param>
+internal sealed record ConsumerOrder(ConsumerAction Action, string Name, Guid Event = default, long From = 0)
 {
     public const int MaxNameLength = 64;
 
@@ -23,6 +28,11 @@ internal sealed record ConsumerOrder(ConsumerAction Action, string Name, Guid Ev
     public static ConsumerOrder Read(ref WireReader reader)
     {
         var order = new ConsumerOrder((ConsumerAction)reader.Byte(), reader.String(MaxNameLength), reader.Guid());
+        if (order.Action == ConsumerAction.Rewind)
+        {
+            order = order with { From = reader.Int64() };
+        }
+
         return Enum.IsDefined(order.Action) && IsName(order.Name) ? order : throw new InvalidFrameException("a consumer order is unknown");
     }
 
@@ -31,5 +41,9 @@ internal sealed record ConsumerOrder(ConsumerAction Action, string Name, Guid Ev
         writer.Byte((byte)Action);
         writer.String(Name);
         writer.Guid(Event);
+        if (Action == ConsumerAction.Rewind)
+        {
+            writer.Int64(From);
+        }
     }
 }
