@@ -1,11 +1,11 @@
 namespace Dike.Testing.Workloads;
 
-/// <summary>A consumer that is slow, hangs, and fails before, amid and after its work.</summary>
-internal sealed class Archiver(SimulationContext run, FeedAudit audit) : IDikeConsumer, IServiceProvider
+/// <summary>A consumer that is slow, hangs, and fails before, amid and after its work. It also provides the other consumers.</summary>
+internal sealed class Archiver(SimulationContext run, FeedAudit audit, params IDikeConsumer[] others) : IDikeConsumer, IServiceProvider
 {
     public const string Name = "archive";
 
-    public object? GetService(Type serviceType) => serviceType == typeof(Archiver) ? this : null;
+    public object? GetService(Type serviceType) => serviceType == typeof(Archiver) ? this : Array.Find(others, serviceType.IsInstanceOfType);
 
     public async Task ConsumeAsync(IReadOnlyList<DikeEvent> events, CancellationToken cancellationToken)
     {

@@ -10,6 +10,8 @@ internal sealed class FeedAudit
     /// <summary>The first violation. It is not thrown, because a consumer's exception would only be retried.</summary>
     public string? Failure { get; set; }
 
+    public IEnumerable<Guid> Ids => _identities.Values.Select(one => one.Id);
+
     public int Reached(string observer, string key) => _reached.GetValueOrDefault((observer, key));
 
     /// <summary>A value may skip entries.</summary>

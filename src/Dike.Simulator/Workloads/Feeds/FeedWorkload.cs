@@ -4,7 +4,7 @@ using Dike.Node.Replicated;
 namespace Dike.Testing.Workloads;
 
 /// <summary>
-/// Commands, transactions and messages write diaries, which watchers, readers and a consumer follow. Some seeds also deploy another layout,
+/// Commands, transactions and messages write diaries, which watchers, readers and consumers follow. Some seeds also deploy another layout,
 /// or retain only a few events.
 /// </summary>
 internal sealed class FeedWorkload(int seed) : Workload(seed)
@@ -15,6 +15,7 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
     private readonly FeedAudit _audit = new();
     private readonly HashSet<int> _acknowledged = [];
     private Observers? _observers;
+    private Sorter? _sorter;
     private int _lastEntry;
 
     public override int Acknowledged => _acknowledged.Count;
@@ -33,6 +34,11 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
         machines.OptionsOf(Machine).MaxEventBytes = IsTiny ? 4 << 10 : 8 << 20;
         machines.AddConsumer<Diary, Archiver>(Archiver.Name, consumer =>
             (consumer.MaxBatchSize, consumer.Timeout, consumer.MaxRetryDelay) = (8, TimeSpan.FromMilliseconds(400), TimeSpan.FromMilliseconds(300)));
+        machines.AddConsumer<Diary, Sorter>(Sorter.Name, consumer => consumer.MaxRetryDelay = TimeSpan.FromMilliseconds(300));
+        if (_sorter is not null)
+        {
+            machines.AddConsumer<Diary, Mirror>(Mirror.Name, one => (one.Start, one.MaxBatchSize) = (DikeConsumerStart.CurrentStates, 1));
+        }
     }
 
     protected override DikeTestClusterOptions DrawOptions(int nodes)
@@ -49,8 +55,9 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
 
         // Until then the consumer cannot be created, and its events pile up.
         await PauseAsync(run, IsTiny ? 8000 : 500).ConfigureAwait(true);
-        run.Cluster.Services = new Archiver(run, _audit);
-        await (_deployer?.RunAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
+        _sorter = new Sorter(run);
+        run.Cluster.Services = new Archiver(run, _audit, _sorter, new Mirror(run, _audit));
+        await Task.WhenAll(_sorter.OperateAsync(), _deployer?.RunAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
     }
 
     protected override async Task CallAsync(SimulationContext run)
@@ -89,14 +96,21 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
         await Task.WhenAll(Keys.Select(_ => CallAsync(run))).ConfigureAwait(true);
         await run.RunUntilIdleAsync().ConfigureAwait(true);
         await CatchUpAsync(run).ConfigureAwait(true);
+        if (isLast)
+        {
+            // Every node has restarted by now, so it has the mirror, and has read the parked events from a snapshot.
+            await _sorter!.FixAsync().ConfigureAwait(true);
+            await CatchUpAsync(run, Mirror.Name).ConfigureAwait(true);
+            run.Require(!_audit.Ids.Except(_sorter.Handled).Any(), "The sorter lacks an event that it had parked, or that a rewind had to repeat.");
+        }
     }
 
-    private async Task CatchUpAsync(SimulationContext run)
+    private async Task CatchUpAsync(SimulationContext run, string consumer = Archiver.Name)
     {
         int[][] entries = await Task.WhenAll(Keys.Select(key => run.Client.Diary(key).EntriesAsync())).ConfigureAwait(true);
         Dictionary<string, int[]> diaries = Keys.Zip(entries).ToDictionary();
         IEnumerable<string> behind =
-            from observer in Observers.Names.Append(Archiver.Name)
+            from observer in Observers.Names.Append(consumer)
             from key in Keys
             where _audit.Reached(observer, key) < diaries[key].Length
             select $"{observer} stays at {_audit.Reached(observer, key)} of the {diaries[key].Length} entries of '{key}'.";
