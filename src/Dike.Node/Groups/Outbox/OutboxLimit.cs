@@ -19,7 +19,8 @@ internal sealed class OutboxLimit(Applier applier, GroupOptions options)
     };
 
     /// <summary>No handler may run before the log, so a command passes until it is seen to leave work. It may be the one that cancels some.</summary>
-    private bool MayAdd(Call call) => call.Purpose != CallPurpose.Application || applier.Producers.Contains(call.Method);
+    private bool MayAdd(Call call) => call.Purpose != CallPurpose.Application
+        || applier.Producers.Contains(call.Method, countsEvents: applier.Events.PinnedBytes > 0 || applier.Outbox.DeadLetters.Parked is not null);
 
     private string OutboxIsFull() => applier.Events.PinnedBytes > applier.Outbox.Bytes ? ConsumerIsBehind() : WorkIsPending();
 

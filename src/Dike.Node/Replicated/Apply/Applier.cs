@@ -112,8 +112,7 @@ internal sealed class Applier
     /// <summary>Only the holder counts a command, so neither other replicas nor a restart count it again.</summary>
     public RingActivity? Activity { get; set; }
 
-    /// <summary>The commands that this replica has seen add to the outbox or set a timer. Not replicated.</summary>
-    public HashSet<uint> Producers { get; } = [];
+    public OutboxProducers Producers { get; } = new();
 
     public StateChecks Checks { get; } = new();
 
@@ -525,11 +524,7 @@ internal sealed class Applier
         Chain.Advance(at.Slot, Admission.Execute, result, outcome.Output);
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
         outcome.Output.Commit(_tables, applied);
-        if (outcome.Output.AddsWork(hasConsumers: Events.Slowest is not null))
-        {
-            Producers.Add(entry.Method);
-        }
-
+        Producers.Note(entry.Method, outcome.Output);
         return result;
     }
 

@@ -72,20 +72,6 @@ internal sealed record CommandOutput(
         Drafts = [.. Drafts.Select(draft => next.Forgotten.Contains(draft.Item.Key) ? draft.Forgotten() : draft), .. next.Drafts],
     };
 
-    /// <summary>Whether it can fill the outbox, now or by a timer.</summary>
-    public bool AddsWork(bool hasConsumers)
-    {
-        foreach (OutboxDraft draft in Drafts)
-        {
-            if (draft.Item.Kind is WorkKind.Message or WorkKind.Effect || (hasConsumers && draft.Item.Kind == WorkKind.Event))
-            {
-                return true;
-            }
-        }
-
-        return !Timers.IsEmpty;
-    }
-
     public bool IsSameAs(CommandOutput other) =>
         Forgotten.SequenceEqual(other.Forgotten) && Payloads.Encode(WriteAll).Span.SequenceEqual(Payloads.Encode(other.WriteAll).Span);
 
