@@ -118,7 +118,6 @@ public sealed class ScheduleTests : BackgroundCluster<Plan>
 
         byte[] file = await Cluster.Client.BackUpAsync();
 
-        File.WriteAllBytes("/tmp/format4-schedules.dikebak", file); // TEMP
         Assert.Equal(4, file[7]);
         Assert.Equal(2, (await DikeBackup.VerifyAsync(new MemoryStream(file))).Rings.Single().Timers);
     }
