@@ -114,8 +114,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
             _size.Failed();
             Error = outcome.Error;
             Failing = attempt.Page.IsOneEvent ? attempt.Page.First.Sequence : 0;
-            Failures++;
-            _dueMs = now.MonotonicMs + (outcome.RetryAfterMs ?? policy.DelayMs(Failures, now.Entropy));
+            _dueMs = now.MonotonicMs + policy.DelayMs(++Failures, now.Entropy);
 
             // An operator can skip only the logged position's next event. The entry also notes a gap before a skip could hide it.
             if (Failing > _at.Through + 1 && (_at.StatesAfter is not null || (_at.Through < _log.Trimmed && hasLevel())))
@@ -124,6 +123,8 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
                 _hasMoved = true;
             }
         }
+
+        _dueMs = (now.MonotonicMs + outcome.RetryAfterMs) ?? _dueMs;
     }
 
     public void Stop(GroupOutputs outputs)
@@ -137,6 +138,11 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
 
     private ConsumerBatch? NextBatch(long nowMs)
     {
+        if (_dueMs > nowMs)
+        {
+            return null;
+        }
+
         ItemList letters = applier.Outbox.DeadLetters;
         if (letters.Parked?.NextRetry(policy.Consumer, _lastRetry) is > 0 and long letter)
         {
@@ -144,7 +150,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
             return new(policy, applier.Description.Ring, applier.Type, alone) { Number = 1, Letter = letter };
         }
 
-        if (_dueMs > nowMs || (_at.StatesAfter is null && !_log.Retained.HasAfter(_at.Through)))
+        if (_at.StatesAfter is null && !_log.Retained.HasAfter(_at.Through))
         {
             return null;
         }
