@@ -130,7 +130,9 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             {
                 ILogger own = loggers.CreateLogger(attempt.Policy.Machine.Name);
                 var context = new EffectContext(scope?.ServiceProvider ?? _services, attempt.Id, attempt.Key, attempt.Number, own, token);
-                Task task = attempt.RunAsync(context);
+                Task task = attempt is EffectAttempt effect
+                    ? effect.Policy.Handler.InvokeAsync(effect.Effect.Arguments.Span, context)
+                    : ConsumeAsync((ConsumerBatch)attempt, context);
                 await task.ConfigureAwait(true);
                 return (task, null);
             }
@@ -147,6 +149,20 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 #pragma warning restore CA1031
         {
             return (null, error);
+        }
+    }
+
+    private static async Task ConsumeAsync(ConsumerBatch batch, EffectContext context)
+    {
+        DikeEvent[] events = batch.ToEvents();
+        try
+        {
+            await batch.Policy.ConsumeAsync(events, context).ConfigureAwait(true);
+        }
+        catch (PermanentEffectException) when (batch.MayPark && !context.CancellationToken.IsCancellationRequested)
+        {
+            batch.HasBadEvent = true;
+            throw;
         }
     }
 

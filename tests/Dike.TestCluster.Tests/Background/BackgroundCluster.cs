@@ -20,7 +20,8 @@ public abstract class BackgroundCluster<T> : IAsyncDisposable
     protected async Task StartAsync(int nodes = 1, Action<DikeNodeOptions>? configure = null, IServiceProvider? services = null)
     {
         var options = new DikeTestClusterOptions { Nodes = nodes, Services = services };
-        Cluster = await DikeTestCluster.StartAsync(options.AddStateMachine<T>(ring => ring.Partitions = 2).Configure(node => configure?.Invoke(node)));
+        options.AddStateMachine<T>(ring => ring.Partitions = 2).Configure(node => configure?.Invoke(node));
+        Cluster = await DikeTestCluster.StartAsync(options);
     }
 
     protected async Task<IReadOnlyList<DikeOutboxEntry>> EntriesAsync() => (await Admin.GetOutboxAsync()).Entries;

@@ -68,7 +68,7 @@ public sealed class ScheduleTests : BackgroundCluster<Plan>
         await Plan.CronAsync(cron, "Europe/Berlin");
         await Cluster.AdvanceTimeAsync(70 * Hour);
 
-        Assert.Equal(expected, string.Join(", ", (await Plan.BillsAsync()).Select(time => time.ToString("MM-dd HH:mm", CultureInfo.InvariantCulture))));
+        Assert.Equal(expected.Split(", "), (await Plan.BillsAsync()).Select(time => time.ToString("MM-dd HH:mm", CultureInfo.InvariantCulture)));
     }
 
     [Fact]

@@ -72,9 +72,10 @@ public sealed class HostedEffectTests : IDisposable
     private static async Task UntilAsync(Func<bool> condition)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
         while (!condition())
         {
-            await Task.Delay(10, patience.Token);
+            await poll.WaitForNextTickAsync(patience.Token);
         }
     }
 

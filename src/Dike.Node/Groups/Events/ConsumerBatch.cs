@@ -18,24 +18,13 @@ internal sealed class ConsumerBatch(ConsumerPolicy policy, string ring, MachineT
     public bool MayPark { get; init; }
 
     /// <summary>Whether the consumer has said that one of the events is bad.</summary>
-    public bool HasBadEvent { get; private set; }
+    public bool HasBadEvent { get; set; }
 
     /// <summary>Whether its failure makes a dead letter. A retry gets one attempt, so that it cannot hold up the partition.</summary>
     public bool Parks => Letter != 0 || (HasBadEvent && page.IsOneEvent);
 
-    public override async Task RunAsync(EffectContext context)
-    {
-        DikeEvent[] events = [.. page.Events.Select(Decode), .. page.States.Select(Import)];
-        try
-        {
-            await policy.ConsumeAsync(events, context).ConfigureAwait(true);
-        }
-        catch (PermanentEffectException) when (MayPark && !context.CancellationToken.IsCancellationRequested)
-        {
-            HasBadEvent = true;
-            throw;
-        }
-    }
+    /// <summary>Runs off the group's thread, so it reads only what never changes.</summary>
+    public DikeEvent[] ToEvents() => [.. page.Events.Select(Decode), .. page.States.Select(Import)];
 
     private DikeEvent Import(StoredEvent state) => page.ExportFailure is { } failure
         ? throw new InvalidOperationException($"The state of '{ErrorText.ShortKey(page.States[^1].Key)}' cannot be exported.", failure)

@@ -34,7 +34,7 @@ internal abstract class LeaderJob
     /// <returns>Whether it has proposed something.</returns>
     public virtual bool Advance(in Moment now, GroupOutputs outputs) => false;
 
-    /// <summary>One of <see cref="GroupOutputs.Calls"/> has ended, perhaps another job's or of an earlier term. No answer counts as Aborted.</summary>
+    /// <summary>One of <see cref="GroupOutputs.Calls"/> has ended, perhaps another job's or of an earlier term.</summary>
     public virtual void Answered(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
     {
     }

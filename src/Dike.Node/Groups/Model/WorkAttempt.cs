@@ -17,9 +17,6 @@ internal abstract class WorkAttempt(Guid id, string key)
     public required int Number { get; init; }
 
     public ActivityContext? Trace { get; init; }
-
-    /// <summary>Runs off the group's thread, so it may read only what never changes.</summary>
-    public abstract Task RunAsync(EffectContext context);
 }
 
 /// <summary>How an attempt has ended.</summary>

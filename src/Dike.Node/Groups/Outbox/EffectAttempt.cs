@@ -16,6 +16,4 @@ internal sealed class EffectAttempt(EffectPolicy policy, OutboxItem effect) : Wo
     public long? GraceMs { get; init; }
 
     public long GiveUpAt(long startMs) => Math.Max(GiveUpAtMs, (startMs + GraceMs) ?? GiveUpAtMs);
-
-    public override Task RunAsync(EffectContext context) => policy.Handler.InvokeAsync(effect.Arguments.Span, context);
 }

@@ -467,6 +467,7 @@ internal sealed class Applier
 
     private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
+        var context = new SystemContext(this, at, held as Waiter, applied, outputs);
         bool runsNow = false;
         CommandOutcome outcome;
         if (IsClosed)
@@ -483,7 +484,6 @@ internal sealed class Applier
         else if (entry.Method == TransactionPart.Tag)
         {
             _runner.Pass(at.Slot);
-            var context = new SystemContext(this, at, held as Waiter, applied, outputs);
             outcome = new((context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot)).Execute(entry, context), null, null);
         }
         else if (Transactions.IsLocked(entry.Key))
@@ -497,18 +497,26 @@ internal sealed class Applier
             outcome = _runner.Run(entry, held, at);
         }
 
+        return Commit(entry, outcome, runsNow, context);
+    }
+
+    /// <summary>Records a command's result, and makes what it leaves part of the state.</summary>
+    private StoredResult Commit(in LogEntry entry, in CommandOutcome outcome, bool hasRun, in SystemContext context)
+    {
+        (_, Occasion at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
+
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.
         bool isHolder = Holds(entry.Holder);
 
         // A waiter's session keeps its result, so a retry under its id could never succeed.
-        StoredResult result = outcome.Result.AwaitsLevel && held is Waiter ? outcome.Result with { Code = "" } : outcome.Result;
+        StoredResult result = outcome.Result.AwaitsLevel && waiter is not null ? outcome.Result with { Code = "" } : outcome.Result;
         if (result.TakeError() is { } thrown && isHolder)
         {
             outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
         }
 
-        if (runsNow && isHolder && !outcome.Result.AwaitsLevel)
+        if (hasRun && isHolder && !outcome.Result.AwaitsLevel)
         {
             Activity?.Count(Contract.Find(entry.Method)!, HandlerKind.Command, entry.Key, result.Status);
         }

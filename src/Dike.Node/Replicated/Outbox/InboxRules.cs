@@ -2,7 +2,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>Applies a <see cref="LogEntryKind.Receive"/> entry. An item that is refused becomes a dead letter, because no caller hears of it.</summary>
+/// <summary>Applies a <see cref="LogEntryKind.Receive"/> entry. A refused item becomes a dead letter, because no caller hears of it.</summary>
 internal static class InboxRules
 {
     public static void Receive(in LogEntry entry, in SystemContext context)

@@ -27,7 +27,7 @@ internal static class OutboxRules
         }
     }
 
-    /// <summary>Drops effects and the results that have yet to run. A result that is a dead letter stays, because it shows what has happened.</summary>
+    /// <summary>Drops effects and the results that have yet to run. A result that is a dead letter stays, as proof of what has happened.</summary>
     public static void CancelEffects(OutboxItem request, OutboxTable table, StateScope scope)
     {
         bool isAll = request.EffectId == Guid.Empty;

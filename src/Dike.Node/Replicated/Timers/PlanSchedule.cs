@@ -4,9 +4,9 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>From the group's leader: the next time of a cron schedule. It is logged because hosts may have different zone data.</summary>
-/// <param name="Timer">The schedule, which waits for this.</param>
+/// <param name="Schedule">The schedule, which waits for this.</param>
 /// <param name="Next">Its next run, or 0 if the leader's host lacks the zone.</param>
-internal sealed record PlanSchedule(TimerId Timer, long Next) : SystemCommand(SystemCommandKind.PlanSchedule)
+internal sealed record PlanSchedule(TimerId Schedule, long Next) : SystemCommand(SystemCommandKind.PlanSchedule)
 {
     /// <summary>When a schedule without its zone is planned again. A constant, because it is applied.</summary>
     public const long RetryTicks = TimeSpan.TicksPerMinute;
@@ -21,23 +21,23 @@ internal sealed record PlanSchedule(TimerId Timer, long Next) : SystemCommand(Sy
     public override bool Apply(in SystemContext context)
     {
         TimerTable table = context.Applier.Timers;
-        if (table.Find(Timer) is not { PlansAfter: > 0 } schedule)
+        if (table.Find(Schedule) is not { PlansAfter: > 0 } schedule)
         {
             return false;
         }
 
-        table.Take(Timer, Timer.Due);
+        table.Take(Schedule, Schedule.Due);
         table.Add(Next > schedule.PlansAfter
-            ? schedule with { Id = Timer with { Due = Next }, PlansAfter = 0 }
-            : schedule with { Id = Timer with { Due = context.At.LogTime + RetryTicks } });
+            ? schedule with { Id = Schedule with { Due = Next }, PlansAfter = 0 }
+            : schedule with { Id = Schedule with { Due = context.At.LogTime + RetryTicks } });
         return true;
     }
 
     protected override void Write(WireWriter writer)
     {
-        writer.Int64(Timer.Due);
-        writer.Int64(Timer.Slot.Value);
-        writer.Int32(Timer.Ordinal);
+        writer.Int64(Schedule.Due);
+        writer.Int64(Schedule.Slot.Value);
+        writer.Int32(Schedule.Ordinal);
         writer.Int64(Next);
     }
 }

@@ -27,7 +27,8 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
     /// <summary>One for each ring or consumer that needs an operator. They are not findings, because the remedy is often a deploy.</summary>
     public IEnumerable<string> Warnings => Rings.Where(ring => !ring.IsIdle && TroublesOf(ring).Any())
-        .Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}").Concat(Feeds.Warnings).Concat(Volatile.Read(ref _ofJobs));
+        .Select(ring => $"Outbox of ring '{ring.Ring}': {string.Join(' ', TroublesOf(ring))}")
+        .Concat(Feeds.Warnings).Concat(Volatile.Read(ref _ofJobs));
 
     public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Since) ?? 0));
 

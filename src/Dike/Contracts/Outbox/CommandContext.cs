@@ -142,7 +142,7 @@ public sealed partial class CommandContext
         }
 
         _neededLevel = FeatureLevels.Background;
-        (_requests ??= []).Add(new CommandRequest(RequestKind.EffectCancellation, null, CommandRequest.NoMethod, [], null) { Id = id, To = ("", "") });
+        (_requests ??= []).Add(new(RequestKind.EffectCancellation, null, CommandRequest.NoMethod, [], null) { Id = id, To = ("", "") });
     }
 
     private IEnumerable<CommandRequest> RequestsOf(RequestKind kind) => Requests.Where(request => request.Kind == kind);
