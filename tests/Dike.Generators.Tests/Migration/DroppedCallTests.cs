@@ -47,10 +47,10 @@ public sealed class DroppedCallTests
         table.Timers.Add(new(new(1, Slot.First, 0), "a", TagOf("Tick"), default));
         table.Timers.Add(new(new(1, Slot.First, 1), "a", TagOf("Keep"), default));
         table.Outbox.Append(new(WorkKind.Effect, "a", TagOf("Mail"), default));
-        table.Outbox.Append(new(WorkKind.Received, "a", TagOf("Tick"), default));
-        table.Outbox.Append(new(WorkKind.Received, "a", TagOf("Keep"), default));
-        table.Outbox.Append(new(WorkKind.Received, "b", TagOf("Tick"), default));
-        table.Outbox.AddDeadLetter(new(WorkKind.Received, "a", TagOf("Tick"), default), "failed");
+        table.Outbox.Append(new(WorkKind.Received, "a", TagOf("Tick"), default) { PeerRing = "Other" });
+        table.Outbox.Append(new(WorkKind.Received, "a", TagOf("Keep"), default) { PeerRing = "Other" });
+        table.Outbox.Append(new(WorkKind.Received, "b", TagOf("Tick"), default) { PeerRing = "Other" });
+        table.Outbox.AddDeadLetter(new(WorkKind.Received, "a", TagOf("Tick"), default) { PeerRing = "Other" }, "failed");
 
         // Another machine may have a command of the same name.
         foreach (Signature target in new Signature[] { new("M", "Tick", ""), new("Other", "Tick", "") })

@@ -62,6 +62,7 @@ public sealed class DikeExceptionTests
         typeof(DikeException).Assembly.GetExportedTypes().Where(type => type.IsAssignableTo(typeof(Exception)) && !type.IsAbstract).Select(type => type.Name).Order(StringComparer.Ordinal),
         All.Select(item => item.Error.GetType().Name)
             .Append(nameof(PermanentEffectException)) // An effect throws it to Dike, so it has no outcome or command id.
+            .Append(nameof(RetryEffectException))
             .Order(StringComparer.Ordinal));
 
     [Fact]

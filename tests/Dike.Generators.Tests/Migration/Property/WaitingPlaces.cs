@@ -55,7 +55,7 @@ internal sealed class WaitingPlaces(MachineType from, MachineType to, (int From,
 
     private PendingTimer Timer(byte[] value) => new(new TimerId(5, Slot.First, 0), "k", TagOf("Put"), value);
 
-    private OutboxItem Item(WorkKind kind, string method, byte[] value) => new(kind, "k", TagOf(method), value);
+    private OutboxItem Item(WorkKind kind, string method, byte[] value) => new(kind, "k", TagOf(method), value) { PeerRing = "sender" };
 
     private PreparedTransaction Prepared(byte[] value) =>
         new(new(2, 1, 1), Slot.First, default, new("M", "M", "k"), [], new TransactionEffects([], new CommandOutput([], [Timer(value)], [])));
