@@ -99,6 +99,11 @@ public sealed class ScheduleTests : BackgroundCluster<Plan>
     public void InvalidSchedule_SaysWhy(string cron, string zone, string problem) =>
         Assert.Matches(problem, Assert.Throws<ArgumentException>(() => new Plan().Cron(cron, zone, CommandContext.ForTest())).Message);
 
+    /// <summary>The runtime loads no assembly that is older than the reference, and recent releases of Cronos have version 0.</summary>
+    [Fact]
+    public void ReferenceToCronos_FitsEveryReleaseThatAnAppMayBring() => Assert.Equal(
+        new Version(0, 0, 0, 0), typeof(CommandContext).Assembly.GetReferencedAssemblies().Single(name => name.Name == "Cronos").Version);
+
     [Fact]
     public void UnitTest_SeesTheSchedule()
     {
