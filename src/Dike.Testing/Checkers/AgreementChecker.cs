@@ -34,6 +34,8 @@ internal sealed class AgreementChecker(bool clocksKeepBound = true, bool waitsFo
     /// <summary>A group is recovered by force, so one replica decides without a quorum. It must still contradict nothing.</summary>
     public void Forced(int group) => Of(group).Decisions.NeedsQuorum = false;
 
+    public bool WasForced(int group) => !Of(group).Decisions.NeedsQuorum;
+
     /// <summary>A sync of a replica's records completed.</summary>
     public string? Synced(ObservedReplica replica, DurableVote vote) => Judge($"{replica}", Of(replica.Group).Votes.OnSynced(replica.Id, vote));
 

@@ -23,18 +23,23 @@ internal sealed class Observers(SimulationContext run, FeedAudit audit, string[]
         _ = RepeatAsync("", () => ReadAsync(RingReader, ""));
         foreach (string key in keys)
         {
-            _ = RepeatAsync(key, () => WatchAsync(key));
+            _ = RepeatAsync(key, () => WatchAsync(key), isWatch: true);
             _ = RepeatAsync(key, () => ReadAsync(KeyReader, key));
         }
     }
 
-    private async Task RepeatAsync(string key, Func<Task> observe)
+    private async Task RepeatAsync(string key, Func<Task> observe, bool isWatch = false)
     {
         while (audit.Failure is null)
         {
             try
             {
                 await observe().ConfigureAwait(true);
+            }
+            catch (DikeCursorException) when (isWatch && WasRecovered(key))
+            {
+                // A forced recovery may lose commands, so it ends the partition's watches even when it loses none.
+                run.Cluster.NoteFault("end a watch");
             }
             catch (DikeCursorException error) when (mayExpire && error.Problem == DikeCursorProblem.Expired)
             {
@@ -53,6 +58,9 @@ internal sealed class Observers(SimulationContext run, FeedAudit audit, string[]
             }
         }
     }
+
+    private bool WasRecovered(string key) =>
+        run.Cluster.Rings.Any(ring => run.Cluster.Agreement.WasForced(ring.Partitions[ring.PartitionOf(key)].Group));
 
     private async Task WatchAsync(string key)
     {
