@@ -29,7 +29,7 @@ internal static class SortedArguments
 
     /// <summary>Most parameters, which spares them a classifier.</summary>
     private static bool IsFlat(ITypeSymbol type) => type.SpecialType != SpecialType.None
-        || (type.ContainingAssembly?.Name == "Dike" && !StateCollectionRules.Is(type) && !type.Is(KnownNames.EffectResultOfT));
+        || (type.ContainingAssembly?.Name == "Dike" && !StateCollectionRules.Is(type) && !EffectShapes.IsResultWithValue(type));
 
     /// <summary>The parts of a type, but for the members whose comparer a reader takes from their object.</summary>
     private static IEnumerable<TypeShape> WithoutComparer(TypeShape owner, TypeClassifier types) =>

@@ -140,7 +140,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
         string value = $"(value.Succeeded ? value.Value : default({emitter.Part(codec, codec.ConstructorParts[1]).Type}))";
         EmitMembers(codec, [.. codec.Parts.Select(part => part.Member == "Value" ? value : "value." + part.Member)], write, read);
         string[] arguments = [.. codec.ConstructorParts.Select(index => LocalsOf(codec)[index])];
-        read.Line($"return new {codec.Type}({arguments[0]}, {arguments[1]}.GetValueOrDefault(), {arguments[2]});");
+        read.Line($"return new {codec.Type}({arguments[0]}, {arguments[1]}.GetValueOrDefault(), {string.Join(", ", arguments.Skip(2))});");
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
     }
 

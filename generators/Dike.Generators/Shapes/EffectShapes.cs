@@ -48,13 +48,16 @@ internal static class EffectShapes
     /// Whether it is an <c>EffectResult</c> of a struct. Its value is written as a nullable, because a constructor, a converter or a migration
     /// may refuse the default that a failed result holds.
     /// </summary>
-    public static bool IsResultOfStruct(ITypeSymbol type) => SymbolNames.Is(type, KnownNames.EffectResultOfT)
+    public static bool IsResultOfStruct(ITypeSymbol type) => IsResultWithValue(type)
         && ((INamedTypeSymbol)type).TypeArguments[0] is { IsValueType: true, OriginalDefinition.SpecialType: not SpecialType.System_Nullable_T };
 
-    /// <summary>The shape of an <c>EffectResult</c>, the same from source and from metadata; null for other types.</summary>
+    public static bool IsResultWithValue(ITypeSymbol type) =>
+        SymbolNames.Is(type, KnownNames.EffectResultOfT) || SymbolNames.Is(type, KnownNames.AskResultOfT);
+
+    /// <summary>The shape of an <c>EffectResult</c> or <c>AskResult</c>, the same from source and from metadata; null for other types.</summary>
     public static TypeShape? OfResult(INamedTypeSymbol type, Compilation compilation)
     {
-        if (!SymbolNames.Is(type, KnownNames.EffectResult) && !SymbolNames.Is(type, KnownNames.EffectResultOfT))
+        if (!SymbolNames.Is(type, KnownNames.EffectResult) && !SymbolNames.Is(type, KnownNames.AskResult) && !IsResultWithValue(type))
         {
             return null;
         }

@@ -12,6 +12,8 @@ internal static class KnownNames
     public const string EffectContext = "Dike.EffectContext";
     public const string EffectResult = "Dike.EffectResult";
     public const string EffectResultOfT = "Dike.EffectResult`1";
+    public const string AskResult = "Dike.AskResult";
+    public const string AskResultOfT = "Dike.AskResult`1";
     public const string EffectStarterOfT = "Dike.EffectStarter`1";
     public const string TransientAttribute = "Dike.TransientAttribute";
     public const string MigrateAttribute = "Dike.MigrateAttribute";

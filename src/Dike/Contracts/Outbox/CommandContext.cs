@@ -64,10 +64,8 @@ public sealed partial class CommandContext
     public Schedule<T> Send<T>(string key, string? ring = null)
         where T : class
     {
-        ArgumentNullException.ThrowIfNull(key);
-        return KeyRing.Invalid(key) is { } wrongKey ? throw new ArgumentException(wrongKey, nameof(key))
-            : ring is not null && KeyRing.Invalid(ring) is not null ? throw new ArgumentException("No ring can have this name.", nameof(ring))
-            : new Schedule<T>(this, RequestKind.Message, (ring, key));
+        RequireTarget(key, ring);
+        return new Schedule<T>(this, RequestKind.Message, (ring, key));
     }
 
     /// <summary>Starts an <see cref="EffectAttribute">effect</see> if this command succeeds: <c>context.Start(this).Charge(cents)</c>.</summary>
@@ -98,6 +96,7 @@ public sealed partial class CommandContext
     /// <summary>
     /// Cancels an effect that this state has started, if this command succeeds. It is not tried again, and its result command does not run.
     /// An attempt that is under way has its token cancelled, but may still reach the service.
+    /// With the id of a request it ends the waiting: the request still runs, and its reply command does not.
     /// </summary>
     /// <param name="id">What <see cref="Start{T}"/> returned. Nothing happens if no such effect is pending.</param>
     public void CancelEffect(Guid id)
@@ -118,7 +117,7 @@ public sealed partial class CommandContext
         Check(kind, machine, method, bytes);
         var request = new CommandRequest(kind, machine, method, bytes, arguments is ValueTuple ? null : arguments)
         {
-            To = (to.Ring ?? (machine.Name == Kind ? Ring : null) ?? machine.Name, to.Key ?? ""),
+            To = (RingOf(machine, to.Ring), to.Key ?? ""),
             Id = kind == RequestKind.Effect ? NextEffectId(method) : default,
         };
         if (kind == RequestKind.Cancellation)
@@ -131,6 +130,22 @@ public sealed partial class CommandContext
         (_requests ??= []).Add(request);
         return request;
     }
+
+    private static void RequireTarget(string key, string? ring)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        if (KeyRing.Invalid(key) is { } wrongKey)
+        {
+            throw new ArgumentException(wrongKey, nameof(key));
+        }
+
+        if (ring is not null && KeyRing.Invalid(ring) is not null)
+        {
+            throw new ArgumentException("No ring can have this name.", nameof(ring));
+        }
+    }
+
+    private string RingOf(MachineContract machine, string? chosen) => chosen ?? (machine.Name == Kind ? Ring : null) ?? machine.Name;
 
     private void RequestCancellation(Guid id)
     {
@@ -172,9 +187,11 @@ public sealed partial class CommandContext
     /// Indexes repeat when a backup is restored twice, and groups can share a seed, so neither alone would do. Only earlier effects of the same
     /// method count, so that an edited handler which replays the command gets the same id.
     /// </summary>
-    private Guid NextEffectId(MethodContract method)
+    private Guid NextEffectId(MethodContract method) =>
+        NextId(method, $"{_requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id}");
+
+    private Guid NextId(MethodContract method, string previous)
     {
-        Guid? previous = _requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id;
         string origin = string.Create(CultureInfo.InvariantCulture, $"{_seed} {Index} {Time.UtcTicks} {Group} {method.Tag} {previous} {Key}");
         byte[] id = XxHash128.Hash(Encoding.UTF8.GetBytes(origin));
 

@@ -27,8 +27,14 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
     /// <summary>Where a message goes.</summary>
     public (string Ring, string Key) To { get; init; }
 
-    /// <summary>The id of an effect. In a cancellation, an empty one stands for all.</summary>
+    /// <summary>The id of an effect or request. In a cancellation, an empty one stands for all.</summary>
     public Guid Id { get; init; }
+
+    /// <summary>The wire name of the command that gets the outcome of a message. Null unless it was asked for.</summary>
+    public string? ReplyCommand { get; init; }
+
+    /// <summary>How long the <see cref="ReplyCommand"/> waits, or null.</summary>
+    public TimeSpan? Timeout { get; init; }
 }
 
 /// <summary>Rolls back a command that made a <see cref="CommandRequest"/> before its group has logged the feature level for that.</summary>

@@ -1,0 +1,17 @@
+namespace Dike;
+
+/// <summary>How a request to another key has ended.</summary>
+public enum AskOutcome
+{
+    /// <summary>The command was applied.</summary>
+    Succeeded,
+
+    /// <summary>The command rejected the request, and changed nothing.</summary>
+    Rejected,
+
+    /// <summary>The command threw, was discarded, or has a value that cannot be brought back. The error says whether it was applied.</summary>
+    Failed,
+
+    /// <summary>No reply came in time. The command may have been applied, or may be applied later.</summary>
+    TimedOut,
+}

@@ -1,0 +1,21 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Dike;
+
+/// <summary>The reply to a request, without the command's value.</summary>
+/// <param name="Id">What asking returned.</param>
+/// <param name="Outcome">How the request has ended.</param>
+/// <param name="Code">The code of a rejection, otherwise null.</param>
+/// <param name="Error">What went wrong. Null if the request succeeded.</param>
+public readonly record struct AskResult(Guid Id, AskOutcome Outcome = AskOutcome.Succeeded, string? Code = null, string? Error = null)
+{
+    /// <summary>How the request has ended.</summary>
+    public AskOutcome Outcome { get; } = Outcome;
+
+    /// <summary>What went wrong. Null if the request succeeded.</summary>
+    public string? Error { get; } = Outcome == AskOutcome.Succeeded ? null : Error ?? Code ?? Outcome.ToString();
+
+    /// <summary>Whether the command was applied and has replied.</summary>
+    [MemberNotNullWhen(false, nameof(Error))]
+    public bool Succeeded => Outcome == AskOutcome.Succeeded;
+}
