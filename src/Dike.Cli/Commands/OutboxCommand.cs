@@ -22,7 +22,7 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
     private readonly Option<bool> _all = new("--all") { Description = "All selected entries, in place of an ID." };
     private readonly Option<string> _ring = RingOption("--ring", "Only the outboxes of this ring.");
     private readonly Option<string> _peer = RingOption("--peer", "Only messages to or from this ring, or the parked events of consumer:NAME.");
-    private readonly Option<bool> _messages = new("--messages") { Description = "Selects pending messages." };
+    private readonly Option<bool> _messages = new("--messages") { Description = "Selects pending messages, requests and replies." };
     private readonly Option<bool> _effects = new("--effects") { Description = "Selects pending effects." };
     private readonly Option<bool> _dead = new("--dead-letters") { Description = "Selects dead letters." };
     private readonly Option<bool> _json = new("--json") { Description = "Writes a JSON document." };
@@ -38,7 +38,7 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
             DikeOutboxAdmin.RetryOutboxEntryAsync,
             DikeOutboxAdmin.RetryAllOutboxEntriesAsync),
         ForEntries(
-            new("discard", "Deletes entries permanently. Their machines are not told.") { Validators = { RequireParts } },
+            new("discard", "Deletes entries permanently. Only a key that waits for a reply is told.") { Validators = { RequireParts } },
             "Entries discarded",
             DikeOutboxAdmin.DiscardOutboxEntryAsync,
             DikeOutboxAdmin.DiscardAllOutboxEntriesAsync),

@@ -34,6 +34,7 @@ internal static class OutboxText
         {
             OutboxEntryKind.Message => $"message {entry.Method} from {own} to {peer}",
             OutboxEntryKind.Received => $"received message {entry.Method} from {peer} to {own}",
+            OutboxEntryKind.Request => $"request {entry.Method} from {own}, waiting for the reply of {peer}",
             OutboxEntryKind.Effect => $"effect {entry.Method} of {own}, effect id {entry.EffectId}",
             OutboxEntryKind.Timer => $"timer {entry.Method} of {own}",
             OutboxEntryKind.Event => $"event {entry.EffectId} of {own}, parked by {entry.Method}",

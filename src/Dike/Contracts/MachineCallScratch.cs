@@ -25,6 +25,9 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
 
     public bool IsCompleted { get; private set; }
 
+    /// <summary>Whether the running command is another key's request.</summary>
+    public bool IsAsked { get; set; }
+
     public bool IsUnknownMethod { get; set; }
 
     /// <summary>False while decoding: what is thrown until then is the caller's mistake, not the handler's.</summary>
@@ -66,6 +69,11 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
         if (_context is { LacksLevel: true } && tail?.Code is null)
         {
             throw new OutboxNotActiveException();
+        }
+
+        if (IsAsked && tail is { IsDeferred: true })
+        {
+            throw new DeferredAskException();
         }
 
         IsCompleted = true;

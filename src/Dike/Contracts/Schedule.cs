@@ -26,6 +26,9 @@ public readonly struct Schedule<T>
 
     internal Schedule(CommandContext context, RequestKind kind, (string? Ring, string Key) to) => (_context, _kind, _to) = (context, kind, to);
 
+    /// <summary>Who gets the outcome of a message, if anybody.</summary>
+    internal (string? Command, TimeSpan? Timeout) Reply { get; init; }
+
     /// <summary>Schedules, sends or cancels one command. Called by generated code.</summary>
     /// <typeparam name="TArguments">The arguments: nothing (<see cref="ValueTuple"/>), the one parameter's type, or a tuple of all.</typeparam>
     /// <param name="machine">The machine's contract.</param>
@@ -47,6 +50,11 @@ public readonly struct Schedule<T>
         if (_kind == RequestKind.Timer)
         {
             _context.SetTimer(machine, method, arguments, encode, _delay, _every);
+        }
+        else if (Reply.Command is { } reply)
+        {
+            _context.Ask(machine, method, EncodedArguments.Of(arguments, encode, machine.HasPackables), _to, reply, Reply.Timeout);
+            _context.ShowArguments(arguments);
         }
         else
         {

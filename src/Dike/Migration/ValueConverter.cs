@@ -63,6 +63,14 @@ internal sealed class ValueConverter
     public static ValueConverter OfResult(MachineSchema from, MachineSchema to, string method) =>
         OfCall(new ConversionPlanner(from, to) { IsCall = true, IsLenient = true }, method, (reader, line) => reader.ResultAsMember(line));
 
+    /// <summary>Converts the result of a method into a value of another machine.</summary>
+    public static ValueConverter OfReply(MachineSchema from, ContractLine method, MachineSchema to, Layout value)
+    {
+        Layout result = new LayoutReader(from, to).ResultAsMember(method);
+        var target = new Layout(result.Form, result.Type, "") { Label = result.Label, Members = [new LayoutMember("", 1, "", value)] };
+        return Plan(new ConversionPlanner(from, to) { IsCall = true, IsLenient = true }, result, target, method.Name, formatBytes: 0);
+    }
+
     /// <summary>Returns the bytes that the target build would write for the value.</summary>
     /// <exception cref="MigrationException">The value is malformed, or cannot be converted without a guess or a loss.</exception>
     public byte[] Convert(ReadOnlySpan<byte> value)

@@ -39,4 +39,5 @@ internal enum SystemCommandKind : byte
     PlanSchedule = 26,
     StartConsumer = 27,
     ConsumerProgress = 28,
+    TimeOutRequests = 29,
 }

@@ -53,6 +53,9 @@ internal interface INodeAdmission
     /// <summary>Adds the layout of other machines to a transaction; see <see cref="DescribedParts"/>.</summary>
     void Describe(ref IncomingCall call);
 
+    /// <summary>Another machine of this build, or null.</summary>
+    MachineContract? FindContract(string machine) => null;
+
     CallResult? RefuseWithoutSpace(in IncomingCall call);
 
     CallResult? RefuseDuringBackup(in IncomingCall call);

@@ -166,8 +166,9 @@ internal sealed class GroupCore
     /// <inheritdoc cref="LeaderJob.FindWarning"/>
     public string?[] FindWarnings(long utcTicks) => Array.ConvertAll(_proposer.Jobs, job => job.FindWarning(utcTicks));
 
-    /// <summary>The log time at which the next timer is due, or null.</summary>
-    public long? NextTimerDue => _applier.Timers.NextDue;
+    /// <summary>The log time at which the next timer or timeout of a request is due, or null.</summary>
+    public long? NextTimerDue =>
+        _applier.Outbox.Waits.Index?.Next is { } wait ? Math.Min(wait.Due, _applier.Timers.NextDue ?? long.MaxValue) : _applier.Timers.NextDue;
 
     /// <summary>Whether this leader has nothing left to do: its members are those that are wanted, and everything is decided, applied and known to them.</summary>
     public bool HasSettled => IsLeader && _replica.IsQuiet && !Members.Keeper.IsBusy && _loop.IsCurrent;
@@ -538,6 +539,7 @@ internal sealed class GroupCore
     private LeaderJob[] ListJobs() =>
     [
         _transactions,
+        new RequestTimeoutJob(_replica, _applier, _proposer, _options),
         new InboxJob(_replica, _applier, _proposer),
         new TimerJob(_replica, _applier, _proposer, _options),
         Outbox,

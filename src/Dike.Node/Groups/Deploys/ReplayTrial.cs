@@ -167,7 +167,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
 
         // The replay drops what it cannot convert.
         LogEntryKind.Command when replayed.Kind != logged.Kind => true,
-        _ when message is Delivery delivery => delivery.Letters.Length != MessageOf(replayed)!.OwnSteps.Length,
+        _ when message is Delivery delivery => delivery.OwnSteps.Length != MessageOf(replayed)!.OwnSteps.Length,
         _ => SlotText.RunsHandlers(logged) && (_changesAll || !MethodsOf(logged, message).All(_sameCommands.Contains)),
     };
 

@@ -32,7 +32,7 @@ internal static class DeliveryIntake
 
             foreach (Signature signature in delivery.Signatures)
             {
-                delivery = Convert(delivery, signature, applier.Type);
+                delivery = ReplyIntake.Convert(delivery, signature, applier, call.Node) ?? Convert(delivery, signature, applier.Type);
             }
 
             call.Replace(delivery with { Signatures = [], Traces = [] });
@@ -48,6 +48,12 @@ internal static class DeliveryIntake
 
     private static Delivery Convert(Delivery delivery, Signature sent, MachineType type)
     {
+        // A request for a command that is gone for good is answered. Any other may be ahead of a deploy, and waits for it.
+        if (type.Schema.Drops(sent.Method) && delivery.Letters.Any(IsRequest))
+        {
+            return delivery with { Letters = [.. delivery.Letters.Select(letter => IsRequest(letter) ? letter.WithoutCommand() : letter)] };
+        }
+
         MethodContract method = type.Contract.Methods.FirstOrDefault(one => one is { IsQuery: false, IsEffect: false } && one.Name == sent.Method)
             ?? throw new MigrationException($"it has no command {sent.Method}");
         if (Signature.Of(type.Contract, method).Id == sent.Id
@@ -57,7 +63,11 @@ internal static class DeliveryIntake
             return delivery;
         }
 
-        return delivery with { Letters = [.. delivery.Letters.Select(letter => letter.Step.Method == method.Tag ? Converted(letter) : letter)] };
+        return delivery with { Letters = [.. delivery.Letters.Select(letter => IsCall(letter) ? Converted(letter) : letter)] };
+
+        bool IsRequest(Letter letter) => letter.Ask is { IsReply: false } ask && ask.Command == sent.Method;
+
+        bool IsCall(Letter letter) => letter.Step.Method == method.Tag && letter.Ask is not { IsReply: true };
 
         Letter Converted(Letter letter) => letter with { Step = letter.Step with { Arguments = converter.Convert(letter.Step.Arguments.Span) } };
     }

@@ -75,14 +75,15 @@ internal sealed class Lane(SystemCommandKind kind, string ownRing, int group, in
         foreach ((OutboxItem item, Signature signature, StrongBox<ActivityContext>? trace) in _parcels)
         {
             Signature? known = Find(signatures, signature.Method);
-            bytes += LetterBytes + item.Arguments.Length + item.Key.Length + item.PeerKey.Length;
+            bytes += LetterBytes + item.Arguments.Length + item.Key.Length + item.PeerKey.Length
+                + (item.Ask is { } ask ? LetterBytes + ask.Machine.Length + ask.Command.Length + ask.Code.Length + ask.Error.Length : 0);
             bool fits = letters.Count < _letters && bytes <= maxBytes && item.Source.Outbox == first.Source.Outbox;
             if (letters.Count > 0 && !(fits && (known ?? signature).Id == signature.Id))
             {
                 break;
             }
 
-            letters.Add(new Letter(item.Sequence, item.Key, new TransactionStep(item.Method, item.PeerKey, item.Arguments), item.Chain));
+            letters.Add(new Letter(item.Sequence, item.Key, new(item.Method, item.PeerKey, item.Arguments), item.Chain) { Ask = item.Ask });
             signatures.AddRange(known is null ? [signature] : []);
             traces.AddRange(trace is null ? [] : [(item.Sequence, trace.Value)]);
         }

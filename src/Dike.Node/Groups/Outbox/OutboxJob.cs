@@ -27,6 +27,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     /// <summary>How often this leader has tried a pending item, and its last error.</summary>
     public (int Attempts, string? Error) Describe(OutboxItem item) => item.Failure is not null || Current is not { } term ? (0, item.Failure)
         : item.Kind == WorkKind.Message ? term.Router.Describe(item)
+        : item.Kind == WorkKind.Wait ? default
         : term.Effects.Describe(item) is { Attempts: > 0 } or { Error: not null } ? term.Effects.Describe(item)
         : (0, term.Results.ErrorOf(item.Method));
 

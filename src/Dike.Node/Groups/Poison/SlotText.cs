@@ -34,7 +34,7 @@ internal static class SlotText
             return $"{NameOf(applier.Contract, waiter.Method, waiter.Key, waiter.Arguments)} ({waiter.CommandId}), which has waited for a lock";
         }
 
-        if (entry is { Kind: LogEntryKind.Receive } next && applier.Outbox.Peek(next.Key) is { } item)
+        if (entry is { Kind: LogEntryKind.Receive } next && applier.Outbox.Peek(next.Key) is { Method: not AskNote.NoMethod } item)
         {
             return $"{NameOf(applier.Contract, item.Method, item.Key, default)}, run by a message or an effect";
         }

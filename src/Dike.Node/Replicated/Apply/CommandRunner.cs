@@ -528,6 +528,7 @@ internal sealed class CommandRunner
         {
             var call = new MachineCall(method, arguments, _scratch);
             DeferralScope.Enter(slot.Value, _commandId);
+            _scratch.IsAsked = _held is OutboxItem { Ask: not null } && _held.Method == method;
             _type.Invoke(machine, ref call);
         }
         catch (OutboxNotActiveException)
@@ -544,6 +545,7 @@ internal sealed class CommandRunner
         }
         finally
         {
+            _scratch.IsAsked = false;
             DeferralScope.Leave();
         }
 

@@ -140,7 +140,8 @@ internal sealed class CallMigration
 
     private bool Drops(OutboxItem item, OutboxHead head) => (item.IsTimer && !CanConvert(item))
         || (item.Kind == WorkKind.Event && Events.Convert(item.Method, item.Key, item.Arguments) is null)
-        || (Drops(item.Method) && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name));
+        || (Drops(item.Method) && (item.Ask is null || item.Kind == WorkKind.Wait)
+            && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name));
 
     /// <summary>A timer that has failed holds up no deploy.</summary>
     private bool CanConvert(OutboxItem timer)
@@ -196,7 +197,7 @@ internal sealed class CallMigration
         }
         catch (MigrationException)
         {
-            return [];
+            return letter.Ask is null ? [] : [letter.WithoutCommand()];
         }
     }
 
@@ -214,15 +215,30 @@ internal sealed class CallMigration
         });
 
     private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind == WorkKind.EffectCancellation ? [draft]
+        : draft.Item.Ask is not null ? [ConvertRequest(draft)]
         : Drops(draft.Item.Method) && (draft.Signature?.Machine ?? _contract.Name) == _contract.Name ? []
         : draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]
         : Events.Convert(draft.Item.Method, draft.Item.Key, draft.Item.Arguments) is not { } data ? []
         : [draft with { Item = draft.Item with { Arguments = data } }];
 
+    /// <summary>A request is never dropped, because its target must answer it. Its wait begins with the commit.</summary>
+    private OutboxDraft ConvertRequest(OutboxDraft draft) =>
+        draft.Item.IsOrphan || Drops(draft.Item.Ask!.ReplyMethod) ? draft.Forgotten() : draft with { Item = RequireReplyCommand(draft.Item) };
+
+    private OutboxItem RequireReplyCommand(OutboxItem item)
+    {
+        uint command = item.Ask!.ReplyMethod;
+        ConvertStep(new(command, item.Key, default), "pending reply", converter: null);
+        return ReplyLayout.Of(_contract, command) is not null ? item : throw new MigrationException(
+            $"{_contract.Name}.{_contract.Find(command)!.Name} waits for a reply on key '{ErrorText.ShortKey(item.Key)}', and no longer takes one "
+            + "AskResult. Keep it until 'dike outbox list' shows no such request, and give the new method another name.");
+    }
+
     /// <summary>A message to this very machine would block its lane under a build that cannot take it.</summary>
     private void RequireReceivable(OutboxItem item, OutboxHead head)
     {
-        if (item.Kind == WorkKind.Message && head.Signatures[item.SignatureId] is var sent && sent.Machine == _contract.Name)
+        if (item.Kind == WorkKind.Message && head.Signatures[item.SignatureId] is var sent && sent.Machine == _contract.Name
+            && (item.Ask is null || !(item.Ask.IsReply || _schema.Drops(sent.Method))))
         {
             ValueConverter? converter = _messages.GetOrAdd(sent, PlanMessage);
             ConvertStep(new(item.Method, item.PeerKey, item.Arguments), Pending, converter);
@@ -233,9 +249,12 @@ internal sealed class CallMigration
         MachineCalls.Of(sent.Schema, sent.Machine) is { } sender ? ValueConverter.ForArguments(sender.Schema, _schema, sent.Method) : null;
 
     /// <summary>A message that has yet to leave keeps its signature, and its receiver converts it.</summary>
-    private OutboxItem Convert(OutboxItem item) => item.Kind == WorkKind.Message ? item : item with
+    private OutboxItem Convert(OutboxItem item) => item switch
     {
-        Arguments = Convert(new(item.Method, item.Key, item.Arguments), item.Failure is null ? Pending : Dead),
+        { Kind: WorkKind.Message } or { Ask: not null, Method: AskNote.NoMethod } => item,
+        { Kind: WorkKind.Wait } => RequireReplyCommand(item),
+        { Ask: not null } when Drops(item.Method) => item with { Method = AskNote.NoMethod, Arguments = default },
+        _ => item with { Arguments = Convert(new(item.Method, item.Key, item.Arguments), item.Failure is null ? Pending : Dead) },
     };
 
     private ReadOnlyMemory<byte> Convert(TransactionStep call, string kind) => MachineCalls.Rewrite(

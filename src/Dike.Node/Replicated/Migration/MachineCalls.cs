@@ -30,11 +30,11 @@ internal sealed record MachineCalls(MachineSchema Schema, Func<uint, MethodContr
             BeginTransaction begin =>
                 (begin with { Parts = [.. begin.Parts.Select(part => part with { Steps = All(part.Address.Machine, part.Steps) })] }).Encode(),
             PreparePart part => (part with { Steps = All(machine, part.Steps) }).Encode(),
-            Delivery delivery =>
-                (delivery with { Letters = [.. delivery.Letters.Zip(All(machine, delivery.OwnSteps), (was, now) => was with { Step = now })] })
-                .Encode(),
+            Delivery delivery => (delivery with { Letters = [.. delivery.Letters.Select(Converted)] }).Encode(),
             _ => call.Arguments,
         };
+
+        Letter Converted(Letter was) => was.HasCommand ? was with { Step = was.Step with { Arguments = convert(machine, was.Step) } } : was;
 
         ImmutableArray<TransactionStep> All(string owner, ImmutableArray<TransactionStep> steps) =>
             [.. steps.Select(step => step with { Arguments = convert(owner, step) })];

@@ -9,7 +9,16 @@ namespace Dike.Node.Replicated;
 /// <param name="Sender">The key that sent the message, or the id of the effect.</param>
 /// <param name="Step">The command that it runs.</param>
 /// <param name="Chain">Null unless another message has caused it. With one, the sequence is written inverted.</param>
-internal readonly record struct Letter(long Sequence, string Sender, TransactionStep Step, MessageChain? Chain = null);
+internal readonly record struct Letter(long Sequence, string Sender, TransactionStep Step, MessageChain? Chain = null)
+{
+    /// <summary>Null unless it is a request or a reply. With one, the method is written as 0, and again before the note.</summary>
+    public AskNote? Ask { get; init; }
+
+    public bool HasCommand => Step.Method != AskNote.NoMethod;
+
+    /// <summary>A request or reply whose command cannot run. It is still logged, so that the asker hears of it.</summary>
+    public Letter WithoutCommand() => this with { Step = Step with { Method = AskNote.NoMethod, Arguments = default } };
+}
 
 /// <summary>
 /// The oldest messages that one outbox has for one group, or results of a group's own effects. Because no earlier message is left out, one mark
@@ -29,7 +38,9 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
     /// <summary>The traces of letters, by their sequences. Not logged either.</summary>
     public ImmutableArray<(long Sequence, ActivityContext Trace)> Traces { get; init; } = [];
 
-    public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Select(letter => letter.Step)];
+    public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Where(letter => letter.HasCommand).Select(letter => letter.Step)];
+
+    public override int Level => Letters.Any(letter => letter.Ask is not null) ? FeatureLevels.Background : base.Level;
 
     public static Delivery Read(SystemCommandKind kind, ref WireReader reader) =>
         new(kind, reader.Int32(), reader.UInt64(), reader.String(FrameLimits.MaxNameBytes), reader.List(ReadLetter))
@@ -50,10 +61,15 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
         {
             writer.Int64(letter.Chain is null ? letter.Sequence : ~letter.Sequence);
             writer.String(letter.Sender);
-            writer.UInt32(letter.Step.Method);
+            writer.UInt32(letter.Ask is null ? letter.Step.Method : AskNote.NoMethod);
             writer.String(letter.Step.Key);
             writer.Bytes(letter.Step.Arguments.Span);
             letter.Chain?.Write(writer);
+            if (letter.Ask is { } ask)
+            {
+                writer.UInt32(letter.Step.Method);
+                ask.Write(writer);
+            }
         });
         writer.List(Signatures, signature => signature.Write(writer));
         writer.List(Traces, traced =>
@@ -67,11 +83,7 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
     {
         (long sequence, string sender) = (reader.Int64(), reader.String(KeyRing.MaxKeyBytes));
         var step = new TransactionStep(reader.UInt32(), reader.String(KeyRing.MaxKeyBytes), reader.Bytes(int.MaxValue));
-        if (step.Method == TransactionPart.Tag)
-        {
-            throw new InvalidFrameException("a message has no command");
-        }
-
-        return sequence >= 0 ? new(sequence, sender, step) : new(~sequence, sender, step, MessageChain.Read(ref reader));
+        Letter letter = sequence >= 0 ? new(sequence, sender, step) : new(~sequence, sender, step, MessageChain.Read(ref reader));
+        return letter.HasCommand ? letter : letter with { Step = step with { Method = reader.UInt32() }, Ask = AskNote.Read(ref reader) };
     }
 }

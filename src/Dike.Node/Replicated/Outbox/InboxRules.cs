@@ -23,7 +23,11 @@ internal static class InboxRules
 
         StoredResult result = applier.Execute(item, entry.Holder, context);
         table.Cause = default;
-        if (!result.KeepsChanges)
+        if (item.Ask is not null)
+        {
+            ReplierRules.Answer(item, result, applier);
+        }
+        else if (!result.KeepsChanges)
         {
             string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
             table.AddDeadLetter(item, reason);
@@ -34,10 +38,15 @@ internal static class InboxRules
         }
     }
 
-    /// <summary>Makes a dead letter of an item that must not run.</summary>
+    /// <summary>Makes a dead letter of an item that must not run, or tells its asker.</summary>
     private static bool SetsAside(OutboxItem item, Applier applier)
     {
         OutboxTable table = applier.Outbox;
+        if (item is { Ask: not null, Method: AskNote.NoMethod })
+        {
+            ReplierRules.Refuse(item, "A deploy has removed it.", applier);
+            return true;
+        }
 
         // A failed timer holds up no deploy, so its command may be gone.
         if (item.IsTimer && (applier.Contract.Find(item.Method) is not { IsEffect: false, IsQuery: false }
@@ -54,7 +63,16 @@ internal static class InboxRules
 
         if (chain.Started <= table.Head.LoopsStoppedAt)
         {
-            table.Append(item with { Failure = "An operator has stopped its loop.", Chain = chain with { HasLooped = true } });
+            const string Stopped = "An operator has stopped its loop.";
+            if (item.Ask is null)
+            {
+                table.Append(item with { Failure = Stopped, Chain = chain with { HasLooped = true } });
+            }
+            else
+            {
+                ReplierRules.Refuse(item, Stopped, applier);
+            }
+
             return true;
         }
 

@@ -25,6 +25,9 @@ internal sealed class ItemList
     /// <summary>Null until it has had a parked event.</summary>
     public ParkedEvents? Parked { get; private set; }
 
+    /// <summary>Null until it has had a wait.</summary>
+    public WaitIndex? Index { get; private set; }
+
     public OutboxItem? Oldest => Count == 0 ? null : _items[_first];
 
     /// <summary>Valid until the list changes.</summary>
@@ -97,6 +100,10 @@ internal sealed class ItemList
         if (item.Kind == WorkKind.Event)
         {
             (Parked ??= new()).Note(item, isAdded: sign > 0);
+        }
+        else if (item.Kind == WorkKind.Wait)
+        {
+            (Index ??= new()).Note(item, isAdded: sign > 0);
         }
     }
 

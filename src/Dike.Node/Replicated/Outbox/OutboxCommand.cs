@@ -16,16 +16,17 @@ internal abstract record OutboxCommand(SystemCommandKind Kind) : SystemCommand(K
         SystemCommandKind.Acknowledge => new Acknowledge(reader.List(static (ref item) => item.Int64())),
         SystemCommandKind.GiveUp => new GiveUp(reader.Int64(), reader.String(int.MaxValue)),
         SystemCommandKind.OutboxOrder => new OrderMessage(OutboxOrder.Read(ref reader)),
+        SystemCommandKind.TimeOutRequests => new TimeOutRequests(),
         _ => null,
     };
 
     public override StoredResult Execute(in LogEntry entry, in SystemContext context)
     {
-        int count = OutboxRules.Apply(this, context.Applier.Outbox, context.At.Slot);
+        int count = OutboxRules.Apply(this, context.Applier, context.At.Slot);
         return StoredResult.Done(context.At.Slot, this is OrderMessage ? EncodeCount(count) : default);
     }
 
-    public override bool Apply(in SystemContext context) => OutboxRules.Apply(this, context.Applier.Outbox, context.At.Slot) > 0;
+    public override bool Apply(in SystemContext context) => OutboxRules.Apply(this, context.Applier, context.At.Slot) > 0;
 }
 
 /// <summary>From the group's leader: these messages have arrived, or these effects without a result command have succeeded.</summary>
@@ -41,6 +42,14 @@ internal sealed record GiveUp(long Sequence, string Reason) : OutboxCommand(Syst
     {
         writer.Int64(Sequence);
         writer.String(Reason);
+    }
+}
+
+/// <summary>From the group's leader: the log time has passed the timeout of some requests.</summary>
+internal sealed record TimeOutRequests() : OutboxCommand(SystemCommandKind.TimeOutRequests)
+{
+    protected override void Write(WireWriter writer)
+    {
     }
 }
 

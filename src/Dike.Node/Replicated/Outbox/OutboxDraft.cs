@@ -22,7 +22,11 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             PeerKey = request.To.Key,
             EffectId = request.Id,
             SignatureId = signature?.Id ?? 0,
-            IsOrphan = isForgotten && kind == WorkKind.Effect,
+            IsOrphan = isForgotten && (kind == WorkKind.Effect || request.ReplyCommand is not null),
+            Ask = request.ReplyCommand is null ? null : new AskNote(request.Id, context.Kind, request.Method.Name, request.ReplyTag)
+            {
+                Due = context.Time.UtcTicks + request.Timeout?.Ticks ?? 0,
+            },
             Origin = context.CommandId,
         };
         return new OutboxDraft(item, signature, request.Machine?.Name == context.Kind);
@@ -40,5 +44,5 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
     public bool Cancels(PendingTimer timer) => Item.Kind == WorkKind.Cancellation && timer.IsSameCallAs(Item);
 
     /// <summary>The draft after a later command of its transaction has forgotten its key.</summary>
-    public OutboxDraft Forgotten() => Item.Kind == WorkKind.Effect ? this with { Item = Item with { IsOrphan = true } } : this;
+    public OutboxDraft Forgotten() => Item.Kind == WorkKind.Effect || Item.Ask is not null ? this with { Item = Item with { IsOrphan = true } } : this;
 }

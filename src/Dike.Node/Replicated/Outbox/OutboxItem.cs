@@ -15,7 +15,7 @@ internal enum WorkKind : byte
     /// <summary>A message that has arrived and has not run. Without a sender, it is a timer that has failed.</summary>
     Received = 3,
 
-    /// <summary>The result of an effect, likewise.</summary>
+    /// <summary>The result of an effect or request, likewise.</summary>
     Result = 4,
 
     /// <summary>Only in a <see cref="CommandOutput"/>: the timers to cancel.</summary>
@@ -26,6 +26,9 @@ internal enum WorkKind : byte
 
     /// <summary>Likewise: the effect to cancel, or all of the key if the id is empty.</summary>
     EffectCancellation = 7,
+
+    /// <summary>A request that has no reply yet. Its method is the reply command, and it has no arguments.</summary>
+    Wait = 8,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -40,6 +43,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
 
     /// <summary>In the kind's byte: a <see cref="Chain"/> ends the item.</summary>
     private const int ChainBit = 0x80;
+
+    /// <summary>Likewise for an <see cref="Ask"/>, which comes after that.</summary>
+    private const int AskBit = 0x40;
 
     /// <summary>Its name in the group, and its place in its list. 0 before its command commits.</summary>
     public long Sequence { get; init; }
@@ -67,6 +73,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Null unless a message has caused it. Needs <see cref="FeatureLevels.Background"/>.</summary>
     public MessageChain? Chain { get; init; }
 
+    /// <summary>Null unless it is a request, a wait, or a reply that has yet to leave.</summary>
+    public AskNote? Ask { get; init; }
+
     /// <summary>Whether it is a timer that threw: a dead letter, or one that is being retried.</summary>
     public bool IsTimer => Kind == WorkKind.Received && PeerRing.Length == 0;
 
@@ -78,10 +87,10 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
 
     /// <summary>About how much memory it takes. A timer's is equal on all replicas, although they may word its failure differently.</summary>
     public long Bytes => OverheadBytes + Arguments.Length
-        + (sizeof(char) * (Key.Length + PeerKey.Length + (IsTimer ? OutboxTable.MaxFailureLength : Failure?.Length ?? 0)));
+        + (sizeof(char) * (Key.Length + PeerKey.Length + (IsTimer ? OutboxTable.MaxFailureLength : (Failure ?? Ask?.Error)?.Length ?? 0)));
 
-    /// <summary>Whether it is an effect, a result or a timer: something that its key can cancel or forget.</summary>
-    public bool IsOwned => Kind is WorkKind.Effect or WorkKind.Result || IsTimer;
+    /// <summary>Whether it is an effect, a wait, a result or a timer: something that its key can cancel or forget.</summary>
+    public bool IsOwned => Kind is WorkKind.Effect or WorkKind.Wait or WorkKind.Result || IsTimer;
 
     public DikeSender? Sender => Kind == WorkKind.Received && !IsTimer ? new(PeerRing, PeerKey) : null;
 
@@ -92,7 +101,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public static OutboxItem Read(ref WireReader reader)
     {
         byte kind = reader.Byte();
-        var item = new OutboxItem((WorkKind)(kind & ~ChainBit), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
+        var item = new OutboxItem((WorkKind)(kind % AskBit), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
         {
             Sequence = reader.Int64(),
             Since = reader.Int64(),
@@ -104,6 +113,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             IsOrphan = reader.Bool(),
             Failure = reader.Bool() ? reader.String(int.MaxValue) : null,
             Chain = kind >= ChainBit ? MessageChain.Read(ref reader) : null,
+            Ask = (kind & AskBit) != 0 ? AskNote.Read(ref reader) : null,
         };
         return Enum.IsDefined(item.Kind) ? item : throw new InvalidFrameException($"an outbox item is of the unknown kind {item.Kind}");
     }
@@ -115,7 +125,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public void Write(WireWriter writer, bool isWhole = true)
     {
         bool hasCall = isWhole || Kind != WorkKind.Message;
-        writer.Byte((byte)((int)Kind | (Chain is null ? 0 : ChainBit)));
+        writer.Byte((byte)((int)Kind | (Chain is null ? 0 : ChainBit) | (Ask is null ? 0 : AskBit)));
         writer.String(Key);
         writer.UInt32(hasCall ? Method : 0);
         writer.Bytes(hasCall ? Arguments.Span : []);
@@ -135,6 +145,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         }
 
         Chain?.Write(writer);
+        Ask?.Write(writer, isWhole);
     }
 
     protected override CommandId IdAt(GroupId group, Slot slot) => CommandIdOf(Source.Outbox, Source.Sequence);

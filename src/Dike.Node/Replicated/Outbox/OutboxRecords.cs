@@ -81,7 +81,8 @@ internal sealed class OutboxRecords() : RecordKind<OutboxItem>(SnapshotSection.O
         OutboxTable outbox = table.Outbox;
         foreach (OutboxItem item in records)
         {
-            bool fits = item is { Sequence: > 0, Kind: < WorkKind.Cancellation or WorkKind.Event } && item.Sequence <= outbox.Head.LastSequence
+            bool fits = item is { Kind: < WorkKind.Cancellation or WorkKind.Event } or { Kind: WorkKind.Wait, Ask: not null }
+                && item.Sequence > 0 && item.Sequence <= outbox.Head.LastSequence
                 && !outbox.ListOf(item).MayHaveAfter(item.Sequence - 1)
                 && (item.Kind != WorkKind.Message || outbox.Head.Signatures.ContainsKey(item.SignatureId));
             outbox.Add(fits ? item : throw new InvalidFrameException($"the outbox item {item.Sequence} is out of order or has no signature"));

@@ -7,12 +7,13 @@ namespace Dike.Node.Replicated;
 internal static class OutboxRules
 {
     /// <returns>How many items it concerned.</returns>
-    public static int Apply(OutboxCommand message, OutboxTable table, Slot slot)
+    public static int Apply(OutboxCommand message, Applier applier, Slot slot)
     {
+        OutboxTable table = applier.Outbox;
         switch (message)
         {
             case Delivery { Kind: SystemCommandKind.Messages } delivery:
-                return ReceiveMessages(delivery, table, slot);
+                return ReceiveMessages(delivery, applier, slot);
             case Delivery delivery:
                 return delivery.Letters.Count(letter => ReceiveResult(letter, delivery.Outbox, table));
             case Acknowledge done:
@@ -21,13 +22,15 @@ internal static class OutboxRules
                 table.AddDeadLetter(effect, end.Reason);
                 return 1;
             case OrderMessage given:
-                return Obey(given.Order, table);
+                return Obey(given.Order, applier);
+            case TimeOutRequests:
+                return AskerRules.TimeOut(applier);
             default:
                 return 0;
         }
     }
 
-    /// <summary>Drops effects and the results that have yet to run. A result that is a dead letter stays, as proof of what has happened.</summary>
+    /// <summary>Drops effects, waits and results that have yet to run. A result that is a dead letter stays, as proof of what has happened.</summary>
     public static void CancelEffects(OutboxItem request, OutboxTable table, StateScope scope)
     {
         bool isAll = request.EffectId == Guid.Empty;
@@ -35,7 +38,7 @@ internal static class OutboxRules
         if (found.Length == 0 && !isAll && scope == StateScope.Partition)
         {
             // The state that has the id is shared, so another key may have started the effect.
-            found = [.. table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All).Where(Matches).Take(1)];
+            found = [.. table.Effects.All.Concat(table.Waits.All).Concat(table.Inbox.All).Concat(table.DeadLetters.All).Where(Matches).Take(1)];
         }
 
         foreach (OutboxItem item in found)
@@ -45,23 +48,33 @@ internal static class OutboxRules
         }
 
         bool Matches(OutboxItem item) =>
-            item is { Kind: WorkKind.Effect } or { Kind: WorkKind.Result, Failure: null } && (isAll || item.EffectId == request.EffectId);
+            item is { Kind: WorkKind.Effect or WorkKind.Wait } or { Kind: WorkKind.Result, Failure: null }
+            && (isAll || item.EffectId == request.EffectId);
     }
 
-    private static int ReceiveMessages(Delivery delivery, OutboxTable table, Slot slot)
+    private static int ReceiveMessages(Delivery delivery, Applier applier, Slot slot)
     {
+        OutboxTable table = applier.Outbox;
         (long mark, int count) = (table.Head.Marks.GetValueOrDefault(delivery.Outbox), 0);
-        foreach ((long sequence, string sender, TransactionStep step, MessageChain? chain) in delivery.Letters)
+        foreach (Letter letter in delivery.Letters)
         {
+            (long sequence, string sender, TransactionStep step, MessageChain? chain) = letter;
             if (sequence > mark)
             {
                 (mark, count) = (sequence, count + 1);
+                if (letter.Ask is { IsReply: true })
+                {
+                    AskerRules.Receive(letter, delivery.Outbox, applier);
+                    continue;
+                }
+
                 table.Append(new OutboxItem(WorkKind.Received, step.Key, step.Method, step.Arguments)
                 {
                     PeerRing = delivery.Ring,
                     PeerKey = sender,
                     Source = (delivery.Outbox, sequence),
                     Chain = chain,
+                    Ask = letter.Ask,
                 });
             }
         }
@@ -95,8 +108,9 @@ internal static class OutboxRules
         return true;
     }
 
-    private static int Obey(OutboxOrder order, OutboxTable table)
+    private static int Obey(OutboxOrder order, Applier applier)
     {
+        OutboxTable table = applier.Outbox;
         if (order.Action == OutboxAction.StopLoops)
         {
             table.Head.LoopsStoppedAt = table.LogTime;
@@ -113,6 +127,12 @@ internal static class OutboxRules
 
         OutboxItem[] pending = [.. Select(table.Messages, OutboxLists.Messages), .. Select(table.Effects, OutboxLists.Effects)];
         OutboxItem[] dead = [.. Select(table.DeadLetters, OutboxLists.DeadLetters)];
+        if (order.Action == OutboxAction.Discard)
+        {
+            pending = [.. pending, .. Select(table.Waits, OutboxLists.Messages)];
+            Array.ForEach(pending, item => TellAsker(item, applier));
+        }
+
         Array.ForEach(order.Action == OutboxAction.Discard ? [.. pending, .. dead] : dead, item => table.Remove(item.Sequence));
         if (order.Action == OutboxAction.Retry)
         {
@@ -124,5 +144,17 @@ internal static class OutboxRules
 
         IEnumerable<OutboxItem> Select(ItemList list, OutboxLists flag) => (order.Lists.HasFlag(flag) ? list.All : [])
             .Where(item => (order.Sequence == 0 || item.Sequence == order.Sequence) && (order.Ring.Length == 0 || item.PeerRing == order.Ring));
+    }
+
+    private static void TellAsker(OutboxItem discarded, Applier applier)
+    {
+        if (discarded.Ask is { IsReply: true })
+        {
+            ReplierRules.DiscardValue(discarded, applier.Outbox);
+        }
+        else if (discarded.Ask is { } request)
+        {
+            AskerRules.Discard(request.Id, applier);
+        }
     }
 }

@@ -29,8 +29,12 @@ internal sealed class OutboxTable
 
     public ItemList DeadLetters { get; } = new();
 
-    public int Count => Messages.Count + Effects.Count + Inbox.Count + DeadLetters.Count;
+    /// <summary>The requests of this group's keys that have no reply yet.</summary>
+    public ItemList Waits { get; } = new();
 
+    public int Count => Waits.Count + Messages.Count + Effects.Count + Inbox.Count + DeadLetters.Count;
+
+    /// <summary>Without waits. Their requests and replies count, and a group that is full of waits must still take the replies.</summary>
     public long Bytes => Messages.Bytes + Effects.Bytes + Inbox.Bytes + DeadLetters.Bytes;
 
     /// <summary>What counts towards <c>MaxOutboxBytes</c>. Failed timers and stopped loops do not, because they must hold up nothing.</summary>
@@ -66,11 +70,14 @@ internal sealed class OutboxTable
     public (int All, int Retries) Orders { get; set; }
 
     /// <summary>A copy of all items, list by list.</summary>
-    public OutboxItem[] ToArray() => Count == 0 ? [] : [.. Messages.All, .. Effects.All, .. Inbox.All, .. DeadLetters.All];
+    public OutboxItem[] ToArray() => Count == 0 ? [] : [.. Messages.All, .. Effects.All, .. Inbox.All, .. DeadLetters.All, .. Waits.All];
+
+    public OutboxItem? FindWait(Guid id) => Waits.Find(Waits.Index?.SequenceOf(id) ?? 0);
 
     public ItemList ListOf(OutboxItem item) => item.Failure is not null || item.Kind == WorkKind.Event ? DeadLetters
         : item.Kind == WorkKind.Message ? Messages
         : item.Kind == WorkKind.Effect ? Effects
+        : item.Kind == WorkKind.Wait ? Waits
         : Inbox;
 
     /// <param name="logTime">That of the batch.</param>
@@ -102,6 +109,14 @@ internal sealed class OutboxTable
         {
             LoopTraffic = (LoopTraffic.Run, LoopTraffic.Left + 1);
         }
+
+        // A wait has no chain, so a process that asks again after each reply is no loop.
+        if (draft.Item is { Ask: { IsReply: false } ask, IsOrphan: false })
+        {
+            long next = NextSequence();
+            OutboxItem wait = draft.Item with { Kind = WorkKind.Wait, Method = ask.ReplyMethod, Arguments = default, SignatureId = 0 };
+            Add(wait with { Sequence = next, Since = LogTime, Source = (Head.Id, next) });
+        }
     }
 
     /// <summary>Adds an item to the end of its list, under a new sequence.</summary>
@@ -110,7 +125,8 @@ internal sealed class OutboxTable
     public void Add(OutboxItem item)
     {
         Invariant.Require(
-            item.Sequence <= Head.LastSequence && item.Kind is < WorkKind.Cancellation or WorkKind.Event, $"{item.Kind} {item.Sequence}");
+            item.Sequence <= Head.LastSequence && item.Kind is < WorkKind.Cancellation or WorkKind.Event or WorkKind.Wait,
+            $"{item.Kind} {item.Sequence}");
         ItemList list = ListOf(item);
         list.Add(item);
         if (list == Inbox)
@@ -138,10 +154,10 @@ internal sealed class OutboxTable
     /// <summary>An error's text as it is stored: bounded, and valid UTF-16.</summary>
     public static string Shorten(string error) => string.Concat(error.EnumerateRunes().Take(MaxFailureLength));
 
-    /// <summary>Takes out a message, an effect or a dead letter. Null if it is gone already.</summary>
+    /// <summary>Takes out a message, an effect, a wait or a dead letter. Null if it is gone already.</summary>
     public OutboxItem? Remove(long sequence)
     {
-        OutboxItem? item = Messages.Remove(sequence) ?? Effects.Remove(sequence) ?? DeadLetters.Remove(sequence);
+        OutboxItem? item = Messages.Remove(sequence) ?? Effects.Remove(sequence) ?? Waits.Remove(sequence) ?? DeadLetters.Remove(sequence);
         Unindex(item);
         if (Messages.Count == 0)
         {
@@ -196,7 +212,7 @@ internal sealed class OutboxTable
     {
         foreach (OutboxItem item in OwnedBy(key))
         {
-            if (item.IsTimer)
+            if (item.IsTimer || item.Kind == WorkKind.Wait)
             {
                 Drop(item);
             }
@@ -207,9 +223,9 @@ internal sealed class OutboxTable
         }
     }
 
-    /// <summary>A copy of a key's effects, results and failed timers, oldest first.</summary>
+    /// <summary>A copy of a key's effects, waits, results and failed timers, oldest first.</summary>
     public OutboxItem[] OwnedBy(string key) => _byKey.TryGetValue(key, out List<long>? owned)
-        ? [.. owned.Select(sequence => (Effects.Find(sequence) ?? Inbox.Find(sequence) ?? DeadLetters.Find(sequence))!)]
+        ? [.. owned.Select(sequence => (Effects.Find(sequence) ?? Inbox.Find(sequence) ?? Waits.Find(sequence) ?? DeadLetters.Find(sequence))!)]
         : [];
 
     private long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence, _slotStart) + 1;

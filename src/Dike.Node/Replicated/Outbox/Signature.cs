@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Text;
@@ -12,6 +13,7 @@ namespace Dike.Node.Replicated;
 internal sealed record Signature(string Machine, string Method, string Schema)
 {
     private static readonly ConditionalWeakTable<MethodContract, Signature> Known = [];
+    private static readonly ConditionalWeakTable<Signature, ConcurrentDictionary<string, Signature>> Replies = [];
 
     public ulong Id { get; } = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{Machine} {Method} {Schema}"));
 
@@ -19,6 +21,10 @@ internal sealed record Signature(string Machine, string Method, string Schema)
         method,
         static (known, owner) => new(owner.Name, known.Name, owner.Sheet is null ? "" : owner.Schema.Excerpt(known.Name)),
         machine);
+
+    /// <summary>That of a reply. It goes to the asker's machine, with the schema of the command that was asked.</summary>
+    public static Signature OfReply(Signature command, AskNote request) => Replies.GetOrCreateValue(command)
+        .GetOrAdd(request.Machine, static (asker, from) => new(asker, from.request.ReplyName, from.command.Schema), (command, request));
 
     public static Signature Read(ref WireReader reader) => new(reader.String(int.MaxValue), reader.String(int.MaxValue), reader.String(int.MaxValue));
 

@@ -92,7 +92,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
         // The session of a command that waited for a transaction does keep the text above, so every build must have the same.
         LocalMessage = "messages, effects, events and cancelling timers need feature level 5. "
-            + "Schedules, cancelling effects and the newer orders need level 6. 'dike status' shows which node holds it back",
+            + "Schedules, requests, cancelling effects and the newer orders need level 6. 'dike status' shows which node holds it back",
     };
 
     /// <summary>What a command has answered a ticket with.</summary>

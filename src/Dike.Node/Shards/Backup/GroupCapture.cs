@@ -83,7 +83,8 @@ internal sealed class GroupCapture
         besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
-        NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any(),
+        NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any()
+            || applier.Outbox.ToArray().Any(item => item.Ask is not null),
         Outbox = outbox,
         Events = events,
     };
@@ -98,11 +99,11 @@ internal sealed class GroupCapture
     private static OutboxSummary? SummarizeOutbox(Applier applier)
     {
         OutboxTable table = applier.Outbox;
-        ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All)
-            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.Event) && !item.IsTimer)
+        ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All).Concat(table.Waits.All)
+            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.Event) && !item.IsTimer && item.Method != AskNote.NoMethod)
             .ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
         return !table.Head.IsUsed ? null : new OutboxSummary(
-            table.Messages.Count + table.Inbox.Count,
+            table.Messages.Count + table.Inbox.Count + table.Waits.Count,
             table.Effects.Count,
             table.DeadLetters.Count,
             NamesOf(byIsEffect[false], applier),

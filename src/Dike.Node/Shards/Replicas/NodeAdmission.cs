@@ -39,6 +39,8 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
         }
     }
 
+    public MachineContract? FindContract(string machine) => setup.Machines.Find(machine)?.Contract;
+
     public CallResult? RefuseWithoutSpace(in IncomingCall call) => space.Of(groups.Find(call.Call.Group)!) switch
     {
         null => null,

@@ -29,10 +29,11 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         string? method = item.Kind == WorkKind.Message
             ? core.Applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId)?.Method
             : item.Kind == WorkKind.Event ? item.PeerRing
-            : core.Applier.Contract.Find(item.Method)?.Name;
+            : item.Ask?.Command ?? core.Applier.Contract.Find(item.Method)?.Name;
         OutboxEntryKind kind = item.Kind switch
         {
-            WorkKind.Message => OutboxEntryKind.Message,
+            WorkKind.Wait when Sink.Protocol >= Protocols.Background => OutboxEntryKind.Request,
+            WorkKind.Message or WorkKind.Wait => OutboxEntryKind.Message,
             WorkKind.Event when Sink.Protocol >= Protocols.Background => OutboxEntryKind.Event,
             WorkKind.Effect or WorkKind.Event => OutboxEntryKind.Effect,
             WorkKind.Received when item.IsTimer && Sink.Protocol >= Protocols.Background => OutboxEntryKind.Timer,
@@ -58,7 +59,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));
         IEnumerable<OutboxItem>[] lists =
         [
-            Select(table.Messages, OutboxLists.Messages), Select(table.Inbox, OutboxLists.Messages),
+            Select(table.Messages, OutboxLists.Messages), Select(table.Inbox, OutboxLists.Messages), Select(table.Waits, OutboxLists.Messages),
             Select(table.Effects, OutboxLists.Effects), Select(table.DeadLetters, OutboxLists.DeadLetters),
         ];
         IEnumerable<DikeOutboxEntry> first = lists.SelectMany(list => list.Take(Question.MaxItems))

@@ -17,7 +17,7 @@ public sealed partial class CommandContext
 
     /// <summary>The messages that this command has sent so far, in its order, for unit tests.</summary>
     public IReadOnlyList<SentCall> Sent =>
-        [.. RequestsOf(RequestKind.Message).Select(sent => new SentCall(sent.To.Ring, sent.To.Key, sent.Method.Name, sent.Values))];
+        [.. RequestsOf(RequestKind.Message).Where(sent => sent.ReplyCommand is null).Select(sent => sent.AsSent())];
 
     /// <summary>The effects that this command has started so far, in its order, for unit tests.</summary>
     public IReadOnlyList<StartedEffect> Started =>
@@ -107,7 +107,7 @@ public sealed partial class CommandContext
         }
     }
 
-    /// <summary>Cancels all effects that this key has started so far, as <see cref="CancelEffect"/> cancels one.</summary>
+    /// <summary>Cancels all effects and requests that this key has started so far, as <see cref="CancelEffect"/> cancels one.</summary>
     public void CancelAllEffects() => RequestCancellation(Guid.Empty);
 
     internal CommandRequest Request<T>(

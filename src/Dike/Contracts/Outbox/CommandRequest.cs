@@ -35,6 +35,11 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
 
     /// <summary>How long the <see cref="ReplyCommand"/> waits, or null.</summary>
     public TimeSpan? Timeout { get; init; }
+
+    /// <summary>The number of the <see cref="ReplyCommand"/>. 0 in a unit test.</summary>
+    public uint ReplyTag { get; init; }
+
+    public SentCall AsSent() => new(To.Ring, To.Key, Method.Name, Values);
 }
 
 /// <summary>Rolls back a command that made a <see cref="CommandRequest"/> before its group has logged the feature level for that.</summary>

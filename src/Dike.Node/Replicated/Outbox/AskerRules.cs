@@ -1,0 +1,66 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>Ends the wait for a reply. The first reply, timeout or discard replaces it with a result, and later ones find nothing.</summary>
+internal static class AskerRules
+{
+    // These are applied, and reach the state. Another release must have the same.
+    private const int MostTimeoutsAtOnce = 1_024;
+    private const string Late = "No reply came in time. The command may have been applied, or may be applied later.";
+    private const string Discarded = "An operator has discarded the request. The command may have been applied, or may be applied later.";
+    private const string NoValue = "The command was applied, but the reply has no value that this build can read. ";
+
+    public static void Receive(Letter reply, ulong outbox, Applier applier)
+    {
+        AskNote ask = reply.Ask!;
+        if (applier.Outbox.FindWait(ask.Id) is not { } wait)
+        {
+            return;
+        }
+
+        wait = wait with { Source = (outbox, reply.Sequence) };
+        if (reply.Step.Method == wait.Method)
+        {
+            End(wait, reply.Step.Arguments, applier.Outbox);
+        }
+        else if (ask.Outcome == AskOutcome.Succeeded && ReplyLayout.Of(applier.Contract, wait.Method)!.Value is not null)
+        {
+            End(wait, new AskResult(ask.Id, AskOutcome.Failed, Error: (NoValue + ask.Error).TrimEnd()), applier);
+        }
+        else
+        {
+            End(wait, new AskResult(ask.Id, ask.Outcome!.Value, ask.Outcome == AskOutcome.Rejected ? ask.Code : null, ask.Error), applier);
+        }
+    }
+
+    /// <returns>How many waits have timed out.</returns>
+    public static int TimeOut(Applier applier)
+    {
+        ItemList waits = applier.Outbox.Waits;
+        int count = 0;
+        for (; count < MostTimeoutsAtOnce && !applier.IsClosed && waits.Index?.Next is { } next && next.Due <= applier.LogTime; count++)
+        {
+            OutboxItem wait = waits.Find(next.Sequence)!;
+            End(wait, new AskResult(wait.EffectId, AskOutcome.TimedOut, Error: Late), applier);
+        }
+
+        return count;
+    }
+
+    /// <summary>A request that is still in the outbox may have arrived, because its acknowledgement comes later.</summary>
+    public static void Discard(Guid id, Applier applier)
+    {
+        if (applier.Outbox.FindWait(id) is { } wait)
+        {
+            End(wait, new AskResult(id, AskOutcome.Failed, Error: Discarded), applier);
+        }
+    }
+
+    private static void End(OutboxItem wait, AskResult result, Applier applier) =>
+        End(wait, ReplyLayout.Of(applier.Contract, wait.Method)!.Encode(result, []), applier.Outbox);
+
+    private static void End(OutboxItem wait, ReadOnlyMemory<byte> arguments, OutboxTable table)
+    {
+        table.Remove(wait.Sequence);
+        table.Append(wait with { Kind = WorkKind.Result, Arguments = arguments, Ask = null });
+    }
+}
