@@ -58,6 +58,9 @@ public sealed class DikeGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(
             together.SelectMany(static (all, _) => all.Where(machine => machine.NeedsRegistrationStub).Take(1)),
             static (output, _) => output.AddSource(RegistrationEmitter.HintName, RegistrationEmitter.Emit()));
+        context.RegisterSourceOutput(
+            context.CompilationProvider.SelectMany(static (compilation, _) => AskMethods.Emit(compilation)),
+            static (output, text) => output.AddSource(AskMethods.HintName, text));
     }
 
     /// <summary>

@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Dike.Generators.Identity;
 
 /// <summary>
-/// Declares the methods that start effects, which this generator cannot see. Otherwise an effect's id would have no type, and a command
+/// Declares the methods that start effects and ask, which this generator cannot see. Otherwise their id would have no type, and a command
 /// that uses it would count as changed in every build.
 /// </summary>
 internal static class EffectStubs
@@ -20,9 +20,14 @@ internal static class EffectStubs
             where method.IsStatic && EffectShapes.IsEffect(method)
             select $"internal static global::System.Guid @{method.Name}(this global::Dike.EffectStarter<{TypeNames.ForCodec(machine)}> __dike"
                 + $"{string.Concat(new Request(machine, method).Parameters.Select(Declare))}) => default;\n");
-        return methods.Length == 0 ? compilation : compilation.AddSyntaxTrees(CSharpSyntaxTree.ParseText(
-            $"{GeneratedNames.GeneratedCode} static class DikeEffectStubs {{ {methods} }}",
-            (CSharpParseOptions)compilation.SyntaxTrees.First().Options));
+        List<string> files = [.. AskMethods.Emit(compilation)];
+        if (methods.Length > 0)
+        {
+            files.Add($"{GeneratedNames.GeneratedCode} static class DikeEffectStubs {{ {methods} }}");
+        }
+
+        return files.Count == 0 ? compilation : compilation.AddSyntaxTrees(
+            files.ConvertAll(text => CSharpSyntaxTree.ParseText(text, (CSharpParseOptions)compilation.SyntaxTrees.First().Options)));
     }
 
     private static string Declare(IParameterSymbol one) =>

@@ -31,13 +31,14 @@ internal sealed record Request(INamedTypeSymbol Machine, IMethodSymbol Method)
     {
         ITypeSymbol receiver = (generated.ReducedFrom ?? generated).Parameters[0].Type;
         return SymbolNames.Is(receiver, KnownNames.EffectStarterOfT)
+            || (SymbolNames.Is(receiver, KnownNames.AskTargetOfT) && MachineOf(receiver).Any(machine => !machine.DeclaringSyntaxReferences.IsEmpty))
             ? Named(receiver, generated.Name)
             : MachineOf(receiver).Select(machine => new Request(machine, generated));
     }
 
     /// <summary>Whether its type argument only chooses the target, and none of that machine's code runs.</summary>
     public static bool ChoosesTarget(ISymbol symbol) => SymbolNames.IsSchedule(symbol as ITypeSymbol)
-        || (symbol is IMethodSymbol { Name: "Send", ContainingType: { } type } && SymbolNames.Is(type, KnownNames.CommandContext));
+        || (symbol is IMethodSymbol { Name: "Send" or "Ask", ContainingType: { } type } && SymbolNames.Is(type, KnownNames.CommandContext));
 
     private static IEnumerable<INamedTypeSymbol> MachineOf(ITypeSymbol? receiver) =>
         SymbolNames.IsSchedule(receiver) ? ((INamedTypeSymbol)receiver!).TypeArguments.OfType<INamedTypeSymbol>() : [];

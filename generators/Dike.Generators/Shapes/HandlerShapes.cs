@@ -173,7 +173,7 @@ internal sealed class HandlerShapes(TypeClassifier types, INamedTypeSymbol machi
 
     private static bool IsAwaitable(ITypeSymbol type) => type.Name != "Reply" && Awaitables.Contains(SymbolNames.MetadataNameOf(type.OriginalDefinition));
 
-    private static (ResultForm Form, ITypeSymbol? Result) ResultOf(IMethodSymbol method)
+    public static (ResultForm Form, ITypeSymbol? Result) ResultOf(IMethodSymbol method)
     {
         if (method.ReturnsVoid)
         {

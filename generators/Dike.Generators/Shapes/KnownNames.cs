@@ -14,6 +14,7 @@ internal static class KnownNames
     public const string EffectResultOfT = "Dike.EffectResult`1";
     public const string AskResult = "Dike.AskResult";
     public const string AskResultOfT = "Dike.AskResult`1";
+    public const string AskTargetOfT = "Dike.AskTarget`1";
     public const string EffectStarterOfT = "Dike.EffectStarter`1";
     public const string TransientAttribute = "Dike.TransientAttribute";
     public const string MigrateAttribute = "Dike.MigrateAttribute";
