@@ -140,7 +140,11 @@ public sealed class DikeNodeOptions
     internal bool SavesAtRest { get; set; } = true;
 
     /// <summary>Whether the node's host runs in the Development environment.</summary>
-    internal bool IsDevelopment { get; set; }
+    internal bool IsDevelopment
+    {
+        get => StateMachines.IsDevelopment;
+        set => StateMachines.IsDevelopment = value;
+    }
 
     /// <summary>A cluster of several hosts may be under real load even in Development, and no debugger kills all its nodes at once.</summary>
     internal bool SavesBeforeAnswering

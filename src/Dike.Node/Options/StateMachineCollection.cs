@@ -32,7 +32,11 @@ public sealed class StateMachineCollection
                 $"Two state machines have the wire name '{name}'. Give one of them another name: [StateMachine(\"...\")].", nameof(T));
         }
 
-        _byName[name] = new MachineType<T> { FindDropMembers = () => _options.GetValueOrDefault(name)?.DropMembers };
+        _byName[name] = new MachineType<T>
+        {
+            FindDropMembers = () => _options.GetValueOrDefault(name)?.DropMembers,
+            IsInDevelopment = () => IsDevelopment,
+        };
         configure?.Invoke(OptionsOf(name));
         return this;
     }
@@ -92,6 +96,9 @@ public sealed class StateMachineCollection
     /// <summary>The revisions of all, as they are named to peers.</summary>
     internal string Revisions =>
         string.Concat(Names.Select(name => BuildContracts.RevisionLine(name, $"{BuildRevision.Of(_byName[name]).Own}")));
+
+    /// <inheritdoc cref="DikeNodeOptions.IsDevelopment"/>
+    internal bool IsDevelopment { get; set; }
 
     /// <summary>Whether every build may replay another's commands. For simulations.</summary>
     internal bool AcceptsAnyReplay { get; set; }

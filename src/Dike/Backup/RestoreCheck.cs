@@ -65,6 +65,12 @@ internal static class RestoreCheck
 
     private static bool NeedsConversion(MachineSchema writer, MachineSchema reader, PartitionSummary[] partitions)
     {
+        // The conversion also checks that the build has the code of each running workflow.
+        if (writer.Sheet.Find(LineKind.Command, Workflows.WorkflowCatalog.Marker) is not null)
+        {
+            return true;
+        }
+
         IEnumerable<string> answered = partitions.Any(one => one.IdempotencyKeys > 0)
             ? writer.Sheet.Commands.Select(line => line.Name)
             : [];

@@ -12,6 +12,7 @@ internal sealed record CodePart(string Name, string Hash, (string Name, Guid Mod
     public const string Machine = "machine";
     public const string CommandPrefix = "command ";
     public const string StatePrefix = "state ";
+    public const string WorkflowPrefix = "workflow ";
     public const int HashDigits = 16;
 
     private static readonly HashSet<string> DikeAssemblies =

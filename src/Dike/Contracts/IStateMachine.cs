@@ -35,6 +35,10 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual string VersionGuards => "";
 
+    /// <summary>Says why this build must not take over the state of a key from another build, or returns null.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual Func<TSelf, string, string?>? FindRefusal => null;
+
     /// <summary>Whether a member is a <see cref="StateDictionary{TKey, TValue}"/> or another state collection.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual bool HasStateCollections => false;

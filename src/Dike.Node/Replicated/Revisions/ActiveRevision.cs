@@ -48,6 +48,11 @@ internal sealed class ActiveRevision(MachineType type)
             MigratedHash = unchecked(MigratedHash + HashOf(key, state));
         }
 
+        if (IsForeign)
+        {
+            type.RequireCode(key, state);
+        }
+
         return state;
     }
 

@@ -56,6 +56,9 @@ internal abstract class MachineType
     /// <summary>Deferred, because options can change until the node starts.</summary>
     public Func<string?>? FindDropMembers { get; init; }
 
+    /// <summary>Deferred likewise.</summary>
+    public Func<bool>? IsInDevelopment { get; init; }
+
     /// <inheritdoc cref="IStateMachine{TSelf}.MigrationSteps"/>
     public virtual MigrationStep[] MigrationSteps => [];
 
@@ -81,6 +84,12 @@ internal abstract class MachineType
 
     /// <summary>How a command is undone; false if this build has none of that number.</summary>
     public bool TryFindCommand(uint tag, out UndoKind way) => (_commands ??= WaysOfCommands()).TryGetValue(tag, out way);
+
+    /// <summary>Checks a state from another build, in this build's layout, against the code that its workflow is pinned to.</summary>
+    /// <exception cref="MigrationException">This build would strand the workflow.</exception>
+    public virtual void RequireCode(string key, ReadOnlySpan<byte> state)
+    {
+    }
 
     public abstract object Create();
 
@@ -196,6 +205,15 @@ internal sealed class MachineType<T> : MachineType
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 
     protected override uint[] GuardedCommands { get; } = T.GuardedCommands;
+
+    public override void RequireCode(string key, ReadOnlySpan<byte> state)
+    {
+        if (T.FindRefusal is { } find && IsInDevelopment?.Invoke() != true && TryImport(state, out object? machine, out _)
+            && find((T)machine, key) is { } refusal)
+        {
+            throw new MigrationException(refusal);
+        }
+    }
 
     public override object Create() => T.Create();
 

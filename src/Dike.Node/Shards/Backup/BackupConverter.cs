@@ -100,9 +100,15 @@ internal sealed class BackupConverter(StateMachineCollection machines)
         var reader = new WireReader(item.Span);
         (var kind, string key) = ((BackupItemKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes));
         ReadOnlyMemory<byte> body = item[^reader.Remaining..];
-        if (kind is BackupItemKind.State or BackupItemKind.FeedHead || partition.Calls is null)
+        if (kind == BackupItemKind.State)
         {
-            Add(partition, new(kind, key, kind == BackupItemKind.State && partition.States is { } states ? states.Convert(key, body.Span) : body));
+            ReadOnlyMemory<byte> state = partition.States is { } states ? states.Convert(key, body.Span) : body;
+            partition.Table.Type.RequireCode(key, state.Span);
+            Add(partition, new(kind, key, state));
+        }
+        else if (kind == BackupItemKind.FeedHead || partition.Calls is null)
+        {
+            Add(partition, new(kind, key, body));
         }
         else if (kind == BackupItemKind.Event)
         {

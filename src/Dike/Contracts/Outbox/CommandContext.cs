@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.IO.Hashing;
-using System.Text;
 using Dike.Wire;
 
 namespace Dike;
@@ -193,10 +191,6 @@ public sealed partial class CommandContext
     private Guid NextId(MethodContract method, string previous)
     {
         string origin = string.Create(CultureInfo.InvariantCulture, $"{_seed} {Index} {Time.UtcTicks} {Group} {method.Tag} {previous} {Key}");
-        byte[] id = XxHash128.Hash(Encoding.UTF8.GetBytes(origin));
-
-        // Some services take only version 4 as an idempotency key.
-        (id[6], id[8]) = ((byte)((id[6] & 0x0F) | 0x40), (byte)((id[8] & 0x3F) | 0x80));
-        return new Guid(id, bigEndian: true);
+        return IdFrom(origin);
     }
 }

@@ -1,0 +1,66 @@
+namespace Dike.Workflows;
+
+/// <summary>The first letter of a step's name.</summary>
+internal enum StepKind
+{
+    Ask = 'a',
+    Delay = 'd',
+    Effect = 'e',
+    Signal = 's',
+    Workflow = 'w',
+}
+
+/// <summary>One step in a <see cref="WorkflowHistory"/>. Times are ticks of log time, and 0 means none.</summary>
+internal sealed class StoredStep(string name)
+{
+    /// <summary>That of its <see cref="WorkflowStepType"/>.</summary>
+    public string Name => name;
+
+    public StepKind Kind => KindOf(name);
+
+    public bool IsWait => Kind is StepKind.Delay or StepKind.Signal;
+
+    public bool IsUnderWay => StartedAt > 0 && Outcome == WorkflowStepOutcome.Pending;
+
+    /// <summary>The target's key; empty unless it calls another machine.</summary>
+    public string Key { get; set; } = "";
+
+    public string? Ring { get; set; }
+
+    /// <summary>What its outcome comes with.</summary>
+    public Guid Id { get; set; }
+
+    /// <summary>Hashes of the parameters' types and of the arguments. Arguments compare only while the types are the same.</summary>
+    public (uint Shape, ulong Hash) Arguments { get; set; }
+
+    public long StartedAt { get; set; }
+
+    public long DueAt { get; set; }
+
+    public long EndedAt { get; set; }
+
+    public WorkflowStepOutcome Outcome { get; set; }
+
+    public string? Code { get; set; }
+
+    public string? Error { get; set; }
+
+    public bool IsAwaited { get; set; }
+
+    /// <summary>Whether its failure has left the workflow's method.</summary>
+    public bool IsCause { get; set; }
+
+    public static StepKind KindOf(string name) => (StepKind)name[0];
+
+    public static string Describe(string name, string key) => key.Length == 0 ? name : $"{name} '{key}'";
+
+    public override string ToString() => Describe(name, Key);
+}
+
+/// <summary>The outcome of a step, or a signal. A replay hands them to the workflow in their logged order.</summary>
+/// <param name="Time">Its log time.</param>
+/// <param name="Step">The index of the step; -1 for a signal.</param>
+/// <param name="Signal">The name of a signal's <see cref="WorkflowStepType"/>; otherwise empty.</param>
+/// <param name="Value">The index in that type's <see cref="WorkflowValues"/>; -1 for none.</param>
+/// <param name="IsUnread">Whether it is a signal that no step has taken.</param>
+internal readonly record struct StoredEvent(long Time, int Step, string Signal, int Value, bool IsUnread);

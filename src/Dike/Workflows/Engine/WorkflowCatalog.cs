@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using System.ComponentModel;
+
+namespace Dike.Workflows;
+
+/// <summary>The members in which a machine keeps its workflow. Made by generated code.</summary>
+/// <param name="history">The bytes of the history.</param>
+/// <param name="result">Null if the workflow has no value.</param>
+/// <param name="inputs">By parameter: those of the current method in their order, then those that only retired methods have.</param>
+/// <param name="steps">All that it can await.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class WorkflowCatalog(
+    WorkflowValues.Member<byte> history, WorkflowValues? result, OrderedDictionary<string, WorkflowValues> inputs, WorkflowStepType[] steps)
+{
+    /// <summary>A command by which tools tell from a contract that its machine has a workflow.</summary>
+    internal const string Marker = "WorkflowTimer";
+
+    internal WorkflowValues? Result => result;
+
+    internal OrderedDictionary<string, WorkflowValues> Inputs => inputs;
+
+    internal Dictionary<string, WorkflowStepType> Steps { get; } = steps.ToDictionary(step => step.Name);
+
+    internal ref ImmutableArray<byte> HistoryOf(object machine) => ref history(machine);
+
+    internal WorkflowStepType SignalOf(Type type) =>
+        Steps.Values.FirstOrDefault(step => StoredStep.KindOf(step.Name) == StepKind.Signal && step.Values!.Type == type)
+        ?? throw new InvalidOperationException($"The workflow's class does not declare this signal. Add [Awaits<{type.Name}>] to it.");
+
+    internal void SetInput(object machine, object?[] input)
+    {
+        for (int index = 0; index < inputs.Count; index++)
+        {
+            inputs.GetAt(index).Value.Clear(machine);
+            if (index < input.Length)
+            {
+                inputs.GetAt(index).Value.Add(machine, input[index]);
+            }
+        }
+    }
+
+    /// <summary>Drops the values of all steps and signals, except those of some signals.</summary>
+    /// <returns>These signals, with their new places.</returns>
+    internal StoredEvent[] KeepOnly(object machine, IEnumerable<StoredEvent> signals)
+    {
+        List<(StoredEvent Signal, object? Value)> kept = [];
+        foreach (StoredEvent signal in signals)
+        {
+            // A deploy can delete the signals of a type, with Removed.
+            if (Steps.GetValueOrDefault(signal.Signal)?.Values is { } values && values.TryGet(machine, signal.Value, out object? value))
+            {
+                kept.Add((signal, value));
+            }
+        }
+
+        foreach (WorkflowStepType step in Steps.Values)
+        {
+            step.Values?.Clear(machine);
+        }
+
+        return [.. kept.Select(one => one.Signal with { Value = Steps[one.Signal.Signal].Values!.Add(machine, one.Value) })];
+    }
+}

@@ -1,0 +1,100 @@
+using MemoryPack;
+using static System.FormattableString;
+
+namespace Dike.Workflows;
+
+/// <summary>Decides which of a build's methods runs an instance. The first method is the current one.</summary>
+internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>[] methods)
+    where T : class, IStateMachine<T>
+{
+    private const int ShownDigits = 8;
+
+    public WorkflowMethod<T> Current => methods[0];
+
+    public WorkflowHistory Read(T machine) => HistoryCodec.Read(catalog.HistoryOf(machine));
+
+    public WorkflowReplay Replay(WorkflowMethod<T> method, T machine, string key, WorkflowHistory history, bool comparesArguments = false)
+    {
+        var replay = new WorkflowReplay(history, catalog, CopyIfMutable(machine), comparesArguments);
+        replay.Run(method.Run, key);
+        return replay;
+    }
+
+    /// <summary>The methods that claim a pin, those that continue it first.</summary>
+    public IEnumerable<WorkflowMethod<T>> Claiming(string pin) =>
+        methods.Where(method => method.Continues(pin) && pin != Current.Pin).Union(methods.Where(method => method.Pin == pin));
+
+    /// <summary>
+    /// The method for the next step of a running instance, or null. An instance that no method claims gets here only in Development, because
+    /// other nodes refuse the build. The choice must not depend on the environment, which replicas need not share.
+    /// </summary>
+    public WorkflowMethod<T>? Choose(T machine, string key, string pin)
+    {
+        if (pin.Length == 0 || pin == Current.Pin)
+        {
+            return Current;
+        }
+
+        return Claiming(pin).Append(Current).FirstOrDefault(method => method.Pin == pin || FindMismatch(method, machine, key) is null);
+    }
+
+    /// <summary>Why a method cannot take a running instance from where it stands, or null.</summary>
+    public string? FindMismatch(WorkflowMethod<T> method, T machine, string key)
+    {
+        WorkflowReplay replay = Replay(method, machine, key, Read(machine), comparesArguments: true);
+        if (replay.Fault is not null)
+        {
+            return replay.Fault;
+        }
+
+        if (replay.Steps.Count > replay.Recorded)
+        {
+            return Invariant($"the code has {replay.Steps[replay.Recorded].Stored} as step {replay.Recorded + 1}, and the instance is past that point");
+        }
+
+        // A wait that has started keeps its timer, so it can neither gain a timeout nor lose one.
+        LiveStep? other = replay.Steps.Find(step => step.IsAwaited != step.Stored.IsAwaited
+            || (step.Stored is { IsWait: true, StartedAt: > 0, Outcome: not WorkflowStepOutcome.Succeeded }
+                && step.Wait.Length.HasValue != step.Stored.DueAt > 0));
+        return other is null ? null : Invariant($"the code waits for step {other.Index + 1}, {other.Stored}, in another way");
+    }
+
+    /// <summary>Why this build would strand an instance, or null. Even its own code replays it, because a migration may have changed a value.</summary>
+    public string? FindRefusal(T machine, string key)
+    {
+        if (Read(machine) is not { Phase: WorkflowPhase.Running, Pin: { Length: > 0 } pin }
+            || Claiming(pin).Any(method => FindMismatch(method, machine, key) is null))
+        {
+            return null;
+        }
+
+        string code = pin[..ShownDigits];
+        string continues = $"Continues = \"{string.Join(", ", Current.Continued.Union([code]))}\"";
+        string opening = $"The workflow {T.Contract.Name} '{PlainText.Escape(key)}' is running on code {code}, and this build cannot continue it. ";
+        if (methods.Skip(1).FirstOrDefault(method => FindMismatch(method, machine, key) is null) is { } retired)
+        {
+            opening += $"If {retired.Name} is that code, then it or something that it uses has changed: add \"{code}\" to its Continues. ";
+        }
+
+        string keep = "Keep the old method under another name as [Workflow(Retired = true)], so that its instances end on it. ";
+        return opening + keep + (FindMismatch(Current, machine, key) is { } mismatch
+            ? $"[Workflow({continues})] on {Current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}."
+            : $"Or continue on {Current.Name} with [Workflow({continues})]; this instance's recorded steps match it.");
+    }
+
+    /// <summary>The method may change the objects that it is given, and the next replay must get them as they were.</summary>
+    private static T CopyIfMutable(T machine)
+    {
+        if (T.Contract.Undo == UndoKind.Fields)
+        {
+            return machine;
+        }
+
+        byte[] state = EncodedArguments.Of(machine, static (ref writer, value) => T.ExportUntracked(value, ref writer), T.Contract.HasPackables);
+        using MemoryPackReaderOptionalState options = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
+        var reader = new MemoryPackReader(state, options);
+        T copy = T.Create();
+        T.ImportUntracked(copy, machine, ref reader);
+        return copy;
+    }
+}

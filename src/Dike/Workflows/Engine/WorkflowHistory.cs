@@ -1,0 +1,85 @@
+namespace Dike.Workflows;
+
+/// <summary>The workflow that has started an instance.</summary>
+/// <param name="Machine">Its wire name.</param>
+/// <param name="Address">Its ring and key.</param>
+/// <param name="Step">The id of its step.</param>
+/// <param name="IsWaiting">Whether it is still owed the outcome.</param>
+internal sealed record WorkflowParent(string Machine, DikeSender Address, Guid Step, bool IsWaiting);
+
+/// <summary>All that an instance has recorded, except for the user's values. Each command reads a copy, so a rollback has nothing to undo.</summary>
+internal sealed class WorkflowHistory
+{
+    public WorkflowPhase Phase { get; set; }
+
+    /// <summary>The hash of its code. Empty until a round has run.</summary>
+    public string Pin { get; set; } = "";
+
+    /// <summary>Of the random numbers and the steps' ids of this round.</summary>
+    public UInt128 Seed { get; set; }
+
+    public long StartedAt { get; set; }
+
+    public long ChangedAt { get; set; }
+
+    public string? Progress { get; set; }
+
+    /// <summary>It holds no message of the user's exception, because that can differ between hosts.</summary>
+    public string? Error { get; set; }
+
+    /// <summary>The strongest cancel so far.</summary>
+    public WorkflowCancelMode? Cancel { get; set; }
+
+    /// <summary>Whether that cancel has yet to throw.</summary>
+    public bool IsCancelPending { get; set; }
+
+    public WorkflowParent? Parent { get; set; }
+
+    public List<StoredStep> Steps { get; } = [];
+
+    public List<StoredEvent> Events { get; } = [];
+
+    public bool HasEnded => Phase is WorkflowPhase.Completed or WorkflowPhase.Cancelled;
+
+    public void End(int step, WorkflowStepOutcome outcome, long time, int value = -1)
+    {
+        if (Steps[step].Outcome != WorkflowStepOutcome.Pending)
+        {
+            throw new InvalidOperationException($"Invariant broken: the step {Steps[step]} ends twice.");
+        }
+
+        Steps[step].Outcome = outcome;
+        Steps[step].EndedAt = time;
+        Events.Add(new StoredEvent(time, step, "", value, IsUnread: false));
+    }
+
+    /// <summary>Takes back the failures that have ended the workflow. The steps keep their ids, which services use to spot a repeat.</summary>
+    public WorkflowHistory ReopenCauses()
+    {
+        Events.RemoveAll(one => one.Step >= 0 && Steps[one.Step].IsCause);
+        for (int index = 0; index < Steps.Count; index++)
+        {
+            if (Steps[index].IsCause)
+            {
+                Steps[index] = new StoredStep(Steps[index].Name) { Id = Steps[index].Id };
+            }
+        }
+
+        return this;
+    }
+
+    public WorkflowStatus ToStatus() => new(
+        Phase,
+        Progress,
+        [.. Steps.Where(step => step.IsAwaited && Phase == WorkflowPhase.Running).Select(step => step.ToString())],
+        Error,
+        Cancel is not null,
+        Pin,
+        TimeOf(StartedAt),
+        TimeOf(ChangedAt));
+
+    public IEnumerable<WorkflowStep> ToSteps() => Steps.Select(step =>
+        new WorkflowStep(step.ToString(), step.Outcome, TimeOf(step.StartedAt), TimeOf(step.DueAt), TimeOf(step.EndedAt), step.Error));
+
+    private static DateTimeOffset? TimeOf(long ticks) => ticks == 0 ? null : new DateTimeOffset(ticks, TimeSpan.Zero);
+}

@@ -1,0 +1,26 @@
+using System.ComponentModel;
+using Dike.Compatibility;
+
+namespace Dike.Workflows;
+
+/// <summary>The current or a retired method of a workflow. Made by generated code.</summary>
+/// <typeparam name="T">The machine's class.</typeparam>
+/// <param name="name">The method's name.</param>
+/// <param name="continues">See <see cref="WorkflowAttribute.Continues"/>.</param>
+/// <param name="run">Calls it.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class WorkflowMethod<T>(string name, string[] continues, Func<WorkflowContext<T>, WorkflowTask> run)
+    where T : class, IStateMachine<T>
+{
+    internal string Name => name;
+
+    internal string[] Continued => continues;
+
+    internal Func<WorkflowContext<T>, WorkflowTask> Run => run;
+
+    /// <summary>The hash of the method and of all that it reaches.</summary>
+    internal string Pin => field ??=
+        LoadedCode.HashOf(CodePart.Parse(T.CodeHashes).Parts.Single(part => part.Name == CodePart.WorkflowPrefix + name), typeof(T).Assembly);
+
+    internal bool Continues(string pin) => Array.Exists(continues, one => one == "*" || pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
+}

@@ -1,0 +1,20 @@
+namespace Dike.Workflows;
+
+/// <summary>
+/// Marks a static async method of a state machine as its workflow. Each key is one instance, which survives crashes and deploys.
+/// The method takes its input and a <see cref="WorkflowContext{T}"/>, and returns a <see cref="WorkflowTask"/>.
+/// </summary>
+[AttributeUsage(AttributeTargets.Method, Inherited = false)]
+public sealed class WorkflowAttribute : Attribute
+{
+    /// <summary>Keeps an earlier form of the workflow for the instances that started on it. You may rename the method.</summary>
+    public bool Retired { get; init; }
+
+    /// <summary>
+    /// The code whose instances continue on this method where their recorded steps match it: hashes with commas between them, or <c>*</c> for any.
+    /// </summary>
+    public string? Continues { get; init; }
+
+    /// <summary>How long a completed or cancelled instance stays, such as <c>30d</c>. Then its key is forgotten. Default: for ever.</summary>
+    public string? KeepFor { get; init; }
+}

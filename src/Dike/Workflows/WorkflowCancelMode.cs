@@ -1,0 +1,14 @@
+namespace Dike.Workflows;
+
+/// <summary>What a cancel does about the effects, commands and workflows that an instance has under way.</summary>
+public enum WorkflowCancelMode
+{
+    /// <summary>Lets them end first, so that the workflow knows what it must compensate.</summary>
+    Wait,
+
+    /// <summary>Stops waiting for them, although they may still happen. Compensation runs.</summary>
+    Abandon,
+
+    /// <summary>Ends the instance at once. No <c>catch</c> or <c>finally</c> runs.</summary>
+    Terminate,
+}

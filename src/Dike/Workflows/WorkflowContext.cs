@@ -1,0 +1,67 @@
+namespace Dike.Workflows;
+
+/// <summary>What a workflow may know and wait for. Every member gives the same again when the method is replayed.</summary>
+public class WorkflowContext
+{
+    private readonly CommandContext _chance;
+
+    internal WorkflowContext(WorkflowReplay replay, string key)
+    {
+        Replay = replay;
+        _chance = new CommandContext("", 0, key, (long)(replay.History.Seed >> 64), 1, default, (ulong)replay.History.Seed, default);
+    }
+
+    /// <summary>The key of this instance.</summary>
+    public string Key => _chance.Key;
+
+    /// <summary>The log time at which the workflow started, or last resumed.</summary>
+    public DateTimeOffset Time => new(Replay.Time, TimeSpan.Zero);
+
+    /// <summary>Random numbers. They are not for secrets.</summary>
+    public DeterministicRandom Random => _chance.Random;
+
+    /// <summary>A text of your choice, which callers see in the status.</summary>
+    public string? Progress { get; set; }
+
+    /// <summary>While this is false, a cancel waits. Set it at a point of no return. Default: true.</summary>
+    public bool IsCancellable { get; set; } = true;
+
+    internal WorkflowReplay Replay { get; }
+
+    /// <summary>A new GUID.</summary>
+    /// <returns>128 bits drawn from <see cref="Random"/>.</returns>
+    public Guid NewGuid() => _chance.NewGuid();
+
+    /// <summary>Sleeps.</summary>
+    /// <param name="delay">0 to <see cref="CommandContext.LongestDelay"/>.</param>
+    /// <returns>What to await.</returns>
+    public WorkflowTask Delay(TimeSpan delay) => Replay.Wait(new WorkflowTask(), WorkflowStepType.Delay, Checked(delay));
+
+    /// <summary>Sleeps until a time, which may have passed.</summary>
+    /// <param name="time">At most <see cref="CommandContext.LongestDelay"/> ahead.</param>
+    /// <returns>What to await.</returns>
+    public WorkflowTask DelayUntil(DateTimeOffset time) =>
+        Replay.Wait(new WorkflowTask(), WorkflowStepType.Delay, Checked(time > Time ? time - Time : TimeSpan.Zero), Replay.Time);
+
+    /// <summary>Takes the oldest unread signal of a type, or waits for one. It takes none while nothing awaits it.</summary>
+    /// <typeparam name="TSignal">A type that the machine declares with <see cref="AwaitsAttribute{TSignal}"/>.</typeparam>
+    /// <returns>The signal.</returns>
+    public WorkflowTask<TSignal> Signal<TSignal>()
+        where TSignal : class => Replay.Wait(new WorkflowTask<TSignal>(), Replay.Catalog.SignalOf(typeof(TSignal)), null);
+
+    /// <inheritdoc cref="Signal{TSignal}()"/>
+    /// <param name="timeout">0 to <see cref="CommandContext.LongestDelay"/>.</param>
+    /// <returns>The signal, or null if none came in time.</returns>
+    public WorkflowTask<TSignal?> Signal<TSignal>(TimeSpan timeout)
+        where TSignal : class => Replay.Wait(new WorkflowTask<TSignal?>(), Replay.Catalog.SignalOf(typeof(TSignal)), Checked(timeout));
+
+    private static TimeSpan Checked(TimeSpan delay)
+    {
+        if (delay < TimeSpan.Zero || delay > CommandContext.LongestDelay)
+        {
+            throw new ArgumentOutOfRangeException(nameof(delay), "A wait lasts 0 to 3,650 days. For a time that may have passed, use DelayUntil.");
+        }
+
+        return delay;
+    }
+}

@@ -1,0 +1,14 @@
+namespace Dike.Workflows;
+
+/// <summary>A workflow has no result: it has failed, was cancelled, or was not started.</summary>
+/// <param name="status">Its status.</param>
+public sealed class WorkflowFailedException(WorkflowStatus status) : Exception(status.Phase switch
+{
+    WorkflowPhase.Failed => $"The workflow has failed. {status.Error?.TrimEnd('.')}. Retry or cancel it, with its client or 'dike workflows'.",
+    WorkflowPhase.Cancelled => "The workflow was cancelled.",
+    _ => "This key has no workflow. It was not started, or has expired.",
+})
+{
+    /// <summary>Its status.</summary>
+    public WorkflowStatus Status { get; } = status;
+}

@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+
+namespace Dike.Workflows;
+
+/// <summary>The state of one instance of a workflow.</summary>
+/// <param name="Phase">Where it stands.</param>
+/// <param name="Progress">What it has last set as <see cref="WorkflowContext.Progress"/>.</param>
+/// <param name="WaitsFor">The names of the steps that it awaits.</param>
+/// <param name="Error">Why it has failed, or null.</param>
+/// <param name="IsCancelRequested">Whether somebody has cancelled it. It may still be compensating.</param>
+/// <param name="Code">The hash of the code that it is pinned to.</param>
+/// <param name="StartedAt">When it started, or last started over.</param>
+/// <param name="ChangedAt">When it last changed.</param>
+public sealed record WorkflowStatus(
+    WorkflowPhase Phase,
+    string? Progress,
+    ImmutableArray<string> WaitsFor,
+    string? Error,
+    bool IsCancelRequested,
+    string Code,
+    DateTimeOffset? StartedAt,
+    DateTimeOffset? ChangedAt);

@@ -1,0 +1,22 @@
+namespace Dike.Workflows;
+
+/// <summary>Thrown inside a workflow when an effect gives up, or a command or another workflow rejects or fails.</summary>
+public sealed class WorkflowStepException : Exception
+{
+    internal WorkflowStepException(StoredStep step)
+        : base($"The step {step} has failed: {(step.Code is null || step.Code == step.Error ? "" : step.Code + ": ")}{step.Error}")
+    {
+        Code = step.Code;
+        Error = step.Error!;
+        Steps = [step];
+    }
+
+    /// <summary>The code of a rejection; otherwise null.</summary>
+    public string? Code { get; }
+
+    /// <summary>What went wrong. It is the same on all replicas, so the workflow may use it.</summary>
+    public string Error { get; }
+
+    /// <summary>The step, and the others that have failed in the same <c>WhenAll</c>. A retry runs them again.</summary>
+    internal List<StoredStep> Steps { get; }
+}
