@@ -71,6 +71,7 @@ internal sealed class KnownTypes
     /// <summary>Whether replicas run this member of a machine by themselves: handlers, constructors, initializers, what exports, imports and rebuilds the state.</summary>
     public bool IsRoot(ISymbol member) => member is IMethodSymbol method
         ? method.MethodKind == MethodKind.Constructor || IsOnRestored(method) || IsHandler(method) || IsOfSnapshot(method) || IsMigration(method)
+            || WorkflowShape.IsWorkflow(method)
         : member is { IsStatic: false, IsImplicitlyDeclared: false } and (IFieldSymbol or IPropertySymbol);
 
     /// <summary>By its name alone, for who cannot bind it or will not yet.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Compatibility;
 using Dike.Generators.Emitting;
+using Dike.Generators.Expansion;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -56,10 +57,13 @@ public sealed class DikeGenerator : IIncrementalGenerator
         IncrementalValuesProvider<FileModel> files = together.SelectMany(static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
         context.RegisterSourceOutput(files.Select(BeginText), static (output, file) => output.AddSource(file.HintName, file.Text.Value));
         context.RegisterSourceOutput(
+            machines.Where(static machine => machine.AddedSource?.Length > 0),
+            static (output, machine) => output.AddSource("Members." + machine.HintName, machine.AddedSource!));
+        context.RegisterSourceOutput(
             together.SelectMany(static (all, _) => all.Where(machine => machine.NeedsRegistrationStub).Take(1)),
             static (output, _) => output.AddSource(RegistrationEmitter.HintName, RegistrationEmitter.Emit()));
         context.RegisterSourceOutput(
-            context.CompilationProvider.SelectMany(static (compilation, _) => AskMethods.Emit(compilation)),
+            context.CompilationProvider.SelectMany(static (compilation, _) => AskMethods.Emit(ExpandedProject.Of(compilation).Compilation)),
             static (output, text) => output.AddSource(AskMethods.HintName, text));
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Compatibility;
 using Dike.Generators.Edits;
 using Dike.Generators.Emitting;
+using Dike.Generators.Expansion;
 using Dike.Generators.Identity;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -29,6 +30,8 @@ public sealed class IdentityGenerator : IIncrementalGenerator
     private static void Generate(SourceProductionContext output, Compilation compilation, ImmutableArray<AdditionalText> lists)
     {
         bool isEditor = compilation.DefinedSymbols().Contains(DesignTimeSymbol);
+        var project = ExpandedProject.Of(compilation);
+        compilation = project.Compilation;
         compilation = EffectStubs.AddTo(
             compilation, MarkedTypes(compilation).Where(type => SymbolNames.HasAttribute(type, KnownNames.StateMachineAttribute)));
         var sources = new SourcePieces(compilation, output.CancellationToken);
@@ -40,7 +43,8 @@ public sealed class IdentityGenerator : IIncrementalGenerator
                where attribute is not null
                let machine = MachineShape.Of(type, attribute, compilation)
                where machine.Problem == MachineProblem.None
-               let parts = new MachineParts(machine, sources, libraries).All()
+               let ofWorkflow = WorkflowParts.Of(machine, project.StepsOf(type), sources, libraries)
+               let parts = new MachineParts(machine, sources, libraries).All().Concat(ofWorkflow).ToArray()
                select isEditor ? CodePart.Format(machine.WireName, parts) : Emit(machine, parts, new PartGuards(machine, sources, libraries)),
         ];
         if (classes.Length > 0)

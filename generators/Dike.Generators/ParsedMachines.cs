@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Dike.Generators.Edits;
+using Dike.Generators.Expansion;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -42,9 +43,11 @@ internal static class ParsedMachines
         Parallel.ForEach(Enumerable.Range(0, marked.Length).Where(index => models[index] is null).ToArray(), options, index =>
         {
             models[index] = Parse(marked[index], compilation, cancellationToken);
-            Machines.GetOrCreateValue(marked[index]).Value = models[index] is { } model ? new Parsed(project, model) : null;
+            Machines.GetOrCreateValue(marked[index]).Value = models[index] is { AddedSource: null } model ? new Parsed(project, model) : null;
         });
-        project.Census = models.All(model => model is { IsValid: true }) ? new Census(models!, marked.Select(declaration => declaration.SyntaxTree), names) : null;
+        project.Census = models.All(model => model is { IsValid: true, AddedSource: null })
+            ? new Census(models!, marked.Select(declaration => declaration.SyntaxTree), names)
+            : null;
         return project.Census?.Models ?? new(models.OfType<MachineModel>());
     }
 
@@ -80,12 +83,27 @@ internal static class ParsedMachines
     }
 
     /// <summary>Null if the type is no machine, or another of its parts has the attribute that says so.</summary>
-    private static MachineModel? Parse(TypeDeclarationSyntax declaration, Compilation compilation, CancellationToken cancellationToken) =>
-        compilation.GetSemanticModel(declaration.SyntaxTree).GetDeclaredSymbol(declaration, cancellationToken) is { } type
-            && SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute) is { } attribute
-            && attribute.ApplicationSyntaxReference?.GetSyntax(cancellationToken).Parent?.Parent == declaration
-            ? MachineParser.Parse(MachineShape.Of(type, attribute, compilation), compilation, cancellationToken)
-            : null;
+    private static MachineModel? Parse(TypeDeclarationSyntax declaration, Compilation compilation, CancellationToken cancellationToken)
+    {
+        if (compilation.GetSemanticModel(declaration.SyntaxTree).GetDeclaredSymbol(declaration, cancellationToken) is not { } type
+            || SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute) is not { } attribute
+            || attribute.ApplicationSyntaxReference?.GetSyntax(cancellationToken).Parent?.Parent != declaration)
+        {
+            return null;
+        }
+
+        return ExpandedProject.MayExpand(type)
+            ? ParseExpanded(declaration, ExpandedProject.Of(compilation), cancellationToken)
+            : MachineParser.Parse(MachineShape.Of(type, attribute, compilation), compilation, cancellationToken);
+    }
+
+    private static MachineModel ParseExpanded(TypeDeclarationSyntax declaration, ExpandedProject project, CancellationToken cancellationToken)
+    {
+        INamedTypeSymbol type = project.Compilation.GetSemanticModel(declaration.SyntaxTree).GetDeclaredSymbol(declaration, cancellationToken)!;
+        var shape = MachineShape.Of(type, SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute)!, project.Compilation);
+        MachineModel model = MachineParser.Parse(shape, project.Compilation, cancellationToken);
+        return model with { AddedSource = project.SourceOf(type, model.Accessibility) };
+    }
 
     private sealed record Parsed(Project Project, MachineModel Model);
 

@@ -57,7 +57,8 @@ internal sealed class RootCheck
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
             .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise))
-            .Select(finding => _isQuery ? InQuery(finding) : finding);
+            .Select(finding => _isQuery ? InQuery(finding) : finding)
+            .Select(finding => WorkflowShape.IsWorkflow(_root) ? WorkflowAdvice.For(finding) : finding);
     }
 
     private static Finding InQuery(Finding finding) => finding.Fault switch
@@ -75,6 +76,7 @@ internal sealed class RootCheck
     private bool Concerns(Finding finding) => finding.Fault switch
     {
         Fault.Order => (!_isQuery || IsPaged(finding)) && !(finding is { IsInResult: true, IsInArgument: false } && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
+        Fault.Thread when WorkflowShape.IsWorkflow(_root) => !WorkflowAdvice.IsForeignAwait(finding),
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
         Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
         Fault.DerivedCollection => !_isQuery && !SnapshotShape.MethodsOf(_machine).Any(),

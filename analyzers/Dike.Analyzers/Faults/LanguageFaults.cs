@@ -20,7 +20,7 @@ internal static class LanguageFaults
         SyntaxNode site = operation.Syntax;
         switch (operation.Kind)
         {
-            case OperationKind.Await:
+            case OperationKind.Await when !WorkflowShape.IsTask(((IAwaitOperation)operation).Operation.Type):
             case OperationKind.Loop when operation is IForEachLoopOperation { IsAsynchronous: true }:
             case OperationKind.Using or OperationKind.UsingDeclaration when ImplicitSteps.IsAwaited(operation):
                 body.Add(CatalogueText.Rows["M:System.Threading.Tasks.Task.Yield"], new Step(null, site, "await"));
@@ -48,7 +48,7 @@ internal static class LanguageFaults
             case OperationKind.CatchClause when site is CatchClauseSyntax syntax:
                 AddCatch((ICatchClauseOperation)operation, syntax, body);
                 break;
-            case OperationKind.Loop when IsEndless((ILoopOperation)operation):
+            case OperationKind.Loop when IsEndless((ILoopOperation)operation) && !WorkflowShape.IsTask((body.Member as IMethodSymbol)?.ReturnType):
                 body.Add(Fault.Unbounded, Verdict.Info, "give the loop a way out", new Step(null, site, "endless loop"));
                 break;
         }

@@ -9,7 +9,7 @@ namespace Dike.Generators.Identity;
 
 /// <summary>Hashes one declaration: its tokens, and what its names bind to, because an edit elsewhere can rebind them.</summary>
 /// <remarks>Logs store these hashes. A change to what is hashed makes every user's code look edited after an upgrade of Dike.</remarks>
-internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, CancellationToken cancellation)
+internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, CancellationToken cancellation, INamedTypeSymbol? pinned = null)
 {
     private static readonly SymbolDisplayFormat FullName = new(
         typeQualificationStyle: SymbolDisplayTypeQualificationStyle.NameAndContainingTypesAndNamespaces,
@@ -25,11 +25,13 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     private readonly HashSet<IOperation> _operations = [];
     private readonly List<Request> _requests = [];
     private bool _hasUnboundNames;
+    private bool _isWorkflow;
     private SyntaxNode[] _delegates = [];
 
     public SourcePiece Read(ISymbol owner)
     {
-        Write(owner.ToDisplayString(FullName));
+        _isWorkflow = pinned is not null && WorkflowShape.IsWorkflow(owner);
+        Write(_isWorkflow ? "" : NameOf(owner));
         _delegates = [.. _root.DescendantNodes(IsIncluded).Where(IsReplyDelegate)];
         foreach (SyntaxNodeOrToken item in _root.DescendantNodesAndTokensAndSelf(IsIncluded))
         {
@@ -37,7 +39,7 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
             {
                 ReadNode(node);
             }
-            else if (!IsSeparator(item.AsToken()))
+            else if (!IsSeparator(item.AsToken()) && !IsLeftOutOfPin(item.AsToken()))
             {
                 Write(item.AsToken().Text);
             }
@@ -51,6 +53,7 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     private bool IsIncluded(SyntaxNode node) => node == declaration || node switch
     {
         BaseTypeDeclarationSyntax or DelegateDeclarationSyntax => false,
+        AttributeListSyntax when _isWorkflow => false,
         MethodDeclarationSyntax { AttributeLists.Count: > 0 } method =>
             model.GetDeclaredSymbol(method, cancellation) is not { } declared || !EffectShapes.IsEffect(declared),
         VariableDeclaratorSyntax => node.Parent!.Parent != _root,
@@ -62,6 +65,9 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     /// <summary>The punctuation around what <see cref="IsIncluded"/> leaves out.</summary>
     private bool IsSeparator(SyntaxToken token) =>
         token.Parent is AttributeArgumentListSyntax || (token.Parent is VariableDeclarationSyntax fields && fields.Parent == _root);
+
+    /// <summary>The modifiers and name of a workflow's method, and the name of its class.</summary>
+    private bool IsLeftOutOfPin(SyntaxToken token) => (_isWorkflow && token.Parent == declaration) || token.Text == pinned?.Name;
 
     /// <summary>No replay runs these, and they call the app's services. Following them would make most of the app part of the command.</summary>
     private bool IsReplyDelegate(SyntaxNode node) =>
@@ -171,15 +177,20 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
         }
     }
 
-    private static string Describe(ISymbol symbol) => symbol switch
+    private string NameOf(ISymbol symbol) => pinned is null
+        ? symbol.ToDisplayString(FullName)
+        : string.Concat(symbol.ToDisplayParts(FullName).Where(part => !SymbolEqualityComparer.Default.Equals(part.Symbol, pinned)));
+
+    private string Describe(ISymbol symbol) => symbol switch
     {
-        ITypeSymbol => symbol.ToDisplayString(FullName),
+        ITypeSymbol => NameOf(symbol),
+        _ when pinned is not null && SymbolNames.IsOfSchedule(symbol) => "",
         IFieldSymbol { IsConst: true } constant => $"{constant.Type.ToDisplayString(FullName)} {Format(constant.ConstantValue)}",
         _ when !IsMember(symbol) => "",
 
         // A new version of .NET adds overloads. Only the class that "using static" selects is the user's choice.
         _ when SourcePieces.IsPlatform(symbol) => symbol.IsStatic ? symbol.ContainingType?.ToDisplayString(FullName) ?? "" : "",
-        _ => symbol.ToDisplayString(FullName),
+        _ => NameOf(symbol),
     };
 
     /// <summary>A compiler that runs on .NET Framework prints floating-point numbers differently.</summary>

@@ -9,7 +9,8 @@ namespace Dike.Generators.Identity;
 /// <param name="Method">The command or effect; of another assembly, the method that was generated for it.</param>
 internal sealed record Request(INamedTypeSymbol Machine, IMethodSymbol Method)
 {
-    public IEnumerable<IParameterSymbol> Parameters => Method.Parameters.Where(parameter => !HandlerShape.IsContext(parameter));
+    public IEnumerable<IParameterSymbol> Parameters => Method.Parameters.Where(
+        parameter => !HandlerShape.IsContext(parameter) && !SymbolNames.Is(parameter.Type, KnownNames.WorkflowTargetOfT));
 
     /// <summary>What decides where a request goes, what it holds, and whether it refuses null.</summary>
     public string Signature =>
@@ -38,7 +39,8 @@ internal sealed record Request(INamedTypeSymbol Machine, IMethodSymbol Method)
 
     /// <summary>Whether its type argument only chooses the target, and none of that machine's code runs.</summary>
     public static bool ChoosesTarget(ISymbol symbol) => SymbolNames.IsSchedule(symbol as ITypeSymbol)
-        || (symbol is IMethodSymbol { Name: "Send" or "Ask", ContainingType: { } type } && SymbolNames.Is(type, KnownNames.CommandContext));
+        || (symbol is IMethodSymbol { Name: "Send" or "Ask", ContainingType: { } type }
+            && (SymbolNames.Is(type, KnownNames.CommandContext) || WorkflowShape.IsContext(type)));
 
     private static IEnumerable<INamedTypeSymbol> MachineOf(ITypeSymbol? receiver) =>
         SymbolNames.IsSchedule(receiver) ? ((INamedTypeSymbol)receiver!).TypeArguments.OfType<INamedTypeSymbol>() : [];

@@ -14,7 +14,7 @@ namespace Dike.Generators.Identity;
 internal sealed record SourcePiece(string Hash, ISymbol[] Symbols, Request[] Requests, bool HasUnboundNames, IOperation[] Reads);
 
 /// <summary>Reads each declaration of a compilation once, for all machines and parts that reach it. Thread-safe.</summary>
-internal sealed class SourcePieces(Compilation compilation, CancellationToken cancellation)
+internal sealed class SourcePieces(Compilation compilation, CancellationToken cancellation, INamedTypeSymbol? pinned = null)
 {
     private readonly ConcurrentDictionary<SyntaxNode, SourcePiece> _pieces = [];
     private readonly Lazy<ISymbol?[]> _hooks = new(() => [.. FindHooks(compilation)]);
@@ -26,6 +26,9 @@ internal sealed class SourcePieces(Compilation compilation, CancellationToken ca
         || (assembly is not ISourceAssemblySymbol && CodePart.IsPlatform(assembly.Name, [.. assembly.Identity.PublicKeyToken]));
 
     public SourcePieces For(Compilation other) => new(other, cancellation);
+
+    /// <summary>Reads without the names of a machine and of its workflow's methods.</summary>
+    public SourcePieces ForWorkflowOf(INamedTypeSymbol machine) => new(compilation, cancellation, machine);
 
     public bool Declares(ISymbol symbol) => SymbolEqualityComparer.Default.Equals(symbol.ContainingAssembly, compilation.Assembly);
 
@@ -41,7 +44,7 @@ internal sealed class SourcePieces(Compilation compilation, CancellationToken ca
     }
 
     public SourcePiece Of(ISymbol owner, SyntaxNode node) =>
-        _pieces.GetOrAdd(node, _ => new PieceReader(compilation.GetSemanticModel(node.SyntaxTree), node, cancellation).Read(owner));
+        _pieces.GetOrAdd(node, _ => new PieceReader(compilation.GetSemanticModel(node.SyntaxTree), node, cancellation, pinned).Read(owner));
 
     private static IEnumerable<ISymbol?> FindHooks(Compilation compilation) =>
         from tree in compilation.SyntaxTrees

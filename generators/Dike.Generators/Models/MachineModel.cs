@@ -137,6 +137,9 @@ internal sealed record MachineModel(
 
     public bool HasStateCollections { get; init; }
 
+    /// <summary>The file with the members that Dike adds to it. Empty if a fault prevents that, and null if it asks for none.</summary>
+    public string? AddedSource { get; init; }
+
     /// <summary>Whether it declares events, and no other extension method has the name of their feed.</summary>
     public bool HasFeed { get; init; }
 

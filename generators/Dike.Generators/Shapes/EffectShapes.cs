@@ -22,7 +22,7 @@ internal static class EffectShapes
     public static HandlerShape WithResultCommand(HandlerShape effect, List<HandlerShape> handlers)
     {
         if (effect is not { IsEffect: true, Problem: HandlerProblem.None }
-            || SymbolNames.NamedArgument<string?>(effect.Attribute, "Result", null) is not { } name)
+            || SymbolNames.NamedArgument(effect.Attribute, "Result", OfWorkflow(effect, handlers)) is not { } name)
         {
             return effect;
         }
@@ -71,6 +71,13 @@ internal static class EffectShapes
                 : parameter.Type
             select new ObjectMember(type.GetMembers(parameter.Name)[0], written, IsSettable: false, IsRequired: false, Field: null);
         return TypeShape.OfObject(type, new(constructor, [.. members], [.. constructor.Parameters.Select(one => sorted.IndexOf(one))], [], []));
+    }
+
+    /// <summary>The command that is generated for an effect which a workflow awaits.</summary>
+    private static string? OfWorkflow(HandlerShape effect, List<HandlerShape> handlers)
+    {
+        string name = WorkflowShape.CommandOf("effect " + effect.WireName);
+        return handlers.Find(one => one.WireName == name && SymbolNames.HasAttribute(one.Method, KnownNames.GeneratedCode))?.WireName;
     }
 
     private static bool IsTask(ITypeSymbol type) =>

@@ -27,6 +27,14 @@ internal static class KnownNames
     public const string QueryContext = "Dike.QueryContext";
     public const string DeterministicRandom = "Dike.DeterministicRandom";
     public const string ScheduleOfT = "Dike.Schedule`1";
+    public const string WorkflowAttribute = "Dike.Workflows.WorkflowAttribute";
+    public const string AwaitsAttribute = "Dike.Workflows.AwaitsAttribute`1";
+    public const string WorkflowContext = "Dike.Workflows.WorkflowContext";
+    public const string WorkflowContextOfT = "Dike.Workflows.WorkflowContext`1";
+    public const string WorkflowEffectsOfT = "Dike.Workflows.WorkflowEffects`1";
+    public const string WorkflowTargetOfT = "Dike.Workflows.WorkflowTarget`2";
+    public const string WorkflowTask = "Dike.Workflows.WorkflowTask";
+    public const string WorkflowTaskOfT = "Dike.Workflows.WorkflowTask`1";
     public const string Reply = "Dike.Reply";
     public const string ReplyOfT = "Dike.Reply`1";
     public const string Rejection = "Dike.Rejection";

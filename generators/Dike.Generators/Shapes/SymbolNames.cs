@@ -26,11 +26,15 @@ internal static class SymbolNames
 
     /// <summary>Whether the generator gives the type the commands or effects of a machine as methods.</summary>
     public static bool IsSchedule(ITypeSymbol? type) =>
-        type is not null && (Is(type, KnownNames.ScheduleOfT) || Is(type, KnownNames.EffectStarterOfT) || Is(type, KnownNames.AskTargetOfT));
+        type is not null
+        && (Is(type, KnownNames.ScheduleOfT) || Is(type, KnownNames.EffectStarterOfT) || Is(type, KnownNames.AskTargetOfT) || IsOfWorkflow(type));
 
     /// <summary>Whether it is one of those methods. They only write their arguments.</summary>
     public static bool IsOfSchedule(ISymbol? member) => member is IMethodSymbol { IsExtensionMethod: true } method
         && IsSchedule((method.ReducedFrom ?? method).Parameters[0].Type) && HasAttribute(method.ContainingType, KnownNames.GeneratedCode);
+
+    private static bool IsOfWorkflow(ITypeSymbol type) =>
+        Is(type, KnownNames.WorkflowEffectsOfT) || Is(type, KnownNames.WorkflowTargetOfT) || Is(type, KnownNames.WorkflowContextOfT);
 
     /// <summary>The full name; empty for none and for the global one. Asked for every type after every keystroke, and many times as fast as the compiler's own display.</summary>
     public static string NameOf(INamespaceSymbol? space) =>

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using Dike.Analyzers.Rules;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Diagnostics;
+using Microsoft.CodeAnalysis.Operations;
+
+namespace Dike.Analyzers;
+
+/// <summary>Hosts the rules about how a workflow is declared and what it awaits. It binds only files that name a type of workflows.</summary>
+[DiagnosticAnalyzer(LanguageNames.CSharp)]
+public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
+{
+    /// <inheritdoc/>
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
+        [DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor];
+
+    /// <inheritdoc/>
+    public override void Initialize(AnalysisContext context)
+    {
+        context.EnableConcurrentExecution();
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        context.RegisterSemanticModelAction(OnFile);
+    }
+
+    private static void OnFile(SemanticModelAnalysisContext context)
+    {
+        SemanticModel model = context.SemanticModel;
+        SyntaxNode root = model.SyntaxTree.GetRoot(context.CancellationToken);
+        if (!model.SyntaxTree.GetText(context.CancellationToken).ToString().Contains(WorkflowShape.Prefix))
+        {
+            return;
+        }
+
+        IEnumerable<Diagnostic> faults = root.DescendantNodes().SelectMany(node => Check(node, model, context.CancellationToken)).OfType<Diagnostic>();
+        foreach (Diagnostic fault in faults.Distinct())
+        {
+            context.ReportDiagnostic(fault);
+        }
+    }
+
+    private static IEnumerable<Diagnostic?> Check(SyntaxNode node, SemanticModel model, CancellationToken cancellation) => node switch
+    {
+        TypeDeclarationSyntax declared when model.GetDeclaredSymbol(declared, cancellation) is { } type
+            && WorkflowShape.MethodsOf(type).FirstOrDefault()?.Locations[0].SourceTree == node.SyntaxTree =>
+            [.. DIKE0100_WorkflowInvalid.Check(type, model.Compilation)],
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Signal" or "Start" or "Ask" } }
+            when model.GetOperation(node, cancellation) is IInvocationOperation call =>
+            [DIKE0100_WorkflowInvalid.Check(call, model.GetEnclosingSymbol(node.SpanStart, cancellation)?.ContainingType)],
+        AwaitExpressionSyntax when model.GetOperation(node, cancellation) is IAwaitOperation awaiting
+            && model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol within => [DIKE0101_ForeignAwait.Check(awaiting, within)],
+        _ => [],
+    };
+}

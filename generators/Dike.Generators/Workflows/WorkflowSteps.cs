@@ -1,0 +1,128 @@
+using Dike.Generators.Parsing;
+using Dike.Generators.Shapes;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Workflows;
+
+/// <summary>An effect, command or workflow that a workflow can await.</summary>
+/// <param name="Name">As histories store it.</param>
+/// <param name="Alias">The method by which the workflow calls it.</param>
+/// <param name="Target">The machine that has it.</param>
+/// <param name="Handler">The effect, or the command that is sent.</param>
+/// <param name="Parameters">What the workflow passes.</param>
+/// <param name="Value">Null if it has none.</param>
+internal sealed record StepShape(
+    string Name, string Alias, INamedTypeSymbol Target, HandlerShape Handler, IParameterSymbol[] Parameters, ITypeSymbol? Value)
+{
+    public const string RunAsChild = WorkflowShape.Prefix + "Run";
+
+    public bool IsChild => Handler.WireName == RunAsChild;
+
+    /// <summary>Whether the class names it. The others are only there for the editor to offer, and add nothing to the machine.</summary>
+    public bool IsUsed { get; init; }
+
+    public bool IsCompensation { get; init; }
+
+    public uint Shape { get; init; }
+}
+
+/// <summary>Finds the steps of a workflow. Its calls cannot be bound before they are generated, so names decide, and too many do no harm.</summary>
+internal static class WorkflowSteps
+{
+    public static StepShape[] Of(WorkflowShape workflow, Compilation compilation)
+    {
+        SyntaxNode[] nodes = [.. workflow.Machine.DeclaringSyntaxReferences.SelectMany(part => part.GetSyntax().DescendantNodes())];
+        HashSet<string> used = [.. nodes.OfType<SimpleNameSyntax>().Select(name => name.Identifier.ValueText)];
+        HashSet<string> compensation = FindCompensation(nodes);
+        IEnumerable<INamedTypeSymbol> targets = nodes.OfType<GenericNameSyntax>().Where(name => name.Identifier.ValueText == "Ask")
+            .Select(name => compilation.GetSemanticModel(name.SyntaxTree).GetTypeInfo(name.TypeArgumentList.Arguments[0]).Type)
+            .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
+        return
+        [
+            .. EffectsOf(workflow, compilation).Concat(targets.SelectMany(target => CommandsOf(target, compilation)))
+                .OrderBy(step => step.Name, StringComparer.Ordinal)
+                .Select(step => step with
+                {
+                    IsUsed = used.Contains(step.Alias),
+                    IsCompensation = compensation.Contains(step.Alias),
+                    Shape = ShapeOf(step, new TypeClassifier(compilation, workflow.Machine)),
+                }),
+        ];
+    }
+
+    private static IEnumerable<HandlerShape> HandlersOf(INamedTypeSymbol machine, Compilation compilation) =>
+        new HandlerShapes(new TypeClassifier(compilation, machine), machine).Find();
+
+    private static IEnumerable<StepShape> EffectsOf(WorkflowShape workflow, Compilation compilation) =>
+        from effect in HandlersOf(workflow.Machine, compilation)
+        where effect.Problem == HandlerProblem.None && workflow.Effects.Contains(effect.Method, SymbolEqualityComparer.Default)
+        let value = WorkflowShape.ValueOf(effect.Method.ReturnType)
+        select new StepShape("effect " + effect.WireName, effect.Method.Name, workflow.Machine, effect, [.. effect.WireParameters], value);
+
+    private static IEnumerable<StepShape> CommandsOf(INamedTypeSymbol target, Compilation compilation)
+    {
+        if (SymbolNames.FindAttribute(target, KnownNames.StateMachineAttribute) is not { } mark)
+        {
+            yield break;
+        }
+
+        string machine = SymbolNames.WireNameOf(target, mark);
+        foreach (HandlerShape command in HandlersOf(target, compilation).Where(one => one is { IsCommand: true, Problem: HandlerProblem.None }))
+        {
+            string name = command.Method.Name;
+            if (command.WireName == StepShape.RunAsChild
+                && target.GetMembers(WorkflowShape.CommandOf("workflow " + machine)).FirstOrDefault() is IMethodSymbol answer)
+            {
+                ITypeSymbol? result = WorkflowShape.ValueOf(answer.Parameters.Last().Type);
+                string alias = name.Substring(StepShape.RunAsChild.Length);
+                yield return new StepShape("workflow " + machine, alias, target, command, [.. command.WireParameters.Skip(2)], result);
+            }
+            else if (!(command.IsInternal && SymbolNames.HasAttribute(command.Method, KnownNames.GeneratedCode))
+                && SymbolNames.IsSeenByBuilds(command.Method, compilation.Assembly))
+            {
+                yield return new StepShape($"ask {machine}.{command.WireName}", name, target, command, [.. command.WireParameters], command.Result);
+            }
+        }
+    }
+
+    /// <summary>
+    /// The names that a <c>catch</c> or <c>finally</c> reaches, through helpers too. A lambda without parameters counts, because sagas collect
+    /// their compensation in those.
+    /// </summary>
+    private static HashSet<string> FindCompensation(SyntaxNode[] nodes)
+    {
+        ILookup<string?, SyntaxNode> helpers = nodes.Where(node => node is MethodDeclarationSyntax or LocalFunctionStatementSyntax)
+            .ToLookup(node => ((node as MethodDeclarationSyntax)?.Identifier ?? (node as LocalFunctionStatementSyntax)?.Identifier)?.ValueText);
+        var open = new Stack<SyntaxNode>(nodes.Where(
+            node => node is CatchClauseSyntax or FinallyClauseSyntax or ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters.Count: 0 }));
+        HashSet<string> names = [];
+        while (open.Count > 0)
+        {
+            foreach (string name in open.Pop().DescendantNodes().OfType<SimpleNameSyntax>().Select(one => one.Identifier.ValueText).Where(names.Add))
+            {
+                helpers[name].ToList().ForEach(open.Push);
+            }
+        }
+
+        return names;
+    }
+
+    /// <summary>Changes with whatever changes the bytes of equal arguments. Histories store it.</summary>
+    private static uint ShapeOf(StepShape step, TypeClassifier types)
+    {
+        TypeShape[] shapes = [.. types.Reach(step.Parameters.Select(parameter => parameter.Type))];
+        if (shapes.Any(shape => shape.Form is TypeForm.Packable or TypeForm.Unsupported))
+        {
+            return 0;
+        }
+
+        IEnumerable<string> parts =
+            from shape in shapes
+            let values = shape.Type.GetMembers().OfType<IFieldSymbol>().Where(one => shape.Form == TypeForm.Enum && one.HasConstantValue)
+            let members = shape.Object?.Members.Select(one => one.Name) ?? values.Select(one => one.Name + DefaultValues.Literal(one.ConstantValue!))
+            select string.Join(" ", shape.Arguments.Prepend(shape.Type).Select(TypeNames.ForMethod).Concat(members));
+        IEnumerable<string> parameters = step.Parameters.Select(parameter => $"{parameter.Name} {TypeNames.ForMethod(parameter.Type)}");
+        return WireNames.TagOf(string.Join("\n", parameters.Concat(parts.OrderBy(part => part, StringComparer.Ordinal)))) | 1;
+    }
+}
