@@ -18,6 +18,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
+        DIKE0110_ReplyCommandInvalid.Descriptor,
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
@@ -33,6 +34,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(ReportStrayMigrations);
         context.RegisterCompilationStartAction(DIKE0078_LazyTransactionCommands.Register);
+        context.RegisterCompilationStartAction(DIKE0110_ReplyCommandInvalid.Register);
         context.RegisterCompilationStartAction(start =>
         {
             if (KnownTypes.TryCreate(start.Compilation) is { } known && DIKE0068_HandlerWithoutMachine.Find(start.Compilation, known) is { Length: > 0 } stray)

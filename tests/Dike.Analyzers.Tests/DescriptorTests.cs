@@ -46,7 +46,7 @@ public sealed class DescriptorTests
     {
         string page = await File.ReadAllTextAsync(Repository.PathOf($"analyzers/rules/{id}.md"), TestContext.Current.CancellationToken);
         page = id == DIKE0074_LineEndingInLiteral.Id ? page.ReplaceLineEndings("\r\n") : page;
-        if (id is DIKE0081_HandlerCallsEffect.Id or DIKE0082_RequestIsLost.Id)
+        if (id is DIKE0081_HandlerCallsEffect.Id or DIKE0082_RequestIsLost.Id or DIKE0110_ReplyCommandInvalid.Id)
         {
             // These call generated methods.
             await Task.WhenAll(page.Split("```csharp").Skip(1).Select(block => MarkedLines.AssertAsync(Verify.InMachine(block.Split("```")[0]))));

@@ -40,7 +40,8 @@ internal static class RequestCalls
             return $"{method.Name} alone does nothing, so call {(method.Name == "Start" ? "an effect" : "a command")} on its result";
         }
 
-        if (method.Name != "Send" && method.TypeArguments.FirstOrDefault() is INamedTypeSymbol target && IsAnotherMachine(target, body))
+        if (method.Name is not ("Send" or "Ask")
+            && method.TypeArguments.FirstOrDefault() is INamedTypeSymbol target && IsAnotherMachine(target, body))
         {
             return $"{method.Name} throws for another machine, so pass 'this', or send a message with context.Send<{target.Name}>(key)";
         }

@@ -59,7 +59,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     {
         bool isLoop = call.TargetMethod.Name == "ForEach";
         IOperation[] given = [.. call.Arguments.Select(argument => argument.Value).OfType<IDelegateCreationOperation>().Select(made => made.Target)];
-        if (given.Skip(1).SelectMany(later => later.Descendants()).FirstOrDefault(use => use.Type.Is(KnownNames.EffectStarterOfT)) is { } start)
+        if (given.Skip(1).SelectMany(later => later.Descendants())
+            .FirstOrDefault(use => use.Type.Is(KnownNames.EffectStarterOfT) || use.Type.Is(KnownNames.AskTargetOfT)) is { } start)
         {
             // As in ToDictionary(key => key, key => context.Start(this).Mail(key)).
             return ShownOrder.At(start);
