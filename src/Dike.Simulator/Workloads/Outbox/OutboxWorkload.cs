@@ -4,8 +4,8 @@ using Dike.Node.Replicated;
 namespace Dike.Testing.Workloads;
 
 /// <summary>
-/// Money moves by messages, orders are billed by effects or cancelled, and schedules renew. Some seeds also deploy another layout, restore
-/// a backup, or have tiny outboxes.
+/// Money moves by messages and requests, orders are billed by effects or cancelled, and schedules renew. Some seeds also deploy another layout,
+/// restore a backup, or have tiny outboxes.
 /// </summary>
 internal sealed class OutboxWorkload(int seed) : Workload(seed)
 {
@@ -76,6 +76,11 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         {
             await (kind switch
             {
+                0 when entries[0] % 3 == 1 => run.Client.TransactAsync(transaction =>
+                {
+                    transaction.Purse(one).Offer(entries[0], other);
+                    transaction.Purse(other).Offer(entries[1], one);
+                }),
                 0 => run.Client.TransactAsync(transaction =>
                 {
                     transaction.Purse(one).Pay(entries[0], other, MayBounce(entries[0]));
@@ -84,6 +89,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
                 1 => run.Client.Purse(one).BuyAsync(entries[0]),
                 2 when run.Random.Next(2) == 0 => run.Client.Purse(one).CancelBillsAsync(entries[0]),
                 2 => run.Client.Purse(one).SubscribeAsync(entries[0]),
+                3 => run.Client.Purse(one).OfferAsync(entries[0], other),
                 _ => run.Client.Purse(one).PayAsync(entries[0], other, MayBounce(entries[0])),
             }).ConfigureAwait(true);
             _calls.Add((entries, Outcome.Applied));
@@ -141,6 +147,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         Posting[][] purses = await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).PostingsAsync())).ConfigureAwait(true);
         var audit = new PurseAudit(run, Keys.Zip(purses).ToDictionary());
         audit.CheckMessages(MayBounce);
+        audit.CheckRequests();
         audit.CheckSchedules();
         audit.CheckEffects(_requests, firstRequest);
         foreach ((int index, (int[] entries, Outcome outcome)) in _calls.Index())

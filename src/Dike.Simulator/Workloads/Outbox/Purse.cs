@@ -13,11 +13,15 @@ internal enum PostingKind
     Cancelled,
     Subscribed,
     Renewed,
+    Asked,
+
+    /// <summary>Its entry is the value of the reply, or the negated outcome.</summary>
+    Answered,
 }
 
 /// <param name="Kind">What happened.</param>
 /// <param name="Entry">Unique for a call or a message. Its magnitude is the amount.</param>
-/// <param name="Other">The other key, the effect's id, or the log time.</param>
+/// <param name="Other">The other key, the id of an effect or request, or the log time.</param>
 internal sealed record Posting(PostingKind Kind, int Entry, string Other);
 
 /// <summary>An account that pays by messages and buys by effects. Its postings show all that was lost, doubled or reordered.</summary>
@@ -39,6 +43,12 @@ internal abstract class PurseBase
 
     /// <summary>Odd entries run by a cron expression.</summary>
     public static TimeSpan PeriodOf(int entry) => TimeSpan.FromMilliseconds(entry % 2 == 0 ? 200 : 1000);
+
+    /// <summary>About a round trip, so that timeouts race with replies.</summary>
+    public static TimeSpan? TimeoutOf(int entry) => entry % 3 == 0 ? TimeSpan.FromMilliseconds(1 + (entry % 100)) : null;
+
+    public static AskOutcome OutcomeOf(int entry) =>
+        (entry % 5) switch { 0 => AskOutcome.Rejected, 1 => AskOutcome.Failed, _ => AskOutcome.Succeeded };
 
     [Command]
     public Reply CancelBills(int entry, CommandContext context)
@@ -67,6 +77,24 @@ internal abstract class PurseBase
         return context.Random.Next(5) == 0
             ? throw new InvalidOperationException("unlucky")
             : _postings.Count(one => one.Kind == PostingKind.Renewed && one.Entry == entry) >= Renewals;
+    }
+
+    protected Reply PostOffer(int entry, string to, Guid id)
+    {
+        Post(PostingKind.Asked, entry, $"{id}");
+        if (OutcomeOf(entry) == AskOutcome.Succeeded)
+        {
+            Post(PostingKind.Sent, entry, to);
+        }
+
+        Post(PostingKind.Sent, -entry, to);
+        return End(entry);
+    }
+
+    protected bool PostAcceptance(int entry, CommandContext context)
+    {
+        Post(PostingKind.Received, entry, context.Sender!.Key);
+        return OutcomeOf(entry) == AskOutcome.Failed ? throw new InvalidOperationException("unlucky") : OutcomeOf(entry) == AskOutcome.Succeeded;
     }
 
     /// <summary>Some calls reject after they have sent, which must leave nothing.</summary>
@@ -140,6 +168,20 @@ internal sealed partial class Purse : PurseBase
         context.Cancel(this).Remind(result.Value);
         Post(PostingKind.Ended, result.Value, $"{result.Id}");
     }
+
+    [Command]
+    public Reply Offer(int entry, string to, CommandContext context)
+    {
+        Guid id = context.Ask<Purse>(to, nameof(Offered), TimeoutOf(entry)).Accept(entry);
+        context.Send<Purse>(to).Credit(-entry, mayBounce: false);
+        return PostOffer(entry, to, id);
+    }
+
+    [Command(Internal = true)]
+    public Reply<int> Accept(int entry, CommandContext context) => PostAcceptance(entry, context) ? entry : Reply.Reject<int>("unlucky");
+
+    [Command(Internal = true)]
+    public void Offered(AskResult<int> result) => Post(PostingKind.Answered, result.Value - (int)result.Outcome, $"{result.Id}");
 }
 
 /// <summary>Its messages, effects and results have another layout.</summary>
@@ -205,4 +247,18 @@ internal sealed partial class WidePurse : PurseBase
         context.Cancel(this).Remind((int)result.Value);
         Post(PostingKind.Ended, (int)result.Value, $"{result.Id}");
     }
+
+    [Command]
+    public Reply Offer(int entry, string to, CommandContext context)
+    {
+        Guid id = context.Ask<WidePurse>(to, nameof(Offered), TimeoutOf(entry)).Accept(entry);
+        context.Send<WidePurse>(to).Credit(-entry, mayBounce: false);
+        return PostOffer(entry, to, id);
+    }
+
+    [Command(Internal = true)]
+    public Reply<long> Accept(long entry, CommandContext context) => PostAcceptance((int)entry, context) ? entry : Reply.Reject<long>("unlucky");
+
+    [Command(Internal = true)]
+    public void Offered(AskResult<long> result) => Post(PostingKind.Answered, (int)result.Value - (int)result.Outcome, $"{result.Id}");
 }

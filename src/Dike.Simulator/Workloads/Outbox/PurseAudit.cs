@@ -48,6 +48,19 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
         }
     }
 
+    /// <summary>A request has one reply with its true outcome or a timeout, or none if the waiting was cancelled.</summary>
+    public void CheckRequests()
+    {
+        ILookup<string, int> replies = All(PostingKind.Answered).ToLookup(reply => reply.Other, reply => reply.Entry);
+        foreach ((_, int entry, string id) in All(PostingKind.Asked))
+        {
+            int expected = PurseBase.OutcomeOf(entry) == AskOutcome.Succeeded ? entry : -(int)PurseBase.OutcomeOf(entry);
+            bool isAnswered = replies[id].ToArray() is [int only]
+                && (only == expected || (only == -(int)AskOutcome.TimedOut && PurseBase.TimeoutOf(entry) is not null));
+            run.Require(WasCancelled(id) ? !replies.Contains(id) : isAnswered, $"Entry {entry} has the replies [{string.Join(", ", replies[id])}].");
+        }
+    }
+
     /// <summary>A schedule runs until it is cancelled, never early, and at most once in a period.</summary>
     public void CheckSchedules()
     {
