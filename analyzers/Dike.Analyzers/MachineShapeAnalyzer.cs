@@ -25,6 +25,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
         DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
         DIKE0083_EventInvalid.Descriptor,
+        DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -33,6 +34,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(ReportStrayMigrations);
+        context.RegisterSemanticModelAction(WorkflowRules.OnFile);
         context.RegisterCompilationStartAction(DIKE0078_LazyTransactionCommands.Register);
         context.RegisterCompilationStartAction(DIKE0110_ReplyCommandInvalid.Register);
         context.RegisterCompilationStartAction(start =>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Dike.Analyzers.Rules;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -7,25 +5,12 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
 
-namespace Dike.Analyzers;
+namespace Dike.Analyzers.Rules;
 
-/// <summary>Hosts the rules about how a workflow is declared and what it awaits. It binds only files that name a type of workflows.</summary>
-[DiagnosticAnalyzer(LanguageNames.CSharp)]
-public sealed class WorkflowAnalyzer : DiagnosticAnalyzer
+/// <summary>Runs the rules about how a workflow is declared and what it awaits. It binds only files that name a type of workflows.</summary>
+internal static class WorkflowRules
 {
-    /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor];
-
-    /// <inheritdoc/>
-    public override void Initialize(AnalysisContext context)
-    {
-        context.EnableConcurrentExecution();
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterSemanticModelAction(OnFile);
-    }
-
-    private static void OnFile(SemanticModelAnalysisContext context)
+    public static void OnFile(SemanticModelAnalysisContext context)
     {
         SemanticModel model = context.SemanticModel;
         SyntaxNode root = model.SyntaxTree.GetRoot(context.CancellationToken);

@@ -1,0 +1,92 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+public sealed class WorkflowRuleTests
+{
+    [Fact]
+    public Task FaultyDeclaration_NamesItsFix() => AssertAsync("""
+        record Go; record Opaque(object Value);
+        class A { [Workflow] static async WorkflowTask Run(WorkflowContext<A> flow) { } } // DIKE0100 mark the class
+        [StateMachine] partial class B { [Workflow] async WorkflowTask Run(WorkflowContext<B> flow) { } } // DIKE0100 make it static
+        [StateMachine] partial class C { [Workflow] static async Task Run(WorkflowContext<C> flow) { } } // DIKE0100 async WorkflowTask
+        [StateMachine] partial class D { [Workflow] static async WorkflowTask Run(WorkflowContext<C> flow) { } } // DIKE0100 WorkflowContext<D>
+        [StateMachine] partial class E { [Workflow] static async WorkflowTask Run(Opaque o, WorkflowContext flow) { } } // DIKE0100 'o' cannot
+        [StateMachine(Version = 2)] partial class F { [Workflow] static async WorkflowTask Run(WorkflowContext flow) { } } // DIKE0100 Version
+        [StateMachine] partial class G { [Workflow(KeepFor = "30")] static async WorkflowTask Run(WorkflowContext flow) { } } // DIKE0100 30d
+        [StateMachine] partial class H { [Workflow(Continues = "v1")] static async WorkflowTask Run(WorkflowContext flow) { } } // DIKE0100 hashes
+        [StateMachine] partial class J
+        {
+            [Workflow] static async WorkflowTask One(int n, WorkflowContext flow) { } // DIKE0100 Retired = true
+            [Workflow] static async WorkflowTask Two(WorkflowContext flow) { }
+            [Workflow(Retired = true)] static async WorkflowTask Old(long n, WorkflowContext flow) { } // DIKE0100 another type in One
+            [Workflow(Retired = true)] static async WorkflowTask<int> Older(WorkflowContext flow) => 1; // DIKE0100 must return what One does
+            [Effect] static Task<Opaque> Fetch() => null!; // DIKE0100 the value of the effect Fetch
+            [Query] public int Status() => 1; // DIKE0100 needs the name 'Status'
+        }
+
+        [StateMachine] partial class K
+        {
+            [Workflow] static async WorkflowTask Run(WorkflowContext<K> flow) => await flow.Signal<Go>(); // DIKE0100 [Awaits<Go>]
+            [Effect] static Task Mail() => null!;
+        }
+
+        static class Far { static WorkflowTask Help(WorkflowContext<K> flow) => flow.Start().Mail(); } // DIKE0100 move this helper
+        """);
+
+    [Fact]
+    public Task ForeignAwaitsAndNondeterminism_NameTheirReplacements() => AssertAsync("""
+        [StateMachine] partial class M
+        {
+            [Workflow] static async WorkflowTask Run(HashSet<string> all, WorkflowContext<M> flow)
+            {
+                await Task.Delay(1); // DIKE0101 use flow.Delay
+                await Task.Run(() => 1); // DIKE0101 async WorkflowTask helper
+                await Task.WhenAll(); // DIKE0101 WorkflowTask.WhenAll
+                await Task.CompletedTask; // DIKE0101 [Effect]
+                _ = Task.Run(() => 1); // DIKE0034 async WorkflowTask helper
+                _ = Mail("a"); // DIKE0081 await flow.Start().Mail
+                await flow.DelayUntil(DateTimeOffset.UtcNow); // DIKE0001 use flow.Time
+                await flow.Start().Mail(Guid.NewGuid().ToString()); // DIKE0003 use flow.NewGuid()
+                await Helper(flow); // DIKE0002 use flow.Random
+                Console.WriteLine(); // DIKE0004 await flow.Start()
+                foreach (string one in all) await flow.Start().Mail(one); // DIKE0005
+                try { await flow.Start().Mail("a"); } catch (Exception) { } // DIKE0054 swallow a cancel
+                _ = new[] { "a" }.Select(async one => await flow.Start().Mail(one)); // DIKE0101 give the lambda a return type
+            }
+
+            static async WorkflowTask Helper(WorkflowContext flow) => await flow.Delay(TimeSpan.FromDays(new Random().Next(9)));
+            static async Task Plain(WorkflowContext flow) => await flow.Delay(default); // DIKE0101 let Plain return WorkflowTask
+            [Effect] static async Task Mail(string to) => await Task.Delay(1);
+        }
+        """);
+
+    [Fact]
+    public Task OrdinaryWorkflow_IsClean() => AssertAsync("""
+        public sealed record Go(List<string> Items);
+        [StateMachine, Awaits<Go>] public sealed partial class M
+        {
+            private string _note = "";
+
+            [Command] public void Note(string note) => _note = note;
+            [Command] public void Again(CommandContext context) => context.Send<M>("other").StartRun(1);
+
+            [Workflow] static async WorkflowTask Run(int round, WorkflowContext<M> flow)
+            {
+                while (true)
+                {
+                    Go go = await flow.Signal<Go>();
+                    go.Items.Add("more");
+                    try { await WorkflowTask.WhenAll(go.Items.Select(async WorkflowTask<int> (one) => await flow.Start().Cancel(one))); }
+                    catch (WorkflowStepException failure) { await flow.Ask<M>(flow.Key).Note(failure.Error); }
+                    await flow.Ask<M>(flow.NewGuid().ToString()).Run(flow.Random.Next());
+                    await flow.StartOver(round + 1);
+                }
+            }
+
+            [Effect] static ValueTask<int> Cancel(string item) => new(1);
+        }
+        """);
+
+    private static Task AssertAsync(string source) => MarkedLines.AssertAsync(Verify.WithUsings("using Dike.Workflows;\n" + source));
+}
