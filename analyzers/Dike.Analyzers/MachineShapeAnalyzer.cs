@@ -25,7 +25,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
         DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
         DIKE0083_EventInvalid.Descriptor,
-        DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor,
+        DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor, DIKE0102_LifetimeInvalid.Descriptor,
     ];
 
     /// <inheritdoc/>
@@ -139,6 +139,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0026_PackableNotCanonical.Check(parts))
                 .Concat(DIKE0027_PackableNotBounded.Check(machine))
                 .Concat(DIKE0028_PackableLosesContent.Check(parts))
+                .Concat(DIKE0102_LifetimeInvalid.Check(machine))
                 .Concat(DIKE0076_MigrationInvalid.Check(machine))
                 .Concat(DIKE0080_EffectInvalid.Check(machine))
                 .Concat(DIKE0083_EventInvalid.Check(machine));

@@ -102,7 +102,7 @@ internal static class ParsedMachines
         INamedTypeSymbol type = project.Compilation.GetSemanticModel(declaration.SyntaxTree).GetDeclaredSymbol(declaration, cancellationToken)!;
         var shape = MachineShape.Of(type, SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute)!, project.Compilation);
         MachineModel model = MachineParser.Parse(shape, project.Compilation, cancellationToken);
-        return model with { AddedSource = project.SourceOf(type, model.Accessibility) };
+        return model with { AddedSource = project.SourceOf(type, model.Accessibility), Expires = new LifetimeShape(shape).Expires };
     }
 
     private sealed record Parsed(Project Project, MachineModel Model);

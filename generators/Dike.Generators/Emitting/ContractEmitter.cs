@@ -68,6 +68,11 @@ internal static class ContractEmitter
             $"Undo = global::Dike.UndoKind.{machine.Undo}",
             $"HasPackables = {(machine.Codecs.Any(codec => codec.HoldsReferences) ? "true" : "false")}",
         ];
+        if (machine.Creators.Count > 0)
+        {
+            properties.Add($"Creators = [{string.Join(", ", machine.Creators.Select(Number))}]");
+        }
+
         if (machine.NeedsTrialImport)
         {
             properties.Add("NeedsTrialImport = true");

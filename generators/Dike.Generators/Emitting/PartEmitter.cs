@@ -148,6 +148,11 @@ internal static class PartEmitter
         // Through the base class, because the machine may hide the method behind another one of its name.
         string receiver = handler.BaseClass.Length == 0 ? "machine" : $"(({handler.BaseClass})machine)";
         string invocation = $"{receiver}.{handler.Name}({string.Join(", ", arguments)})";
+        if (machine.Expires && !handler.IsQuery && handler.WireName != LifetimeShape.Timer)
+        {
+            invocation = EmitUse(writer, handler, invocation);
+        }
+
         writer.Line(handler.Form switch
         {
             ResultForm.Void => $"{invocation};\ncall.Complete();",
@@ -155,6 +160,21 @@ internal static class PartEmitter
             _ => $"call.Complete({invocation}, {machine.CodecClass}.Encode{CodecEmitter.ResultNameOf(codecs[handler.ResultCodec!], codecs)});",
         });
         writer.Line(!handler.IsQuery && HasChecks(machine) ? "break;" : "return;");
+    }
+
+    /// <summary>Notes the use before the call completes, so that a failure still rolls back. A rejection may have no rollback.</summary>
+    /// <returns>What stands for the handler's call from here on.</returns>
+    private static string EmitUse(CodeWriter writer, HandlerModel handler, string invocation)
+    {
+        const string Use = $"machine.{LifetimeShape.NoteUse}(call.Context)";
+        if (handler.Form == ResultForm.Void)
+        {
+            writer.Line(invocation + ";");
+            return Use;
+        }
+
+        writer.Line($"var __reply = {invocation};").Line(handler.Form == ResultForm.Value ? $"{Use};" : $"if (!__reply.IsRejected) {Use};");
+        return "__reply";
     }
 
     /// <summary>A local may not be called like a parameter of the method it stands in.</summary>

@@ -17,12 +17,16 @@ internal sealed class ExpandedProject
     private static readonly ConditionalWeakTable<SyntaxTree, TypeDeclarationSyntax[]> Candidates = new();
 
     private readonly Dictionary<string, (WorkflowShape Workflow, StepShape[] Steps)> _workflows = [];
+    private readonly Dictionary<string, LifetimeShape> _expiring;
 
     private ExpandedProject(Compilation source)
     {
+        MachineShape[] machines = [.. CandidatesIn(source)];
+        _expiring = machines.Select(machine => new LifetimeShape(machine)).Where(lifetime => lifetime.Expires)
+            .ToDictionary(lifetime => SymbolNames.MetadataNameOf(lifetime.Machine));
         WorkflowShape[] workflows =
         [
-            .. from type in CandidatesIn(source)
+            .. from type in machines.Select(machine => machine.Type)
                where WorkflowShape.MethodsOf(type).Any()
                let workflow = new WorkflowShape(type, source)
                where !workflow.FindProblems().Any()
@@ -37,7 +41,8 @@ internal sealed class ExpandedProject
             _workflows[name] = (workflow, WorkflowSteps.Of(workflow, outlined));
         }
 
-        Compilation = With(source, _workflows.Values.Select(one => Write(one.Workflow, one.Steps, access: null)));
+        Compilation = With(source, _workflows.Values.Select(one => Write(one.Workflow, one.Steps, access: null))
+            .Concat(_expiring.Values.Select(lifetime => ExpiryMembers.Write(lifetime, hasBodies: false))));
     }
 
     public Compilation Compilation { get; }
@@ -53,21 +58,33 @@ internal sealed class ExpandedProject
         _workflows.TryGetValue(SymbolNames.MetadataNameOf(machine), out var found) ? found.Steps.Where(step => step.IsUsed) : null;
 
     /// <summary>The file with a machine's added members; empty if it gets none.</summary>
-    public string SourceOf(INamedTypeSymbol machine, string accessOfClient) =>
-        _workflows.TryGetValue(SymbolNames.MetadataNameOf(machine), out var found) ? Write(found.Workflow, found.Steps, accessOfClient) : "";
+    public string SourceOf(INamedTypeSymbol machine, string accessOfClient)
+    {
+        string name = SymbolNames.MetadataNameOf(machine);
+        if (_expiring.TryGetValue(name, out LifetimeShape? lifetime))
+        {
+            return ExpiryMembers.Write(lifetime, hasBodies: true);
+        }
 
-    private static IEnumerable<INamedTypeSymbol> CandidatesIn(Compilation source) => source.SyntaxTrees
-        .SelectMany(tree => Candidates.GetValue(tree, Find).Select(type => source.GetSemanticModel(tree).GetDeclaredSymbol(type)))
-        .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>()
-        .Where(type => SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute) is { } mark
-            && MachineShape.Of(type, mark, source) is { CanBeExtended: true, TakenName: null });
+        return _workflows.TryGetValue(name, out var found) ? Write(found.Workflow, found.Steps, accessOfClient) : "";
+    }
+
+    private static IEnumerable<MachineShape> CandidatesIn(Compilation source) =>
+        from type in source.SyntaxTrees
+            .SelectMany(tree => Candidates.GetValue(tree, Find).Select(type => source.GetSemanticModel(tree).GetDeclaredSymbol(type)))
+            .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>()
+        let mark = SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute)
+        where mark is not null
+        let machine = MachineShape.Of(type, mark, source)
+        where machine is { CanBeExtended: true, TakenName: null }
+        select machine;
 
     private static TypeDeclarationSyntax[] Find(SyntaxTree file) =>
     [
         .. file.GetRoot().DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
             .OfType<TypeDeclarationSyntax>()
-            .Where(type => type.Members.OfType<MethodDeclarationSyntax>().SelectMany(method => method.AttributeLists)
-                .Any(list => list.Attributes.Any(mark => mark.Name.GetLastToken().ValueText.Contains(WorkflowShape.Prefix)))),
+            .Where(type => type.AttributeLists.ToString().Contains("ExpireAfter")
+                || type.Members.Any(member => member is MethodDeclarationSyntax && member.AttributeLists.ToString().Contains(WorkflowShape.Prefix))),
     ];
 
     private static Compilation With(Compilation source, IEnumerable<string> files) => files.Aggregate(

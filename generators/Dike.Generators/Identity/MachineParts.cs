@@ -40,6 +40,12 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
         reach.AddFact(machine.Types.Compilation.Options.CheckOverflow ? "checked" : "unchecked");
         reach.AddData(machine.Snapshots.Select(snapshot => snapshot.Type));
 
+        // The first command that creates keys changes what all others do.
+        if (new LifetimeShape(machine).Creators.Any())
+        {
+            reach.AddFact("creates");
+        }
+
         // Any command may publish, even through a library. The header has the names of the events.
         reach.AddData(machine.ValidEvents.Select(declared => declared.Type));
         foreach (INamedTypeSymbol level in MachineLevels.Of(machine.Type))

@@ -137,6 +137,12 @@ internal sealed record MachineModel(
 
     public bool HasStateCollections { get; init; }
 
+    /// <summary>The numbers of the commands that may create a key. Empty if all may.</summary>
+    public EquatableArray<uint> Creators { get; init; }
+
+    /// <summary>Whether its keys expire, so that each command notes the time.</summary>
+    public bool Expires { get; init; }
+
     /// <summary>The file with the members that Dike adds to it. Empty if a fault prevents that, and null if it asks for none.</summary>
     public string? AddedSource { get; init; }
 

@@ -61,6 +61,7 @@ internal static class MachineParser
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,
             HasStateCollections = machine.HasStateCollections,
+            Creators = new(new LifetimeShape(machine).Creators.Select(command => command.Tag)),
             HasFeed = !machine.Events.IsEmpty,
             Migration = migrations?.ToModel(book) ?? MigrationModel.None,
             NeedsTrialImport = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine),

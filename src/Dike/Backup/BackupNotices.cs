@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Client;
+using Dike.Compatibility;
 
 namespace Dike.Backup;
 
@@ -27,6 +28,12 @@ internal static class BackupNotices
 
         return info with { Notices = [.. notices] };
     }
+
+    public static IEnumerable<string> OfExpiry(BackupManifest manifest, NodeBuild target) =>
+        from ring in manifest.Rings
+        where new ContractSet(target.Contracts).Find(ring.Machine)?.Find(LineKind.Command, "DikeExpire") is not null
+        select $"The keys of ring '{ring.Name}' expire, and the time since the backup counts as idle, so some may go at once. "
+            + "To keep them, restore into a build with a longer ExpireAfter.";
 
     public static BackupInfo OfRestore(BackupInfo info, BackupManifest manifest, RoutingTable before, ImmutableArray<string> paused)
     {

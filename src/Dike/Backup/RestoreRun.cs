@@ -46,7 +46,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
         IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
         BackupInfo info = BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused, .. others]);
-        return info with { Notices = info.Notices.AddRange(RestoreCheck.Guesses(reader.Manifest, run._builds[0])) };
+        IEnumerable<string> expiring = BackupNotices.OfExpiry(reader.Manifest, run._builds[0]);
+        return info with { Notices = [.. info.Notices, .. RestoreCheck.Guesses(reader.Manifest, run._builds[0]), .. expiring] };
     }
 
     private async Task<RoutingTable> CheckAsync(int level)

@@ -28,4 +28,10 @@ public sealed class CommandAttribute : Attribute
 
     /// <summary>Keeps the command for timers, messages and the results of effects. The client lacks it, and nodes refuse calls of it.</summary>
     public bool Internal { get; init; }
+
+    /// <summary>
+    /// Lets the command create its key. Once any command of a machine says so, its other commands and its queries reject a key that has no state,
+    /// with the code <c>not-found</c>. The command also runs on a key that exists.
+    /// </summary>
+    public bool Creates { get; init; }
 }

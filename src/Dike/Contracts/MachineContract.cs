@@ -156,6 +156,13 @@ public sealed class MachineContract
     /// <returns>The method, or null if this contract has none with that number.</returns>
     public MethodContract? Find(uint tag) => _byTag.TryGetValue(tag, out MethodContract? method) ? method : null;
 
+    /// <summary>The numbers of the commands that are marked with <see cref="CommandAttribute.Creates"/>.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public ImmutableArray<uint> Creators { get; init; } = [];
+
+    /// <summary>Whether a method rejects a key that has no state.</summary>
+    internal bool NeedsKey(uint tag) => !Creators.IsEmpty && !Creators.Contains(tag);
+
     internal EventContract? FindEvent(uint tag) => (_events ??= Events.ToFrozenDictionary(known => known.Method.Tag)).GetValueOrDefault(tag);
 
     /// <summary>The schema, with what only a node has: the steps in the machine's class, settings, and the export of a new machine.</summary>

@@ -37,4 +37,10 @@ public sealed class StateMachineAttribute : Attribute
     /// <c>"event:Name"</c>, or <c>"method:Name"</c> for the timers and other pending calls of a command or effect.
     /// </summary>
     public string[] Removed { get; set; } = [];
+
+    /// <summary>Forgets a key after this much log time without a successful command, such as <c>30m</c> or <c>7d</c>. Default: never.</summary>
+    public string? ExpireAfter { get; set; }
+
+    /// <summary>A command without arguments that runs as the key expires. If it rejects or throws, the key stays for another period.</summary>
+    public string? OnExpiry { get; set; }
 }

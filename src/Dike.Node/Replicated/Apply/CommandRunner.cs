@@ -146,6 +146,11 @@ internal sealed class CommandRunner
         try
         {
             object? machine = _states.Find(call.Key, caches: call.Scan is null);
+            if (machine is null && _type.Contract.NeedsKey(call.Method))
+            {
+                return StoredResult.NotFound(applied);
+            }
+
             return machine is null && !_states.TryCreate(out machine, out Exception? failure)
                 ? StoredResult.Failed(applied, failure)
                 : AnswerOfQuery(Invoke(machine, call.Method, call.Arguments.Span, applied, default), applied);
@@ -245,6 +250,11 @@ internal sealed class CommandRunner
 
     private CommandOutcome RunOnNew(in LogEntry entry)
     {
+        if (_type.Contract.NeedsKey(entry.Method))
+        {
+            return new CommandOutcome(StoredResult.NotFound(_at.Slot), null, null);
+        }
+
         if (!_states.TryCreate(out object? machine, out Exception? failure))
         {
             return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);

@@ -92,6 +92,11 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         string place = applier.Transactions.PlaceOf(step.Key);
         KeyChange? before = _changes.GetValueOrDefault(place);
         object? machine = before?.Machine;
+        if (machine is null && applier.Contract.NeedsKey(step.Method) && (before is not null || !applier.States.Contains(place)))
+        {
+            return StoredResult.NotFound(_at.Slot);
+        }
+
         if (machine is null && !runner.TryCopy(before is null ? applier.States.Find(place) : null, out machine, out Exception? failure))
         {
             return StoredResult.Failed(_at.Slot, failure);
