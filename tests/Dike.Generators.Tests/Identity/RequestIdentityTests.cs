@@ -37,6 +37,12 @@ public sealed class RequestIdentityTests
             [Command] public int Start(CommandContext c) { var id = c.Start(this).Mail(n: 1); return id.ToString().Length; }
             [Command] public void SendNear(CommandContext c) { Schedule<Near> to = c.Send<global::Near>("k"); to.Put(1); }
             [Command] public void SendFar(CommandContext c) => c.Send<Far>("k").Put(1);
+            [Command(Internal = true)] void Got(AskResult<int> r) { }
+            [Command] public string AskNear(CommandContext c) => c.Ask<Near>("k", nameof(Got)).Put(1).ToString();
+            [Command] public string AskFar(CommandContext c) => c.Ask<Far>("k", nameof(Got)).Put(1).ToString();
+            [Command] public void ChangedAskedType(CommandContext c) => c.Ask<Near>("k", "Got").Keep(new(1));
+            [Command] public void ChangedAskedDefault(CommandContext c) => c.Ask<Far>("k", "Got").Fill();
+            [Command] public void ChangedAskedRing(CommandContext c) => c.Ask<Moved>("k", "Got").Put();
             [Command] public int Help() => Helper.Fee();
             [Command] public void ChangedCall() => Mail(1);
             [Command] public void ChangedOtherCall() => Helper.Mail();

@@ -70,6 +70,17 @@ public sealed class AskTests
     });
 
     [Fact]
+    public Task Timeout_WakesAGroupThatHasNothingElseToDo() => RunAsync(3, async run =>
+    {
+        await HoldRepliesAsync(run);
+        await run.Client.Buyer("key").BuyAsync(1, timeout: TimeSpan.FromSeconds(5));
+        await run.WaitAsync(5.2);
+
+        Assert.All(run.Cluster.Replicas, replica => Assert.Equal(0, replica.Applier.Outbox.Waits.Count + replica.Applier.Outbox.Inbox.Count));
+        Assert.Matches("^TimedOut[^;]*$", await RepliesAsync(run));
+    });
+
+    [Fact]
     public Task Forget_EndsEarlierWaits() => RunAsync(1, async run =>
     {
         await run.Client.Buyer("key").BuyAsync(1, "later");
@@ -215,14 +226,19 @@ public sealed class AskTests
     /// <summary>A fence holds back the reply of 2 until a restart, and the request of 3 lacks its ring.</summary>
     private static Task WithPendingAsync(Func<DeployScript, Task> script) => RunAsync(1, async run =>
     {
-        var backup = new BackupCalls(ToolChannel.Of(run.Client.Admin), "The backup", 7, CancellationToken.None);
-        await backup.ToLeaderAsync(new RingPartition(nameof(Buyer), 0), BackupAction.Fence, 10_000);
+        await HoldRepliesAsync(run);
         await run.Client.Buyer("key").BuyAsync(2);
         await run.Client.Buyer("key").BuyAsync(3, "later");
         await run.WaitAsync(0.3);
         Assert.Contains((await run.Client.Admin.GetOutboxAsync()).Entries, entry => entry.Method == "reply to Take");
         await script(run);
     });
+
+    private static async Task HoldRepliesAsync(DeployScript run)
+    {
+        var backup = new BackupCalls(ToolChannel.Of(run.Client.Admin), "The backup", 7, CancellationToken.None);
+        await backup.ToLeaderAsync(new RingPartition(nameof(Buyer), 0), BackupAction.Fence, 10_000);
+    }
 
     private static async Task DeployAsync<TBuyer, TShelf>(DeployScript run)
         where TBuyer : class, IStateMachine<TBuyer>

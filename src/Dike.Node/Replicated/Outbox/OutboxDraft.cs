@@ -44,5 +44,6 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
     public bool Cancels(PendingTimer timer) => Item.Kind == WorkKind.Cancellation && timer.IsSameCallAs(Item);
 
     /// <summary>The draft after a later command of its transaction has forgotten its key.</summary>
-    public OutboxDraft Forgotten() => Item.Kind == WorkKind.Effect || Item.Ask is not null ? this with { Item = Item with { IsOrphan = true } } : this;
+    public OutboxDraft Forgotten() =>
+        Item.Kind == WorkKind.Effect || Item.Ask is not null ? this with { Item = Item with { IsOrphan = true } } : this;
 }

@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Dike;
 
-/// <summary>Made by <see cref="CommandContext.Ask{T}"/>. The generator gives it every command of the machine as a method that returns an id.</summary>
+/// <summary>Made by <see cref="CommandContext.Ask{T}"/>. The generator gives it the commands of the machine, which return an id.</summary>
 /// <typeparam name="T">The state machine that is asked.</typeparam>
 public readonly struct AskTarget<T>
     where T : class
