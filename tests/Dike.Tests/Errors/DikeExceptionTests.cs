@@ -63,6 +63,7 @@ public sealed class DikeExceptionTests
         All.Select(item => item.Error.GetType().Name)
             .Append(nameof(PermanentEffectException)) // An effect throws it to Dike, so it has no outcome or command id.
             .Append(nameof(RetryEffectException))
+            .Concat(["WorkflowCancelledException", "WorkflowFailedException", "WorkflowStepException"]) // These tell of a workflow, not of a call.
             .Order(StringComparer.Ordinal));
 
     [Fact]

@@ -103,7 +103,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         new(CallStatus.Rejected, slot.Value, code, message ?? "", default, false);
 
     /// <summary>For a key that has no state, and a method that cannot create it.</summary>
-    public static StoredResult NotFound(Slot slot) => Rejected(slot, "not-found", "This key does not exist.");
+    public static StoredResult NotFound(Paxos.Slot slot) => Rejected(slot, "not-found", "This key does not exist.");
 
     /// <summary>A handler that threw. The type is named without assemblies, whose versions differ between runtimes.</summary>
     public static StoredResult Failed(Dike.Paxos.Slot slot, Exception exception) =>
