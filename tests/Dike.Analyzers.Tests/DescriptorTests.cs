@@ -53,6 +53,12 @@ public sealed class DescriptorTests
             return;
         }
 
+        if (id is DIKE0100_WorkflowInvalid.Id or DIKE0101_ForeignAwait.Id)
+        {
+            await Task.WhenAll(page.Split("```csharp").Skip(1).Select(block => MarkedLines.AssertAsync(Verify.WithUsings(block.Split("```")[0]))));
+            return;
+        }
+
         const string Generated = "partial void OnRestored();";
         foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => block.Split("```")[0])
             .Select(code => id == DIKE0083_EventInvalid.Id ? Verify.WithUsings(code)

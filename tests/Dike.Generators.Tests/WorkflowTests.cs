@@ -49,7 +49,7 @@ public sealed class WorkflowTests
 
     /// <summary>Instances store it, so another hash here would strand them at an upgrade of Dike.</summary>
     [Fact]
-    public void Pin_IsTheReleasedOne() => Assert.Equal("PIN", PinOf(Original));
+    public void Pin_IsTheReleasedOne() => Assert.Equal("2c9edaa0f3bedfe2", PinOf(Original));
 
     [Theory]
     [InlineData("100", "101", true, false)]

@@ -2,10 +2,11 @@ using Dike.Analyzers.Tests.Verification;
 
 namespace Dike.Analyzers.Tests.Rules;
 
-public sealed class WorkflowRuleTests
+public sealed class DIKE0100Tests
 {
     [Fact]
-    public Task FaultyDeclaration_NamesItsFix() => AssertAsync("""
+    public Task FaultyDeclaration_NamesItsFix() => MarkedLines.AssertAsync(Verify.WithUsings("""
+        using Dike.Workflows;
         record Go; record Opaque(object Value);
         class A { [Workflow] static async WorkflowTask Run(WorkflowContext<A> flow) { } } // DIKE0100 mark the class
         [StateMachine] partial class B { [Workflow] async WorkflowTask Run(WorkflowContext<B> flow) { } } // DIKE0100 make it static
@@ -32,37 +33,11 @@ public sealed class WorkflowRuleTests
         }
 
         static class Far { static WorkflowTask Help(WorkflowContext<K> flow) => flow.Start().Mail(); } // DIKE0100 move this helper
-        """);
+        """));
 
     [Fact]
-    public Task ForeignAwaitsAndNondeterminism_NameTheirReplacements() => AssertAsync("""
-        [StateMachine] partial class M
-        {
-            [Workflow] static async WorkflowTask Run(HashSet<string> all, WorkflowContext<M> flow)
-            {
-                await Task.Delay(1); // DIKE0101 use flow.Delay
-                await Task.Run(() => 1); // DIKE0101 async WorkflowTask helper
-                await Task.WhenAll(); // DIKE0101 WorkflowTask.WhenAll
-                await Task.CompletedTask; // DIKE0101 [Effect]
-                _ = Task.Run(() => 1); // DIKE0034 async WorkflowTask helper
-                _ = Mail("a"); // DIKE0081 await flow.Start().Mail
-                await flow.DelayUntil(DateTimeOffset.UtcNow); // DIKE0001 use flow.Time
-                await flow.Start().Mail(Guid.NewGuid().ToString()); // DIKE0003 use flow.NewGuid()
-                await Helper(flow); // DIKE0002 use flow.Random
-                Console.WriteLine(); // DIKE0004 await flow.Start()
-                foreach (string one in all) await flow.Start().Mail(one); // DIKE0005
-                try { await flow.Start().Mail("a"); } catch (Exception) { } // DIKE0054 swallow a cancel
-                _ = new[] { "a" }.Select(async one => await flow.Start().Mail(one)); // DIKE0101 give the lambda a return type
-            }
-
-            static async WorkflowTask Helper(WorkflowContext flow) => await flow.Delay(TimeSpan.FromDays(new Random().Next(9)));
-            static async Task Plain(WorkflowContext flow) => await flow.Delay(default); // DIKE0101 let Plain return WorkflowTask
-            [Effect] static async Task Mail(string to) => await Task.Delay(1);
-        }
-        """);
-
-    [Fact]
-    public Task OrdinaryWorkflow_IsClean() => AssertAsync("""
+    public Task OrdinaryWorkflow_IsClean() => MarkedLines.AssertAsync(Verify.WithUsings("""
+        using Dike.Workflows;
         public sealed record Go(List<string> Items);
         [StateMachine, Awaits<Go>] public sealed partial class M
         {
@@ -86,7 +61,5 @@ public sealed class WorkflowRuleTests
 
             [Effect] static ValueTask<int> Cancel(string item) => new(1);
         }
-        """);
-
-    private static Task AssertAsync(string source) => MarkedLines.AssertAsync(Verify.WithUsings("using Dike.Workflows;\n" + source));
+        """));
 }
