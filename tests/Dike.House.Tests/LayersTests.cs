@@ -10,7 +10,7 @@ public sealed class LayersTests
     [Theory]
     [InlineData(
         "src/Dike",
-        "Model Errors Compatibility Migration Contracts Wire Security Transport Settings Json Divergence Client Inspection "
+        "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Inspection "
         + "Outboxes Backup Locks Hosting")]
     [InlineData(
         "src/Dike.Node",
