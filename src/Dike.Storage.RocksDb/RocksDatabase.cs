@@ -69,19 +69,26 @@ internal sealed unsafe class RocksDatabase : IDisposable
         }
     }
 
-    public List<PackedRecord> Scan(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes)
+    public List<PackedRecord> Scan(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes, bool isBackward = false)
     {
-        // RocksDB keeps the address of the bound.
-        fixed (byte* bound = end)
+        // RocksDB keeps the addresses of the bounds.
+        fixed (byte* lower = first, bound = end)
         {
             nint options = rocksdb_readoptions_create();
             rocksdb_readoptions_set_fill_cache(options, 0);
             rocksdb_readoptions_set_iterate_upper_bound(options, bound, end.Length);
+            rocksdb_readoptions_set_iterate_lower_bound(options, isBackward ? lower : null, first.Length);
             nint iterator = rocksdb_create_iterator(_db, options);
             try
             {
+                if (isBackward)
+                {
+                    rocksdb_iter_seek_to_last(iterator);
+                    return ReadPage(iterator, bytes, &rocksdb_iter_prev);
+                }
+
                 rocksdb_iter_seek(iterator, first, first.Length);
-                return ReadPage(iterator, bytes);
+                return ReadPage(iterator, bytes, &rocksdb_iter_next);
             }
             finally
             {
@@ -199,10 +206,10 @@ internal sealed unsafe class RocksDatabase : IDisposable
         rocksdb_flushoptions_destroy(_flushing);
     }
 
-    private List<PackedRecord> ReadPage(nint iterator, int bytes)
+    private List<PackedRecord> ReadPage(nint iterator, int bytes, delegate*<nint, void> step)
     {
         List<PackedRecord> page = [];
-        for (long left = bytes; rocksdb_iter_valid(iterator) != 0; rocksdb_iter_next(iterator))
+        for (long left = bytes; rocksdb_iter_valid(iterator) != 0; step(iterator))
         {
             var key = new ReadOnlySpan<byte>(rocksdb_iter_key(iterator, out nint length), (int)length);
             var value = new ReadOnlySpan<byte>(rocksdb_iter_value(iterator, out length), (int)length);

@@ -51,6 +51,9 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_readoptions_set_iterate_upper_bound(nint options, byte* key, nint length);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_readoptions_set_iterate_lower_bound(nint options, byte* key, nint length);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_readoptions_destroy(nint options);
 
     [LibraryImport(Library)]
@@ -73,6 +76,12 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     public static partial void rocksdb_iter_next(nint iterator);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_iter_seek_to_last(nint iterator);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_iter_prev(nint iterator);
 
     [LibraryImport(Library)]
     public static partial byte* rocksdb_iter_key(nint iterator, out nint length);

@@ -92,6 +92,12 @@ internal sealed class RocksRecordStore : IRecordStore
         return first.SequenceCompareTo(end) < 0 ? Database.Scan(first, end, bytes) : [];
     }
 
+    public List<PackedRecord> ScanBack(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes)
+    {
+        using Call call = Enter();
+        return first.SequenceCompareTo(end) < 0 ? Database.Scan(first, end, bytes, isBackward: true) : [];
+    }
+
     public void Write(ReadOnlySpan<byte> prefix, IEnumerable<PackedRecord> records, bool deletesEmpty)
     {
         using Call call = Enter();

@@ -25,16 +25,25 @@ internal static class ClientEmitter
                 ContractEmitter.EmitConstants(writer, machine);
             }
 
-            foreach ((ClientKind form, HandlerModel handler) in machine.Handlers.SelectMany(handler => kind.MethodsOf(machine, handler)))
+            EmitDeclarations(writer, machine, kind);
+            if (kind.ListsKeys && machine.Indexes.Count > 0)
             {
-                EmitDeclaration(writer, form, handler);
-                if (kind.Returns is not null && (handler.HasLongerOverload || handler.Parameters.Any(parameter => parameter.IsParams)))
-                {
-                    EmitWithoutToken(writer, form, handler);
-                }
+                new IndexEmitter(writer, machine).EmitDeclarations();
             }
 
             writer.Close().Line();
+        }
+    }
+
+    public static void EmitDeclarations(CodeWriter writer, MachineModel machine, ClientKind kind)
+    {
+        foreach ((ClientKind form, HandlerModel handler) in machine.Handlers.SelectMany(handler => kind.MethodsOf(machine, handler)))
+        {
+            EmitDeclaration(writer, form, handler);
+            if (kind.Returns is not null && (handler.HasLongerOverload || handler.Parameters.Any(parameter => parameter.IsParams)))
+            {
+                EmitWithoutToken(writer, form, handler);
+            }
         }
     }
 
@@ -107,6 +116,11 @@ internal static class ClientEmitter
             writer.Line($"global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, {TokenType} cancellationToken) =>");
             writer.Line("    this._channel.Ring.KeysAsync(prefix, cancellationToken);").Line();
             writer.Line($"{TaskType}<long> global::Dike.IKeyListing.CountAsync({TokenType} cancellationToken) =>").Line("    this._channel.Ring.CountAsync(cancellationToken);");
+        }
+
+        if (machine.Indexes.Count > 0)
+        {
+            new IndexEmitter(writer, machine).EmitProxy(codecs);
         }
 
         writer.Close().Line();
@@ -222,7 +236,8 @@ internal static class ClientEmitter
         return kind.Returns is null ? writer.Line($"){end}") : writer.Line($"{separator}{TokenType} {TokenOf(handler)}{(owner.Length == 0 ? " = default" : "")}){end}");
     }
 
-    private static void EmitCall(CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, WireArguments arguments, CodecModel? result)
+    public static void EmitCall(
+        CodeWriter writer, MachineModel machine, ClientKind kind, HandlerModel handler, WireArguments arguments, CodecModel? result)
     {
         EmitSignature(writer, kind, handler, $"{machine.Interface}{kind.Suffix}.", " =>");
         writer.Line($"    this._channel.{kind.Member}<{arguments.Type}{(result is null ? "" : ", ")}{result?.Type}>(");

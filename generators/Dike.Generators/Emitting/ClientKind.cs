@@ -29,6 +29,9 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
     private static readonly ClientKind Keys = new(
         "Partitions", "The queries, on every key that has a state,", IsQuery, "Ring.ReadKeysAsync", value => $"{Collections}.IAsyncEnumerable<(string Key, {value} Result)>");
 
+    /// <summary>The queries of a look-up. It has no accessor.</summary>
+    public static ClientKind Matches { get; } = Keys with { Suffix = $"{Keys.Suffix}.{Shapes.IndexShape.Matches}", Member = "ReadKeysAsync" };
+
     public bool HasKey => Suffix != Partitions.Suffix;
 
     public bool ListsKeys => ReferenceEquals(this, Keys);

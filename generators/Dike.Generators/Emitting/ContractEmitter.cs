@@ -118,6 +118,7 @@ internal static class ContractEmitter
            let names = string.Join(",", codec.Parts.Where(part => part.IsOptional).Select(part => part.Member.TrimStart('@')))
            where names.Length > 0 && !codec.IsPrivate
            select new SchemaNote(SchemaNote.Optional, ContractLines.NameOf(codec), names),
+        .. machine.Indexes.Select(index => new SchemaNote(SchemaNote.Index, index.Name, index.Definition)),
     ];
 
     private static string EventOf(MachineModel machine, HandlerModel declared) =>

@@ -151,6 +151,8 @@ internal sealed record MachineModel(
 
     public EquatableArray<ArgumentCheckModel> ArgumentChecks { get; init; }
 
+    public EquatableArray<IndexModel> Indexes { get; init; }
+
     public MigrationModel Migration { get; init; } = MigrationModel.None;
 
     /// <inheritdoc cref="ClientModel.Name"/>

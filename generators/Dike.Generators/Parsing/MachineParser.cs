@@ -57,6 +57,7 @@ internal static class MachineParser
             valid)
         {
             ArgumentChecks = handlerParser.Checks,
+            Indexes = IndexParser.Parse(machine),
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,

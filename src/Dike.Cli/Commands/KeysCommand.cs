@@ -18,16 +18,27 @@ internal sealed class KeysCommand : ICliVerb
         var json = new Option<bool>("--json") { Description = "Writes JSON." };
         OptionNumbers.Require(limit, 1, 1_000_000);
         Command = new Command("keys", "Lists the keys that have a state, in order.") { ring, prefix, after, limit, json };
+        var lookup = new LookupOptions();
+        Array.ForEach(lookup.All, Command.Add);
         Command.Connected(terminal, CallCommand.TimeoutSeconds, RunAsync, CallCommand.DevNodes);
 
         async Task<int> RunAsync(ParseResult parsed, IDikeClient client, CancellationToken token)
         {
             UnknownOptions.Refuse(parsed);
             var range = new KeyRange(parsed.GetValue(prefix) ?? "", parsed.GetValue(after) ?? "", parsed.GetValue(limit));
-            (List<string> keys, bool hasMore) = await new Inspector(client.Admin, token).ListKeysAsync(parsed.GetRequiredValue(ring), range);
+            var inspector = new Inspector(client.Admin, token);
+            DikeKeyPage<string>? found = await lookup.ReadAsync(parsed, inspector, parsed.GetRequiredValue(ring), range);
+            (List<string> keys, bool hasMore) = found is null
+                ? await inspector.ListKeysAsync(parsed.GetRequiredValue(ring), range)
+                : (found.Items.ToList(), found.NextCursor is not null);
             if (parsed.GetValue(json))
             {
                 var page = new JsonObject { ["keys"] = new JsonArray([.. keys.Select(key => JsonValue.Create(key))]), ["hasMore"] = hasMore };
+                if (found is not null)
+                {
+                    page["nextCursor"] = found.NextCursor;
+                }
+
                 await terminal.Output.WriteLineAsync(page.ToJsonString(ReportJson.Readable.Options));
                 return ExitCode.Done;
             }
@@ -35,7 +46,8 @@ internal sealed class KeysCommand : ICliVerb
             keys.ForEach(key => terminal.Output.WriteLine(PlainText.Escape(key)));
             if (hasMore || keys.Count == 0)
             {
-                await terminal.Error.WriteLineAsync(hasMore ? "More keys follow. Raise --limit, or pass the last one to --after." : "No keys.");
+                string next = found is null ? "pass the last one to --after." : $"add --cursor {found.NextCursor}";
+                await terminal.Error.WriteLineAsync(hasMore ? $"More keys follow. Raise --limit, or {next}" : "No keys.");
             }
 
             return ExitCode.Done;

@@ -158,6 +158,11 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
                 {
                     terminal.Output.WriteLine($"  {difference.Description}");
                 }
+
+                foreach (string problem in check.IndexProblems)
+                {
+                    terminal.Output.WriteLine($"  {problem}");
+                }
             }
 
             terminal.Output.WriteLine($"All replicas agree in {checks.Count(check => check.Agrees)} of {checks.Length} partitions.");

@@ -30,6 +30,9 @@ public readonly record struct AccessRequest
     /// <summary>What all keys of a read across keys begin with; empty if it covers every key. Null when <see cref="Key"/> is set.</summary>
     public string? Prefix { get; init; }
 
+    /// <summary>The index of a look-up; null for other calls. A look-up covers every key, and shows the indexed values.</summary>
+    public string? Index { get; init; }
+
     /// <summary>Whether the call only reads.</summary>
     public bool IsQuery { get; init; }
 }

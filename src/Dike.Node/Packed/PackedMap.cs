@@ -52,6 +52,20 @@ internal sealed class PackedMap : IOrderedMap
         return Walk(_pages, _page, _index);
     }
 
+    /// <summary>The records before a key, from the last to the first. Valid until the map changes.</summary>
+    public IEnumerable<PackedRecord> Before(byte[] end)
+    {
+        Seek(end);
+        int? count = _index;
+        for (int page = Math.Min(_page, _pages.Count - 1); page >= 0; page--, count = null)
+        {
+            for (int index = count ?? _pages[page].Count; index > 0; index--)
+            {
+                yield return _pages[page].RecordAt(index - 1);
+            }
+        }
+    }
+
     public IEnumerable<PackedRecord> Scan(byte[] first)
     {
         List<byte> last = [];

@@ -40,7 +40,7 @@ internal static class AccessRules
         or ListTransactions
         or ListOutbox
         or GetActivity
-        or Call { Scan.Kind: ScanKind.InspectKeys }
+        or Call { Scan.Kind: ScanKind.InspectKeys or ScanKind.InspectIndex }
         or ReadEvidence { Offset: not 0 }
         or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect }
         or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };

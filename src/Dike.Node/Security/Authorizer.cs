@@ -46,6 +46,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
             null => $"{kind} needs the role {needed}",
             Call { Scan.Inspects: true } when caller.Role < DikeRole.Admin => "inspecting keys and state needs the role Admin",
             Call { Scan.Inspects: true } when !_showsData => DataIsHidden,
+            Call { Scan.Kind: ScanKind.CheckIndexes } => caller.Role < DikeRole.Admin ? "checking indexes needs the role Admin" : null,
             Call call when caller.Role != DikeRole.Node => Refuse(caller, call, ring),
             _ => null,
         };
@@ -120,6 +121,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
             { Kind: ScanKind.InspectState } => AskRule(caller, ring, call.Machine, StateRead, call.Key, null),
             { Kind: ScanKind.KeyEvents } => AskRule(caller, ring, call.Machine, EventRead, call.Key, null),
             { Kind: ScanKind.PartitionEvents } => AskRule(caller, ring, call.Machine, EventRead, null, ""),
+            { Index.Name: { } index } => AskHost(caller, ring, call.Machine, method, null, "", index),
             { IsForKey: false } scan => Ask(null, scan.Prefix),
             _ => Ask(call.Key, null),
         };
@@ -153,7 +155,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         return null;
     }
 
-    private string? AskHost(Principal caller, string? ring, string machine, uint? tag, string? key, string? prefix = null)
+    private string? AskHost(Principal caller, string? ring, string machine, uint? tag, string? key, string? prefix = null, string? index = null)
     {
         if (_rule is null)
         {
@@ -163,10 +165,10 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         MethodContract? method = tag is null ? null : _machines.Find(machine)?.Contract.Find(tag.Value);
         return tag is not null && method is null
             ? $"the host's rule cannot judge a method of '{machine}' that this node does not know"
-            : AskRule(caller, ring, machine, method, key, prefix);
+            : AskRule(caller, ring, machine, method, key, prefix, index);
     }
 
-    private string? AskRule(Principal caller, string? ring, string machine, MethodContract? method, string? key, string? prefix)
+    private string? AskRule(Principal caller, string? ring, string machine, MethodContract? method, string? key, string? prefix, string? index = null)
     {
         var request = new AccessRequest
         {
@@ -177,6 +179,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
             Method = method?.Name,
             Key = key,
             Prefix = prefix,
+            Index = index,
             IsQuery = method?.IsQuery ?? true,
         };
         try

@@ -7,7 +7,7 @@ namespace Dike.Node.Stored;
 /// <summary>A group's part of the store. A key is the group, a layer's id, and the record's own key. Id 0 holds the manifest.</summary>
 internal sealed class GroupKeys(RecordDisk disk, int group)
 {
-    private const int PrefixBytes = sizeof(int) + sizeof(long);
+    public const int PrefixBytes = sizeof(int) + sizeof(long);
     private const int StackBytes = 128;
 
     private long _deletions;
@@ -57,6 +57,10 @@ internal sealed class GroupKeys(RecordDisk disk, int group)
 
         return new LayerScan.Page(records, next?[PrefixBytes..]);
     }
+
+    /// <summary>The last records of a range, backwards and without the prefix, which counts towards <paramref name="bytes"/>.</summary>
+    public IEnumerable<PackedRecord> ScanBack(long id, byte[] first, byte[] end, int bytes) =>
+        disk.Store.ScanBack(KeyOf(group, id, first), KeyOf(group, id, end), bytes).Select(record => record with { Key = record.Key[PrefixBytes..] });
 
     public void Write(long id, IEnumerable<PackedRecord> records, bool deletesEmpty) => disk.Store.Write(KeyOf(group, id, []), records, deletesEmpty);
 

@@ -43,7 +43,7 @@ internal sealed class GroupLayers
     /// <summary>For tests: a lease that is never disposed keeps layers from being merged.</summary>
     public int Leases => _leases.Count;
 
-    private IEnumerable<Layer> Roots => _saved.Select(saved => saved.Layer).Concat(_leases.Select(lease => lease.Layer))
+    private IEnumerable<Layer> Roots => _saved.SelectMany(saved => saved.Layers).Concat(_leases.Select(lease => lease.Layer))
         .Concat(_conversion is null ? [] : [_conversion.Source, _conversion.Result]);
 
     private IEnumerable<Layer> Needed => Roots.SelectMany(root => root.Chain, (_, link) => link.Layer).Distinct();
@@ -118,18 +118,57 @@ internal sealed class GroupLayers
     /// <summary>Lists a snapshot's records in the manifest.</summary>
     /// <returns>The mark to flush before the snapshot's file is saved, and so before the log is cut.</returns>
     /// <exception cref="DiskFullException">The snapshot must not be saved.</exception>
-    public long Save(SnapshotInfo snapshot, Layer layer)
+    public long Save(SnapshotInfo snapshot, Layer layer, params SavedIndex[] indexes)
     {
         lock (_gate)
         {
             Invariant.Require(Roots.Contains(layer) && layer.Chain.All(link => link.Layer.Buffer is null), $"{snapshot} lacks records");
             _saved.RemoveAll(saved => (saved.Slot, saved.ContentHash) == (snapshot.Slot, snapshot.ContentHash));
-            _saved.Add(new SavedLayer(snapshot.Slot, snapshot.ContentHash, layer));
+            _saved.Add(new SavedLayer(snapshot.Slot, snapshot.ContentHash, layer) { Indexes = [.. indexes.Select(RequireSealed)] });
             _owesManifest = true;
             WriteManifest();
         }
 
         return Disk.Mark();
+    }
+
+    /// <summary>Whether the snapshot with these records has an index.</summary>
+    public bool HasIndex(Layer records, ulong id)
+    {
+        lock (_gate)
+        {
+            return FindIndex(records, id) is not null;
+        }
+    }
+
+    /// <summary>The records and the index of the nearest snapshot that has it, from a layer downwards; or null.</summary>
+    public (LayerLease Records, LayerLease Index)? OpenIndex(Layer records, ulong id)
+    {
+        lock (_gate)
+        {
+            Layer? found = records.Chain.Select(link => link.Layer).FirstOrDefault(layer => FindIndex(layer, id) is not null);
+            return found is null ? null : (Lease(found), Lease(FindIndex(found, id)!));
+        }
+    }
+
+    /// <summary>Adds an index to the snapshot with these records, if that is still kept. It needs no flush, because it may be lost.</summary>
+    public void AddIndex(Layer records, SavedIndex index)
+    {
+        lock (_gate)
+        {
+            _saved.Find(saved => saved.Layer == records)?.Indexes.Add(RequireSealed(index));
+            _owesManifest = true;
+        }
+    }
+
+    /// <summary>Takes all indexes from the snapshots.</summary>
+    public void DropIndexes()
+    {
+        lock (_gate)
+        {
+            _saved.ForEach(saved => saved.Indexes.Clear());
+            _owesManifest = true;
+        }
     }
 
     /// <summary>Gives up the snapshots of all other slots. The first one is the latest. Never call it while a snapshot is being saved.</summary>
@@ -191,6 +230,14 @@ internal sealed class GroupLayers
         .OrderBy(children => children.Key!.Chain.Count())
         .Select(children => new LayerMerge(_keys, children.Single()))
         .FirstOrDefault();
+
+    private Layer? FindIndex(Layer records, ulong id) => _saved.Find(saved => saved.Layer == records)?.Indexes.Find(index => index.Id == id)?.Layer;
+
+    private SavedIndex RequireSealed(SavedIndex index)
+    {
+        Invariant.Require(Roots.Contains(index.Layer) && index.Layer.Chain.All(link => link.Layer.Buffer is null), "an index lacks entries");
+        return index;
+    }
 
     private void WriteManifest()
     {

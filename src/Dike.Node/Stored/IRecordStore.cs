@@ -28,6 +28,9 @@ internal interface IRecordStore : IDisposable
     /// </summary>
     List<PackedRecord> Scan(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes);
 
+    /// <summary>The same from the last record of the range to the first.</summary>
+    List<PackedRecord> ScanBack(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes);
+
     /// <summary>Writes all records or none, each under <paramref name="prefix"/> followed by its key.</summary>
     /// <param name="prefix">The start of each key.</param>
     /// <param name="records">In key order.</param>

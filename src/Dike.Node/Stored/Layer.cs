@@ -73,6 +73,10 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
     public IEnumerable<PackedRecord> Scan(byte[] first, byte[] end) =>
         LayerScan.All(keys, () => PartsOf(Chain), first, end).Where(record => !record.Value.IsEmpty);
 
+    /// <summary>The same from the last record to the first. Valid until the layer changes.</summary>
+    public IEnumerable<PackedRecord> ScanBack(byte[] first, byte[] end) =>
+        BackwardScan.All(keys, () => PartsOf(Chain), first, end).Where(record => !record.Value.IsEmpty);
+
     /// <summary>The changes to a lower layer that the caller holds, deletions included.</summary>
     public IEnumerable<PackedRecord> ChangesTo(Layer lower) =>
         LayerScan.All(keys, () => PartsOf(Chain.TakeWhile(link => link.Layer != lower)), [], GroupKeys.End);

@@ -5,32 +5,44 @@ using Dike.Wire;
 namespace Dike.Node.Stored;
 
 /// <summary>The layer that shows the records of a snapshot.</summary>
-internal sealed record SavedLayer(Slot Slot, UInt128 ContentHash, Layer Layer);
+internal sealed record SavedLayer(Slot Slot, UInt128 ContentHash, Layer Layer)
+{
+    public List<SavedIndex> Indexes { get; init; } = [];
+
+    public IEnumerable<Layer> Layers => Indexes.Select(index => index.Layer).Prepend(Layer);
+}
+
+/// <summary>The layer that shows the entries of one index for a snapshot's records.</summary>
+internal sealed record SavedIndex(ulong Id, Layer Layer);
 
 /// <summary>The bytes of a group's saved layers, each with its chain from the base up. Its format is also that of the records.</summary>
 internal static class LayerManifest
 {
     private const byte Format = 1;
 
+    /// <summary>Written only while a snapshot has an index.</summary>
+    private const byte FormatWithIndexes = 2;
+
     /// <summary>Empty if there are none.</summary>
     public static ReadOnlyMemory<byte> Write(List<SavedLayer> saved)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
-        writer.Byte(Format);
-        foreach ((Slot slot, UInt128 hash, Layer layer) in saved)
+        bool hasIndexes = saved.Exists(snapshot => snapshot.Indexes.Count > 0);
+        writer.Byte(hasIndexes ? FormatWithIndexes : Format);
+        foreach (SavedLayer snapshot in saved)
         {
-            writer.Int64(slot.Value);
-            writer.UInt128(hash);
-            writer.Int32(layer.Chain.Count());
-            foreach ((Layer link, LayerPlace place) in layer.Chain.Reverse())
+            writer.Int64(snapshot.Slot.Value);
+            writer.UInt128(snapshot.ContentHash);
+            WriteChain(writer, snapshot.Layer);
+            if (hasIndexes)
             {
-                Write(writer, place);
-                writer.Int32(link.Totals.States);
-                writer.Int32(link.Totals.Results);
-                writer.Int64(link.Totals.ResultBytes);
-                writer.Int64(link.Totals.Bytes);
-                writer.UInt128(link.Totals.Sum);
+                writer.Int32(snapshot.Indexes.Count);
+                foreach (SavedIndex index in snapshot.Indexes)
+                {
+                    writer.UInt64(index.Id);
+                    WriteChain(writer, index.Layer);
+                }
             }
         }
 
@@ -41,27 +53,52 @@ internal static class LayerManifest
     public static List<SavedLayer> Read(ReadOnlySpan<byte> bytes, GroupKeys keys)
     {
         var reader = new WireReader(bytes);
-        if (reader.Byte() is not Format and var format)
+        byte format = reader.Byte();
+        if (format is not (Format or FormatWithIndexes))
         {
-            throw new InvalidFrameException($"its records have format {format}, and this build reads {Format}. Start the release that wrote them.");
+            throw new InvalidFrameException(
+                $"its records have format {format}, and this build reads {Format} and {FormatWithIndexes}. Start the release that wrote them.");
         }
 
         (List<SavedLayer> saved, Dictionary<long, Layer> layers) = ([], []);
         while (reader.Remaining > 0)
         {
-            (var slot, UInt128 hash, Layer? layer) = (new Slot(reader.Int64()), reader.UInt128(), null);
-            for (int left = reader.Int32(); left > 0; left--)
+            saved.Add(new SavedLayer(new Slot(reader.Int64()), reader.UInt128(), ReadChain(ref reader, keys, layers)));
+            for (int left = format == FormatWithIndexes ? reader.Int32() : 0; left > 0; left--)
             {
-                LayerPlace place = ReadPlace(ref reader, layer);
-                layer = layers.GetValueOrDefault(place.Id) ?? (layers[place.Id] = new Layer(keys, place));
-                layer.Totals = new RecordTotals(reader.Int32(), reader.Int32(), reader.Int64(), reader.Int64(), reader.UInt128());
-                layer.Seal();
+                saved[^1].Indexes.Add(new SavedIndex(reader.UInt64(), ReadChain(ref reader, keys, layers)));
             }
-
-            saved.Add(new SavedLayer(slot, hash, layer!));
         }
 
         return saved;
+    }
+
+    private static void WriteChain(WireWriter writer, Layer layer)
+    {
+        writer.Int32(layer.Chain.Count());
+        foreach ((Layer link, LayerPlace place) in layer.Chain.Reverse())
+        {
+            Write(writer, place);
+            writer.Int32(link.Totals.States);
+            writer.Int32(link.Totals.Results);
+            writer.Int64(link.Totals.ResultBytes);
+            writer.Int64(link.Totals.Bytes);
+            writer.UInt128(link.Totals.Sum);
+        }
+    }
+
+    private static Layer ReadChain(ref WireReader reader, GroupKeys keys, Dictionary<long, Layer> layers)
+    {
+        Layer? layer = null;
+        for (int left = reader.Int32(); left > 0; left--)
+        {
+            LayerPlace place = ReadPlace(ref reader, layer);
+            layer = layers.GetValueOrDefault(place.Id) ?? (layers[place.Id] = new Layer(keys, place));
+            layer.Totals = new RecordTotals(reader.Int32(), reader.Int32(), reader.Int64(), reader.Int64(), reader.UInt128());
+            layer.Seal();
+        }
+
+        return layer!;
     }
 
     private static void Write(WireWriter writer, LayerPlace place)

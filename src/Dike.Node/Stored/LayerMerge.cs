@@ -25,7 +25,9 @@ internal sealed class LayerMerge
     public LayerMerge(GroupKeys keys, Layer layer)
     {
         (_keys, Layer, _from, _into) = (keys, layer, layer.Place, layer.Place.Parent!.Place);
-        _historyBytes = Math.Max(LeastHistoryBytes, layer.Totals.Bytes / HistoryShare);
+
+        // The layers of an index have no slot, and no replica asks for their changes.
+        _historyBytes = _from.Since == Paxos.Slot.None ? -1 : Math.Max(LeastHistoryBytes, layer.Totals.Bytes / HistoryShare);
         _joined = _into.History is [var newest, ..] && newest.Bytes + _from.Bytes <= _historyBytes / HistoryParts ? newest : null;
     }
 

@@ -62,7 +62,7 @@ internal static class LayerScan
         }
     }
 
-    private static List<PackedRecord> Merge(List<PackedRecord> older, List<PackedRecord> newer)
+    public static List<PackedRecord> Merge(List<PackedRecord> older, List<PackedRecord> newer)
     {
         var merged = new List<PackedRecord>(older.Count + newer.Count);
         for (int old = 0, young = 0; old < older.Count || young < newer.Count;)

@@ -18,6 +18,8 @@ internal sealed class WatchedStore(IRecordStore store, Action<Exception> onFaile
 
     public List<PackedRecord> Scan(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes) => Watch(first, end, bytes, store.Scan);
 
+    public List<PackedRecord> ScanBack(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes) => Watch(first, end, bytes, store.ScanBack);
+
     public void Write(ReadOnlySpan<byte> prefix, IEnumerable<PackedRecord> records, bool deletesEmpty) =>
         Watch(prefix, [], (prefix, _) => store.Write(prefix, records, deletesEmpty));
 

@@ -52,6 +52,20 @@ internal sealed class VirtualRecords : IRecordStore
         return records;
     }
 
+    public List<PackedRecord> ScanBack(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end, int bytes)
+    {
+        List<PackedRecord> records = [];
+        int found = Content.IndexOf(new PackedRecord(end.ToArray(), default));
+        for (int at = (found < 0 ? ~found : found) - 1; bytes > 0 && at >= 0 && Content[at].Key.Span.SequenceCompareTo(first) >= 0; at--)
+        {
+            records.Add(Content[at]);
+            bytes -= records[^1].Length;
+            ReadBytes += records[^1].Length;
+        }
+
+        return records;
+    }
+
     public void Write(ReadOnlySpan<byte> prefix, IEnumerable<PackedRecord> records, bool deletesEmpty)
     {
         var content = Content.ToBuilder();

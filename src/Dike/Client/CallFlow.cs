@@ -404,9 +404,8 @@ internal sealed class CallFlow(
             return false;
         }
 
-        if (link.Protocol < Protocols.Polls && call.Request is { Poll: not null } or KeyedRequest { Aim.Scan.Kind: > ScanKind.Replica })
+        if (LackOf(link, call.Request) is { } lack)
         {
-            string lack = call.Request is KeyedRequest { Aim.Scan.Inspects: true } ? "cannot show keys or state" : "has no watches or events";
             call.Tried(link.NodeName!, $"its release {lack}, so upgrade it");
             call.Hint = null;
             return false;
@@ -419,6 +418,14 @@ internal sealed class CallFlow(
 
         return TrySendFrame(call, request, placement, link, now);
     }
+
+    private static string? LackOf(NodeLink link, CallRequest request) => (link.Protocol, request) switch
+    {
+        ( < Protocols.Background, KeyedRequest { Aim.Scan.Index: not null }) => "has no indexes",
+        ( < Protocols.Polls, KeyedRequest { Aim.Scan.Inspects: true }) => "cannot show keys or state",
+        ( < Protocols.Polls, { Poll: not null } or KeyedRequest { Aim.Scan.Kind: > ScanKind.Replica }) => "has no watches or events",
+        _ => null,
+    };
 
     /// <summary>The request in the node's layout. Null if it cannot take the call; the others may have another build.</summary>
     private CallRequest? Translate(PendingCall call, NodeLink link, int group)

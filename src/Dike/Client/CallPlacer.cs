@@ -142,7 +142,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         if (request.Aim is { Node: string node } aim)
         {
             // What another replica says is no answer of the one that is meant.
-            bool isOnly = aim.Scan?.Kind == ScanKind.Replica;
+            bool isOnly = aim.Scan?.Kind is ScanKind.Replica or ScanKind.CheckIndexes;
             call.Hint = isOnly ? null : call.Hint;
             return PlaceAtMember(call, partition.Group, isOnly ? [node] : partition.Members.Prepend(node), now);
         }

@@ -26,7 +26,7 @@ internal static class CallTranslation
 
     /// <summary>Converts the value of a command or query, or the values of a scan.</summary>
     public static ReadOnlyMemory<byte> ConvertValue(ReadOnlyMemory<byte> value, Scan? scan, ValueConverter? converter) => converter is null ? value
-        : scan is not null ? ConvertScan(value.Span, scan.Kind == ScanKind.Values, converter)
+        : scan is not null ? ConvertScan(value.Span, scan.ListsValues, converter)
         : converter.Convert(value.Span);
 
     /// <summary>What becomes of a successful answer whose value cannot be converted.</summary>

@@ -170,7 +170,13 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
             rows = ring.Partitions[partition].Members.Select(member => new ReplicaCheck(member, null, null));
         }
 
-        return new PartitionCheck { Ring = ring.Name, Partition = partition, Replicas = [.. rows] };
+        return new PartitionCheck
+        {
+            Ring = ring.Name,
+            Partition = partition,
+            Replicas = [.. rows],
+            IndexProblems = await new IndexCheck(shell, ring, partition, admin.Timeout).RunAsync(rows, cancellationToken).ConfigureAwait(false),
+        };
     }
 
     private async Task<RingRoute[]> RingsAsync(string? name, CancellationToken cancellationToken)

@@ -68,6 +68,8 @@ internal sealed class KeyChannel : ICallChannel
 
     public ClientShell Shell => _shell;
 
+    public MachineContract Machine => _machine;
+
     public bool SkipsRejectedKeys => _options?.SkipRejectedKeys == true;
 
     /// <exception cref="ArgumentException">A codec refuses a value, or the client is strict and does.</exception>

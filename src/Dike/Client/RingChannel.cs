@@ -8,11 +8,8 @@ namespace Dike.Client;
 /// Calls that have no answer or several, made of plain ones: each of those is routed, retried and ended by <see cref="ClientCore"/> like any other, and has the whole timeout. Those to one node
 /// leave together. Holds no state.
 /// </summary>
-internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRingChannel
+internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : PartitionCalls(shell), IRingChannel
 {
-    /// <summary>So many partitions are asked at once: a ring may have as many as a client may have calls in flight.</summary>
-    private const int Window = 64;
-
     private static readonly MethodContract Listing = new(0, "Keys", IsQuery: true, Consistency.Linearizable, "");
     private static readonly Counter<long> Lost = new Meter("Dike").CreateCounter<long>("dike.calls.oneway.lost", "{call}", "One-way commands that were not applied, or are not known to be.");
 
@@ -35,7 +32,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         }
         else
         {
-            _ = CountLossAsync(shell.CallAsync(request, CancellationToken.None));
+            _ = CountLossAsync(Shell.CallAsync(request, CancellationToken.None));
         }
     }
 
@@ -43,7 +40,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
         KeyedRequest request = RequestOf(method, arguments, encode) with { Consistency = Consistency.Stale, MaxStaleness = TimeSpan.Zero };
-        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
         var slotOnly = new Aim(new Scan(ScanKind.Count, request.Key), null, null);
         CallResult atLeader = await AskAsync(ListingRequest() with { Consistency = Consistency.Linearizable }, slotOnly, cancellationToken)
             .ConfigureAwait(false);
@@ -68,7 +65,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken)
     {
         KeyedRequest request = RequestOf(method, arguments, encode);
-        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
         return await AskAllAsync(request, ring, null, value => KeyChannel.DecodeValue(method, value.Span, decode), cancellationToken).ToListAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
@@ -91,7 +88,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     public async Task<long> CountAsync(CancellationToken cancellationToken = default)
     {
         KeyedRequest request = ListingRequest();
-        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
         var errors = new SortedDictionary<int, DikeException>();
         long count = 0;
         await foreach (PartitionResult<long> one in AskAllAsync(request, ring, new Scan(ScanKind.Count), value => new WireReader(value.Span).Int64(), cancellationToken).ConfigureAwait(false))
@@ -130,7 +127,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
         catch (Exception error) when (error is DikeException or DikeCanceledException or ArgumentException or ObjectDisposedException)
         {
             Lost.Add(1);
-            ClientLog.OneWayLost(shell.Logger, error.Message);
+            ClientLog.OneWayLost(Shell.Logger, error.Message);
         }
     }
 
@@ -147,7 +144,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
     private async Task<List<T>> ReadRangeAsync<T>(
         KeyedRequest request, ScanKind kind, KeyRange range, Func<string, byte[], T> itemOf, CancellationToken cancellationToken)
     {
-        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
         var merge = new PageMerge<T>(range.Count, ring.Partitions.Length);
         Scan scan = new Scan(kind, range.Prefix, range.After).Limited(merge.Share, skipsRejected: true);
         await foreach (PartitionResult<ScanPage<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
@@ -171,7 +168,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
 
     private async IAsyncEnumerable<T> ScanAsync<T>(KeyedRequest request, Scan scan, Func<string, byte[], T> itemOf, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        RingRoute ring = await RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
         var errors = new SortedDictionary<int, DikeException>();
         await foreach (PartitionResult<ScanPage<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
         {
@@ -198,37 +195,4 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : IRing
 
         ScanPage<T> ReadPage(ReadOnlyMemory<byte> bytes) => new(bytes.Span, scan.Kind, itemOf);
     }
-
-    /// <summary>Asks all partitions, the leaders or as few nodes as will do, and gives their answers in order.</summary>
-    private async IAsyncEnumerable<PartitionResult<T>> AskAllAsync<T>(
-        KeyedRequest request, RingRoute ring, Scan? scan, Func<ReadOnlyMemory<byte>, T> read, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        string?[] nodes = request.Consistency == Consistency.Stale ? NodeCover.Of(ring) : new string?[ring.Partitions.Length];
-        int window = Math.Clamp(shell.Settings.MaxInFlight / 2, 1, Window);
-        var asked = new Queue<Task<PartitionResult<T>>>();
-        for (int next = 0; next < nodes.Length || asked.Count > 0;)
-        {
-            for (; next < nodes.Length && asked.Count < window; next++)
-            {
-                asked.Enqueue(AskPartitionAsync(request, new Aim(scan, next, nodes[next]), read, cancellationToken));
-            }
-
-            yield return await asked.Dequeue().ConfigureAwait(false);
-        }
-    }
-
-    private async Task<PartitionResult<T>> AskPartitionAsync<T>(KeyedRequest request, Aim aim, Func<ReadOnlyMemory<byte>, T> read, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return new PartitionResult<T>(aim.Partition!.Value, read((await AskAsync(request, aim, cancellationToken).ConfigureAwait(false)).Value));
-        }
-        catch (DikeException error)
-        {
-            return new PartitionResult<T>(aim.Partition!.Value, error);
-        }
-    }
-
-    private async Task<CallResult> AskAsync(KeyedRequest request, Aim aim, CancellationToken cancellationToken) =>
-        (CallResult)await shell.CallAsync(request with { Aim = aim }, cancellationToken).ConfigureAwait(false);
 }

@@ -20,6 +20,8 @@ internal sealed class ToolChannel(ClientShell shell, TimeProvider time)
 
     public TimeProvider Time => time;
 
+    public ClientShell Shell => shell;
+
     public static ToolChannel Of(IDikeAdmin admin) =>
         (admin as AdminClient)?.Tools ?? throw new ArgumentException("Use a client that Dike has made, not a substitute.", nameof(admin));
 

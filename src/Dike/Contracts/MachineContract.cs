@@ -114,7 +114,7 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string Notes { get; init; } = "";
 
-    /// <summary>Tells tools what callers may omit. It is never stored, and is part of no hash or revision.</summary>
+    /// <summary>Declares the indexes, and tells tools what callers may omit. It is never stored, and is part of no hash or revision.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public string CallNotes { get; init; } = "";
 
@@ -128,6 +128,8 @@ public sealed class MachineContract
 
     /// <summary>This build as a client knows it.</summary>
     internal MachineSchema Schema => field ??= SchemaWith(MigrationMethods?.Invoke() ?? [], [], []);
+
+    internal IndexDefinition[] Indexes => field ??= IndexDefinition.AllIn(CallNotes, Name);
 
     /// <summary>What a node tells its clients.</summary>
     internal string Published => Schema.Text + CallNotes + (HasPackables ? Schema.HiddenDefaults() : "");

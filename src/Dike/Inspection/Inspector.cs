@@ -1,4 +1,5 @@
 using Dike.Client;
+using Dike.Json;
 using Dike.Wire;
 
 namespace Dike.Inspection;
@@ -55,6 +56,21 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
             CallResult answer = await AskAsync(ring, Keys, "*", new Aim(scan, partition, null)).ConfigureAwait(false);
             return new ScanPage<string>(answer.Value.Span, scan.Kind, static (key, _) => key);
         }
+    }
+
+    /// <summary>A page of keys from an index, by the definition that a node has published.</summary>
+    /// <exception cref="DikeConfigurationException">There is no such ring or index.</exception>
+    /// <exception cref="ArgumentException">A value or the cursor does not fit the index.</exception>
+    public async Task<DikeKeyPage<string>> LookUpAsync(string name, string index, Func<IndexDefinition, IndexQuery> ask, int limit, string? cursor)
+    {
+        RingRoute ring = await FindRingAsync(name).ConfigureAwait(false);
+        IndexDefinition[] all = IndexDefinition.AllIn(_tools.Contract(ring.Machine)?.Text ?? "", ring.Machine);
+        IndexDefinition definition = Names.Find(all, one => one.Name, index) ?? throw new DikeConfigurationException(
+            $"{ring.Machine} has no index '{index}'. It has: {string.Join(", ", all.Select(one => $"{one}").DefaultIfEmpty("none"))}.",
+            CommandId.None);
+        var request = new KeyedRequest(ring.Name, ring.Machine, Keys, Keys.Consistency, "*", default, null) { Timeout = _tools.Settings.Timeout };
+        var scan = new IndexScan<string>(_tools.Shell, request, ScanKind.InspectIndex, ask(definition), static (key, _) => key, cancellationToken);
+        return await scan.ReadPageAsync(limit, cursor, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Null if the key has no state.</summary>

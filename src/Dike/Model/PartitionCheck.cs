@@ -17,10 +17,13 @@ public sealed record PartitionCheck
     /// <summary>Where replicas differ, including one that has halted. Null if none does, or their nodes cannot tell.</summary>
     public StateDifference? Difference { get; init; }
 
+    /// <summary>A description for each replica whose indexes do not match its states, or could not be checked.</summary>
+    public ImmutableArray<string> IndexProblems { get; init; } = [];
+
     /// <summary>Whether two replicas hold different states.</summary>
     public bool Differs =>
         Difference is not null || Replicas.Where(replica => replica.IsCompared).DistinctBy(replica => replica.StateHash).Count() > 1;
 
-    /// <summary>Whether every member answered, and all hold the same state.</summary>
-    public bool Agrees => !Differs && Replicas.All(replica => replica.IsCompared);
+    /// <summary>Whether every member answered, all hold the same state, and their indexes match it.</summary>
+    public bool Agrees => !Differs && IndexProblems.IsEmpty && Replicas.All(replica => replica.IsCompared);
 }

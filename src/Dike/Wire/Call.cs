@@ -100,9 +100,15 @@ internal sealed record Call(
             return $"a bound of {MaxStalenessMs} ms belongs to stale queries only and is 0 or more";
         }
 
-        if (Scan is not null && (!IsQuery || Scan.Kind > ScanKind.InspectState))
+        if (Scan is not null && (!IsQuery || Scan is { Kind: > ScanKind.InspectState, Index: null }))
         {
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
+        }
+
+        // The host's rule would judge the prefix, which a look-up does not keep to.
+        if (Scan?.Index is not null && (Scan.Prefix.Length > 0 || Poll is not null))
+        {
+            return "a scan of an index has a prefix, or is part of a poll";
         }
 
         if (Method == TransactionPart.Tag && Arguments.Span is [(byte)SystemCommandKind.Described, ..])

@@ -31,6 +31,21 @@ internal enum ScanKind : byte
 
     /// <summary>For an operator: the schema, the state's length as Int32, and its first <see cref="Scan.Limit"/> KiB. Empty if it has none.</summary>
     InspectState = 9,
+
+    /// <summary>Of an <see cref="IndexRange"/>: a number of entries as Int64, then the last of them if more may follow, or else no bytes.</summary>
+    IndexCount = 10,
+
+    /// <summary>For each entry true and its bytes, then false, then the last entry that was read if more may follow, or else no bytes.</summary>
+    IndexKeys = 11,
+
+    /// <summary>As <see cref="IndexKeys"/>, with the query's value after each entry.</summary>
+    IndexValues = 12,
+
+    /// <summary>As <see cref="IndexKeys"/>, for an operator.</summary>
+    InspectIndex = 13,
+
+    /// <summary>From one replica: what is wrong with its indexes, then the next call's <see cref="IndexRange.First"/>. Each may be empty.</summary>
+    CheckIndexes = 14,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -43,12 +58,17 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     /// <summary>The most keys that a node looks at for one answer: commands wait meanwhile.</summary>
     public const int MostKeys = 1_024;
 
-    public bool NamesMethod => Kind is ScanKind.Values or ScanKind.Replica or ScanKind.ValueInFeed;
+    /// <summary>Set for the kinds from <see cref="ScanKind.IndexCount"/> on.</summary>
+    public IndexRange? Index { get; init; }
+
+    public bool NamesMethod => ListsValues || Kind is ScanKind.Replica or ScanKind.ValueInFeed;
+
+    public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues;
 
     /// <summary>Whether it reads only the call's key.</summary>
     public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState;
 
-    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState;
+    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex;
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 
@@ -62,13 +82,18 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool SkipsRejected => ReadIndex < 0 && (~ReadIndex & 1) == 1;
 
     /// <summary>What it adds to a call.</summary>
-    public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After);
+    public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After)
+        + (Index?.Bytes ?? 0);
 
     /// <summary>Both travel as a negative read index, which nodes before protocol 4 ignore: they list more keys, and fail at a rejection.</summary>
     public Scan Limited(int limit, bool skipsRejected) => this with { ReadIndex = ~((2L * limit) + (skipsRejected ? 1 : 0)) };
 
-    public static Scan? Read(ref WireReader reader) =>
-        reader.Byte() is > 0 and byte kind ? new Scan((ScanKind)kind, reader.String(KeyRing.MaxKeyBytes), reader.String(KeyRing.MaxKeyBytes), reader.Int64()) : null;
+    public static Scan? Read(ref WireReader reader) => (ScanKind)reader.Byte() is > 0 and var kind
+        ? new Scan(kind, reader.String(KeyRing.MaxKeyBytes), reader.String(KeyRing.MaxKeyBytes), reader.Int64())
+        {
+            Index = kind is >= ScanKind.IndexCount and <= ScanKind.CheckIndexes ? IndexRange.Read(ref reader) : null,
+        }
+        : null;
 
     public static void Write(WireWriter writer, Scan? scan)
     {
@@ -78,6 +103,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
             writer.String(scan.Prefix);
             writer.String(scan.After);
             writer.Int64(scan.ReadIndex);
+            scan.Index?.Write(writer);
         }
     }
 }

@@ -199,6 +199,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
             return;
         }
 
+        if (call.Scan is { Index: not null } lookup && Refuse(ticket, lookup) is { } refusal)
+        {
+            outputs.Answers.Add((ticket, refusal));
+            return;
+        }
+
         StoredResult result = Evaluate(call, now, outputs);
         ticket.Budget?.TurnAnswerBytes += result.Value.Length;
         outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
@@ -208,12 +214,23 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
     }
 
+    private CallResult? Refuse(CallTicket ticket, Scan lookup)
+    {
+        if (IndexReads.FindMismatch(lookup, applier.Contract) is { } mismatch)
+        {
+            // The leader may run another build.
+            return leadership.CanServe ? Answer.ContractMismatch(ticket, mismatch) : leadership.Elsewhere(ticket);
+        }
+
+        return IndexReads.FindDelay(lookup, applier) is { } delay ? Answer.NoQuorum(ticket, delay) : null;
+    }
+
     private StoredResult Evaluate(Call call, Moment now, GroupOutputs outputs)
     {
         StoredResult result = ResultOf(call, now.UtcTicks);
         if (result.TakeError() is { } thrown)
         {
-            string key = call.Scan?.Kind == ScanKind.Values ? "*" : call.Key;
+            string key = call.Scan is { ListsValues: true } ? "*" : call.Key;
             outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown));
         }
 
@@ -225,6 +242,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {
         { Scan.Kind: ScanKind.KeyEvents or ScanKind.PartitionEvents or ScanKind.ValueInFeed } => Events.Run(call, utcTicks),
+        { Scan: { Index: not null } lookup } => IndexReads.Run(call, lookup, applier, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(
             applier.Applied, new[] { applier.Transactions.Find(TransactionOf(call)) is null ? (byte)0 : (byte)1 }),

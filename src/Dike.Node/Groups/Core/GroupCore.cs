@@ -129,6 +129,8 @@ internal sealed class GroupCore
 
     public FeedJob Feed { get; }
 
+    public IndexBuild Indexes => field ??= new(_applier, _leadership, _options);
+
     public WorkDrain Drain { get; }
 
     /// <summary>Whether the node stops, and this leader waits for attempts, or another leader may have some that need this replica's vote.</summary>
@@ -151,11 +153,12 @@ internal sealed class GroupCore
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _responder.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
-        && !Array.Exists(_proposer.Jobs, static job => job.IsBusy) && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true };
+        && !Array.Exists(_proposer.Jobs, static job => job.IsBusy) && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true }
+        && !Indexes.IsBusy;
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _responder.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
-        && !Deploy.IsBusy;
+        && !Deploy.IsBusy && !Indexes.IsBusy;
 
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
     public bool HasOpenTransactions => !_applier.Transactions.IsIdle;
@@ -510,6 +513,7 @@ internal sealed class GroupCore
 
         OutputGate?.Save(outputs);
         _progress.EndTurn(outputs);
+        Indexes.EndTurn(outputs);
         _reader.ServeWatches(now, outputs);
         if (!outputs.AppliesLater && !outputs.NeedsShard)
         {

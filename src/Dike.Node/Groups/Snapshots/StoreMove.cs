@@ -6,7 +6,7 @@ namespace Dike.Node.Groups.Snapshots;
 
 /// <summary>
 /// Completes a replica's move to the disk or back, also in a quiet group, by replacing a snapshot of the other kind. Until then each start
-/// copies all records again. It also replaces snapshots that keep many deleted records on disk.
+/// copies all records again. It also replaces snapshots that keep many deleted records on disk, or lack an index.
 /// </summary>
 internal sealed class StoreMove(Replica replica, ApplyLoop loop, GroupSnapshots snapshots, Proposer proposer)
 {
@@ -17,12 +17,14 @@ internal sealed class StoreMove(Replica replica, ApplyLoop loop, GroupSnapshots 
 
     private int _ticks;
 
-    public bool IsBusy => (HasOtherKind || HasShrunk) && replica.Snapshot is not null && snapshots.Failure is null
+    public bool IsBusy => (HasOtherKind || HasShrunk || LacksIndex) && replica.Snapshot is not null && snapshots.Failure is null
         && loop.StoppedReason is null && loop.Gate.IsOpen && !loop.IsFrozen && replica.Role != ReplicaRole.Retired;
 
     private bool HasOtherKind => (snapshots.Format == SnapshotHead.Format) == (loop.Applier.Tables.Disk is null);
 
     private bool HasShrunk => loop.Applier.Tables.Disk is { Lease.HasShrunk: true };
+
+    private bool LacksIndex => loop.Applier.States.Indexes is { NeedsSnapshot: true };
 
     public void Tick(GroupOutputs outputs)
     {

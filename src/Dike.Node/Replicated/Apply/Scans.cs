@@ -10,8 +10,8 @@ internal static class Scans
 {
     /// <summary>A page ends with the key that reaches one of these: commands wait while it is made.</summary>
     public const int PageKeys = Scan.MostKeys;
-    private const int PageBytes = 32 << 10;
-    private const int ImportBytes = 1 << 20;
+    public const int PageBytes = 32 << 10;
+    public const int ImportBytes = 1 << 20;
 
     public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
     {
@@ -27,6 +27,13 @@ internal static class Scans
             _ => throw new InvalidOperationException($"a scan of kind {scan.Kind} belongs to {nameof(EventReads)}"),
         };
         return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
+    }
+
+    /// <summary>A failure or rejection that names the key, which the caller of a scan cannot know.</summary>
+    public static StoredResult OfKey(string key, StoredResult result)
+    {
+        string message = result.LocalMessage ?? result.Message;
+        return result with { LocalMessage = $"key '{ErrorText.ShortKey(key)}'{(message.Length == 0 ? "" : ": ")}{message}" };
     }
 
     private static StoredResult? WriteCount(long count, WireWriter writer)
@@ -52,8 +59,7 @@ internal static class Scans
             }
             else if (skipped is null)
             {
-                string message = result.LocalMessage ?? result.Message;
-                return result with { LocalMessage = $"key '{ErrorText.ShortKey(key)}'{(message.Length == 0 ? "" : ": ")}{message}" };
+                return OfKey(key, result);
             }
         }
 

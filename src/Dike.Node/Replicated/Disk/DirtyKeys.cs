@@ -22,6 +22,7 @@ internal sealed class DirtyKeys(StateTable states, DiskRecords records)
     {
         var frozen = new FrozenRecords(this, records.Lease.Group.Freeze(records.Lease, slot), records.Lease.Share());
         var layer = new DiskMap(records, RecordSpace.States, frozen.Layer);
+        frozen.Indexes = new FrozenIndexes(states.Indexes, layer, _waiting.Count);
         foreach (string key in states.Live.Keys(onlyDirty: true).Where(key => _owed.TryAdd(key, layer)))
         {
             _order.Enqueue(key);
@@ -82,9 +83,10 @@ internal sealed class DirtyKeys(StateTable states, DiskRecords records)
 
     private DiskFullException? Seal()
     {
+        Layer[] tops = [records.Top, .. states.Indexes?.Open.Select(index => index.Entries.EndFreeze()) ?? []];
         try
         {
-            foreach ((Layer layer, _) in records.Top.Chain.Skip(1).Reverse())
+            foreach ((Layer layer, _) in tops.SelectMany(top => top.Chain.Skip(1).Reverse()))
             {
                 layer.Seal();
             }

@@ -15,6 +15,8 @@ internal sealed class FrozenRecords(DirtyKeys dirty, LayerLease lease, LayerLeas
 
     public Layer Layer => lease.Layer;
 
+    public FrozenIndexes? Indexes { get; set; }
+
     /// <summary>Whether the layer has the state of every key.</summary>
     public bool IsComplete { get; private set; }
 
@@ -39,7 +41,7 @@ internal sealed class FrozenRecords(DirtyKeys dirty, LayerLease lease, LayerLeas
         Invariant.Require(IsComplete, $"the records of {snapshot} lack changed keys");
         try
         {
-            _mark = _shortage is null ? lease.Group.Save(snapshot, Layer) : 0;
+            _mark = _shortage is null ? lease.Group.Save(snapshot, Layer, Indexes?.Save() ?? []) : 0;
         }
         catch (DiskFullException shortage)
         {
@@ -57,6 +59,7 @@ internal sealed class FrozenRecords(DirtyKeys dirty, LayerLease lease, LayerLeas
         {
             lease.Dispose();
             top.Dispose();
+            Indexes?.Release();
         }
     }
 }

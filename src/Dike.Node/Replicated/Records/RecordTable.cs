@@ -64,6 +64,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     {
         Level = Math.Max(Level, level);
         States.KeepsRecords = Level >= FeatureLevels.Records;
+        States.Indexes?.MaySave = Level >= FeatureLevels.Background;
         if (Disk is null && layers is not null && States.KeepsBytes)
         {
             Disk = new DiskRecords(layers.Begin(saved, slot));
@@ -79,6 +80,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
         {
             _isReleased = true;
             Disk?.Lease.Dispose();
+            States.Indexes?.Release();
         }
     }
 

@@ -63,6 +63,7 @@ internal static class SnapshotHead
         }
 
         table.Sessions.Idempotency.ReadSummary(reader);
+        IndexRecovery.Run(table, table.Disk, saved);
     }
 
     private static UInt128 Copy(RecordTable table, IEnumerable<PackedRecord> records, bool isTrusted)

@@ -53,6 +53,12 @@ internal abstract class MachineType
     /// <summary>What a conversion from or to this build needs. Its first use fixes the options.</summary>
     public MachineSchema Schema => field ??= StateMigration.Describe(this);
 
+    /// <summary>One for each of the contract's indexes.</summary>
+    public IndexReader[] Indexes => field ??= Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema));
+
+    /// <summary>How many keys an index's build reads in one turn. The simulator makes it tiny.</summary>
+    public int IndexSliceKeys { get; set; } = 512;
+
     /// <summary>Deferred, because options can change until the node starts.</summary>
     public Func<string?>? FindDropMembers { get; init; }
 

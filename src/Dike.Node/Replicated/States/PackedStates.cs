@@ -18,7 +18,10 @@ internal sealed class PackedStates
 
     public int Count => _map.Count;
 
-    public long MemoryBytes => _map.Bytes;
+    public long MemoryBytes => _map.Bytes + (Indexes?.MemoryBytes ?? 0);
+
+    /// <summary>Told of every write. Null if the machine declares no index.</summary>
+    public IndexTable? Indexes { get; set; }
 
     /// <returns>Where the state starts.</returns>
     public static int ReadSlot(ReadOnlySpan<byte> value, out long changed)
@@ -77,15 +80,33 @@ internal sealed class PackedStates
         }
 
         slot[length++] = (byte)changed;
-        (frozen ?? _map).Put(Encode(key), slot[..length], state);
+        try
+        {
+            Indexes?.Update(key, state, frozen);
+            (frozen ?? _map).Put(Encode(key), slot[..length], state);
+        }
+        catch
+        {
+            // An eviction or a look-up survives a lack of memory, which may have come between these writes.
+            Indexes?.Discard();
+            throw;
+        }
     }
 
-    public void Remove(string key) => _map.Remove(Encode(key));
+    public void Remove(string key)
+    {
+        Indexes?.Update(key, [], frozen: null);
+        _map.Remove(Encode(key));
+    }
 
     /// <summary>The keys from <paramref name="first"/> on. The caller may write their states meanwhile.</summary>
     public IEnumerable<string> KeysFrom(string first) => _map.Scan(Encode(first).ToArray()).Select(record => Decode(record.Key.Span));
 
-    private static string Decode(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(Utf8Of(key));
+    /// <summary>The same with their states. That of a live machine may be outdated or empty.</summary>
+    public IEnumerable<KeyRecord> RecordsFrom(string first) => _map.Scan(Encode(first).ToArray())
+        .Select(record => new KeyRecord(Decode(record.Key.Span), record.Value[ReadSlot(record.Value.Span, out long changed)..], 0, changed));
+
+    public static string Decode(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(Utf8Of(key));
 
     private static Span<byte> Move(Span<byte> key, byte from, byte to)
     {

@@ -58,11 +58,15 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Null while the records are in memory.</summary>
     public DirtyKeys? Dirty { get; private set; }
 
+    /// <summary>Null if the machine declares none. Not replicated.</summary>
+    public IndexTable? Indexes => _packed.Indexes ??= type.Contract.Indexes.Length == 0 ? null : new IndexTable(type, this, _packed);
+
     /// <inheritdoc cref="PackedStates.MoveTo"/>
     public void MoveTo(DiskRecords disk)
     {
         Invariant.Require(KeepsBytes && Dirty is null, $"{Count} keys move to the disk at slot {Applying}");
         _packed.MoveTo(disk);
+        Indexes?.Layers = disk.Lease.Group;
         Dirty = new DirtyKeys(this, disk);
     }
 
@@ -76,6 +80,11 @@ internal sealed class StateTable(MachineType type)
     {
         Touch(key);
         Changing?.Invoke(Place(key));
+        if (kept.IsPacked)
+        {
+            _packed.Indexes?.NoteChanged(key);
+        }
+
         (kept.IsPacked, kept.IsRestorable) = (false, null);
     }
 
@@ -152,6 +161,7 @@ internal sealed class StateTable(MachineType type)
         {
             kept = new KeptMachine(machine) { Size = kept.Size };
             NoteChange(ref kept, 0);
+            _packed.Indexes?.NoteChanged(key);
         }
 
         Invariant.Require(Find(key) == machine, $"key '{key}'");
@@ -166,6 +176,7 @@ internal sealed class StateTable(MachineType type)
         // Not exported yet, because a transaction writes to its state collections after this.
         _packed.Put(Place(key), [], 0);
         NoteChange(ref Arrive(Place(key), machine), 0);
+        _packed.Indexes?.NoteChanged(key);
     }
 
     public void Drop(string key)

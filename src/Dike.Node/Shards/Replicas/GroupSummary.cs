@@ -55,6 +55,9 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <summary>-1 for a machine with one state per partition.</summary>
     public int Keys { get; } = core.Applier.Contract.Scope == StateScope.Key ? core.Applier.States.Count : -1;
 
+    /// <inheritdoc cref="IndexBuild.Percent"/>
+    public int IndexPercent { get; } = core.Indexes.Percent;
+
     public int Timers { get; } = core.Applier.Timers.Count;
 
     public long MemoryBytes { get; } = core.Applier.Tables.MemoryBytes;

@@ -41,7 +41,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         }
     }
 
-    public NodeNotices AddTo(NodeNotices own) => new([.. own.Findings, .. Findings()], [.. own.Warnings, .. Outboxes.Warnings])
+    public NodeNotices AddTo(NodeNotices own) => new([.. own.Findings, .. Findings()], [.. own.Warnings, .. Outboxes.Warnings, .. Builds()])
     {
         Outboxes = [.. Outboxes.Rings.Where(ring => !ring.IsIdle).OrderByDescending(ring => ring.OldestAge)],
         Consumers = [.. Outboxes.Feeds.Consumers],
@@ -80,6 +80,13 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     }
 
     private static bool IsOut(GroupHost host) => host.IsHalted || host.Deploy?.Stage == DeployStage.Refused;
+
+    private IEnumerable<string> Builds() =>
+        from host in groups.All
+        where !host.IsHalted
+        group host.Summary.IndexPercent by host.Description.Ring into ring
+        where ring.Min() < 100
+        select $"It is building the indexes of ring '{ring.Key}', and has done {(int)ring.Average()} %. Look-ups that need them wait.";
 
     private string? FindSnapshotFailure()
     {

@@ -2,7 +2,7 @@ using Dike.Client;
 
 namespace Dike;
 
-/// <summary>Reads a scan page by page, in key order over the whole ring.</summary>
+/// <summary>Reads a scan page by page, in key order over the whole ring. A look-up keeps the order of its index.</summary>
 /// <remarks>Any other sequence, such as a test double or a scan after <c>Where</c>, is read whole for each page.</remarks>
 public static class DikePagingExtensions
 {
@@ -18,14 +18,14 @@ public static class DikePagingExtensions
     /// <exception cref="PartitionsFailedException">A partition could not be read. Try again with the same cursor.</exception>
     public static Task<DikeKeyPage<string>> ToKeyPageAsync(
         this IAsyncEnumerable<string> scan, int limit, string? cursor = null, CancellationToken cancellationToken = default) =>
-        ReadAsync(scan, static key => key, RangeOf((scan as KeyScan<string>)?.Prefix ?? "", cursor, limit), cancellationToken);
+        ReadAsync(scan, static key => key, (scan as KeyScan<string>)?.Prefix ?? "", cursor, limit, cancellationToken);
 
     /// <summary>Reads one page of a query's results. Keys for which it rejects are left out.</summary>
     /// <typeparam name="TResult">The query's result.</typeparam>
     /// <param name="scan">What a query over all keys returned.</param>
     /// <param name="limit">The size of the page: 1 to 10,000.</param>
     /// <param name="cursor">The previous page's <see cref="DikeKeyPage{T}.NextCursor"/>; null or empty for the first page.</param>
-    /// <param name="prefix">What the keys begin with; empty for all.</param>
+    /// <param name="prefix">What the keys begin with; empty for all, and for a look-up.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>The page.</returns>
     /// <exception cref="ArgumentException">The limit, the cursor or the prefix is invalid.</exception>
@@ -38,22 +38,32 @@ public static class DikePagingExtensions
         CancellationToken cancellationToken = default)
     {
         DikeKeyPage<(string Key, TResult Result)> page =
-            await ReadAsync(scan, static item => item.Key, RangeOf(prefix, cursor, limit), cancellationToken).ConfigureAwait(false);
+            await ReadAsync(scan, static item => item.Key, prefix, cursor, limit, cancellationToken).ConfigureAwait(false);
 
         // Endpoints return pages, and JSON would write a tuple as an empty object.
         return new([.. page.Items.Select(item => KeyValuePair.Create(item.Key, item.Result))], page.NextCursor);
     }
 
-    /// <summary>One key more than the page tells whether it is the last.</summary>
-    private static KeyRange RangeOf(string prefix, string? cursor, int limit)
+    private static Task<DikeKeyPage<T>> ReadAsync<T>(
+        IAsyncEnumerable<T> scan, Func<T, string> keyOf, string prefix, string? cursor, int limit, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(prefix);
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, MaxLimit);
-        return prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
+        if (scan is IndexScan<T> lookup)
+        {
+            return prefix.Length == 0 ? lookup.ReadPageAsync(limit, cursor, token) : throw new ArgumentException(
+                "A look-up takes no prefix. Store that part of the key, and make it the index's first member. Nothing was sent.", nameof(prefix));
+        }
+
+        return ReadAsync(scan, keyOf, RangeOf(prefix, cursor, limit), token);
+    }
+
+    /// <summary>One key more than the page tells whether it is the last.</summary>
+    private static KeyRange RangeOf(string prefix, string? cursor, int limit) =>
+        prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
             ? throw Fail.BadKey(wrong, nameof(prefix))
             : new KeyRange(prefix, string.IsNullOrEmpty(cursor) ? "" : PageCursor.KeyOf(cursor, prefix), limit + 1);
-    }
 
     private static async Task<DikeKeyPage<T>> ReadAsync<T>(IAsyncEnumerable<T> scan, Func<T, string> keyOf, KeyRange range, CancellationToken token)
     {

@@ -1,0 +1,23 @@
+using Dike.Node.Groups.Snapshots;
+using Dike.Node.Replicated;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Builds a replica's indexes, one slice in each turn, so that commands run in between.</summary>
+internal sealed class IndexBuild(Applier applier, Leadership leadership, GroupOptions options)
+{
+    /// <summary>A replica that waits for a deploy builds nothing, because the next snapshot replaces its state.</summary>
+    public bool IsBusy => applier.States.Indexes is { IsBuilding: true } && leadership.StoppedReason is null;
+
+    /// <inheritdoc cref="IndexTable.Percent"/>
+    public int Percent => IsBusy ? applier.States.Indexes!.Percent : 100;
+
+    public void EndTurn(GroupOutputs outputs)
+    {
+        if (IsBusy && !outputs.AppliesLater && !outputs.Defer() && applier.States.Indexes!.BuildSlice())
+        {
+            // The store's answer to this empty write brings the next turn. A quiet group would otherwise have only one a tick.
+            outputs.SnapshotRequests.Add(new WriteSnapshotBlocks(new DraftHandle(options.SnapshotBlockBytes), []));
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using System.Buffers;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Answers the scans of an index, in the bytes that <see cref="ScanKind"/> describes.</summary>
+internal static class IndexReads
+{
+    /// <summary>A count continues with another call after so many entries, because commands wait meanwhile.</summary>
+    private const int CountedEntries = 16 * Scans.PageKeys;
+
+    /// <summary>Why this build can never answer the scan, or null.</summary>
+    public static string? FindMismatch(Scan scan, MachineContract contract) =>
+        scan.Kind == ScanKind.CheckIndexes ? null : contract.Indexes.ElementAtOrDefault(PositionOf(scan, contract)) switch
+        {
+            null => $"its build has no index {PlainText.Escape(scan.Index!.Name)}, so deploy the index to all nodes before you use it",
+            { } own when !own.Agrees(scan.Index!.Definition) => $"its index {own} has other members, types or enum values than the caller's",
+            _ => null,
+        };
+
+    /// <summary>Why this replica cannot answer the scan yet, or null.</summary>
+    public static string? FindDelay(Scan scan, Applier applier) => scan.Kind == ScanKind.CheckIndexes
+        ? applier.Contract.Indexes.Select((_, position) => applier.States.Indexes!.FindDelay(position)).FirstOrDefault(delay => delay is not null)
+        : applier.States.Indexes!.FindDelay(PositionOf(scan, applier.Contract));
+
+    /// <summary>Call it only when there is neither a mismatch nor a delay.</summary>
+    public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
+    {
+        try
+        {
+            var output = new ArrayBufferWriter<byte>();
+            StoredResult? failure = applier.States.Indexes?.PackChanged() is var (key, error)
+                ? Scans.OfKey(key, StoredResult.Failed(applier.Applied, error))
+                : Write(call, scan, applier, utcTicks, output);
+            return failure ?? StoredResult.Done(applier.Applied, output.WrittenMemory);
+        }
+        catch (OutOfMemoryException failure)
+        {
+            // The export of a huge state must not halt one replica after another.
+            return StoredResult.Failed(applier.Applied, failure);
+        }
+    }
+
+    private static int PositionOf(Scan scan, MachineContract contract) => Array.FindIndex(contract.Indexes, index => index.Name == scan.Index!.Name);
+
+    private static StoredResult? Write(Call call, Scan scan, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
+    {
+        IndexRange range = scan.Index!;
+        if (scan.Kind == ScanKind.CheckIndexes)
+        {
+            new IndexAudit(applier.States).WritePage(range.First, new WireWriter(output));
+            return null;
+        }
+
+        LocalIndex? index = applier.States.Indexes![PositionOf(scan, applier.Contract)];
+        if (index?.FindUnreadable() is { } key)
+        {
+            var error = new InvalidOperationException($"The index {range.Name} cannot find its members in this state. Change or forget the key.");
+            return Scans.OfKey(key, StoredResult.Failed(applier.Applied, error));
+        }
+
+        IEnumerable<ReadOnlyMemory<byte>> entries = index?.Entries.Scan(range.First, range.End, range.IsDescending) ?? [];
+        return scan.Kind == ScanKind.IndexCount ? WriteCount(entries, new WireWriter(output)) : WritePage(entries, call, applier, utcTicks, output);
+    }
+
+    private static StoredResult? WriteCount(IEnumerable<ReadOnlyMemory<byte>> entries, WireWriter writer)
+    {
+        (int before, ReadOnlyMemory<byte> last) = entries.Take(CountedEntries).Index().LastOrDefault((-1, default));
+        writer.Int64(before + 1);
+        writer.Bytes(before + 1 == CountedEntries ? last.Span : []);
+        return null;
+    }
+
+    /// <summary>The queries leave the entries as they are, because every key is packed.</summary>
+    private static StoredResult? WritePage(
+        IEnumerable<ReadOnlyMemory<byte>> entries, Call call, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
+    {
+        var writer = new WireWriter(output);
+        Scan scan = call.Scan!;
+        long importLimit = applier.States.ImportedBytes + Scans.ImportBytes;
+        int listed = 0;
+        ReadOnlyMemory<byte> last = default;
+        foreach ((int seen, ReadOnlyMemory<byte> entry) in entries.Index())
+        {
+            StoredResult? result = scan.NamesMethod ? applier.Query(call with { Key = IndexEncoding.KeyOf(entry.Span) }, utcTicks) : null;
+            if (result is null or { Status: CallStatus.Done })
+            {
+                listed++;
+                writer.Bool(true);
+                writer.Bytes(entry.Span);
+                if (result is not null)
+                {
+                    writer.Bytes(result.Value.Span);
+                }
+            }
+            else if (result.Status != CallStatus.Rejected || !scan.SkipsRejected)
+            {
+                return Scans.OfKey(IndexEncoding.KeyOf(entry.Span), result);
+            }
+
+            if (listed >= scan.Limit || seen >= Scans.PageKeys || output.WrittenCount >= Scans.PageBytes
+                || applier.States.ImportedBytes >= importLimit)
+            {
+                last = entry;
+                break;
+            }
+        }
+
+        writer.Bool(false);
+        writer.Bytes(last.Span);
+        return null;
+    }
+}

@@ -1,0 +1,145 @@
+using Dike.Node.Packed;
+using Dike.Node.Stored;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// The indexes that this build declares, over a group's packed states. Not replicated. A command costs them nothing until its key is packed:
+/// by an eviction, a snapshot, or the next look-up.
+/// </summary>
+internal sealed class IndexTable(MachineType type, StateTable states, PackedStates packed)
+{
+    // Null until it is built or resumed, so a table that only tries a snapshot pays nothing.
+    private readonly LocalIndex?[] _indexes = new LocalIndex?[type.Contract.Indexes.Length];
+
+    // The live keys whose packed state is out of date. Null until the first look-up.
+    private HashSet<string>? _changed;
+    private bool _isReleased;
+
+    /// <summary>Null while the states are in memory.</summary>
+    public GroupLayers? Layers { get; set; }
+
+    /// <summary>Whether snapshots keep the indexes. Release 0.3 could not open such a store, and may return below that feature level.</summary>
+    public bool MaySave { get; set; }
+
+    public IEnumerable<LocalIndex> Open => _indexes.OfType<LocalIndex>();
+
+    public bool IsAnyOpen => Array.Exists(_indexes, static index => index is not null);
+
+    public bool IsBuilding => states.KeepsBytes && !_isReleased && Array.Exists(_indexes, static index => index is not { IsBuilt: true });
+
+    /// <summary>Whether an index on disk is in no snapshot, so that a start would build it again.</summary>
+    public bool NeedsSnapshot => MaySave && Layers is not null && !IsBuilding
+        && Array.Exists(_indexes, static index => index is { Entries.IsSaved: false });
+
+    public long MemoryBytes
+    {
+        get
+        {
+            long bytes = 0;
+            foreach (LocalIndex? index in _indexes)
+            {
+                bytes += index?.Entries.MemoryBytes ?? 0;
+            }
+
+            return bytes;
+        }
+    }
+
+    /// <summary>How far the builds are, from 0 to 99; 100 when none is left.</summary>
+    public int Percent => !IsBuilding ? 100 : (int)Math.Min(99, _indexes.Average(PercentOf));
+
+    /// <summary>The index at a place of <see cref="MachineContract.Indexes"/>, or null.</summary>
+    public LocalIndex? this[int position] { get => _indexes[position]; set => _indexes[position] = value; }
+
+    /// <summary>Builds a slice of the first index that needs it.</summary>
+    /// <returns>Whether another slice can follow at once.</returns>
+    public bool BuildSlice() => IsBuilding && BuildSlice(Array.FindIndex(_indexes, index => index is not { IsBuilt: true })) && IsBuilding;
+
+    /// <summary>Why an index cannot answer yet, or null. It first builds a slice, which is all that a small group needs.</summary>
+    public string? FindDelay(int position)
+    {
+        string name = type.Contract.Indexes[position].Name;
+        if (!states.KeepsBytes)
+        {
+            return states.Count == 0 ? null
+                : $"the index {name} needs feature level {FeatureLevels.Records}, so upgrade all nodes and remove Dike:Cluster:MaxFeatureLevel";
+        }
+
+        if (_indexes[position] is not { IsBuilt: true } && !BuildSlice(position))
+        {
+            return $"it needs disk space to build the index {name}";
+        }
+
+        return _indexes[position]!.IsBuilt ? null : $"it is building the index {name}, and has done {Math.Min(99, PercentOf(_indexes[position]))} %";
+    }
+
+    /// <summary>Brings the indexes up to the applied slot. Call it only between entries.</summary>
+    /// <returns>The key that cannot be exported, or null.</returns>
+    public (string Key, Exception Error)? PackChanged()
+    {
+        _changed ??= new(states.Live.Keys(onlyDirty: true), StringComparer.Ordinal);
+        foreach (string key in _changed.Order(StringComparer.Ordinal))
+        {
+            if (!states.TryCapture(key, out _, out Exception? error))
+            {
+                return (key, error);
+            }
+        }
+
+        // An emptied set would keep its size, and each look-up would walk it.
+        _changed = new(StringComparer.Ordinal);
+        return null;
+    }
+
+    /// <summary>A key's live machine may differ from its packed state from now on.</summary>
+    public void NoteChanged(string key) => _changed?.Add(key);
+
+    /// <inheritdoc cref="LocalIndex.Update"/>
+    public void Update(string key, ReadOnlySpan<byte> state, IOrderedMap? frozen)
+    {
+        _changed?.Remove(key);
+        if (IsAnyOpen)
+        {
+            packed.TryGet(key, out ReadOnlyMemory<byte> former, out _);
+            foreach (LocalIndex? index in _indexes)
+            {
+                index?.Update(key, former.Span, state, frozen);
+            }
+        }
+    }
+
+    /// <summary>Drops all entries, which are then built again.</summary>
+    public void Discard()
+    {
+        _changed = null;
+        foreach (ref LocalIndex? index in _indexes.AsSpan())
+        {
+            IndexEntries? entries = index?.Entries;
+            index = null;
+            entries?.Release();
+        }
+    }
+
+    public void Release()
+    {
+        _isReleased = true;
+        Discard();
+    }
+
+    private long PercentOf(LocalIndex? index) => index is { IsBuilt: true } ? 100 : 100L * (index?.KeysRead ?? 0) / Math.Max(1, states.Count);
+
+    private bool BuildSlice(int position)
+    {
+        if (Layers?.Disk.Store.Shortage is not null)
+        {
+            return false;
+        }
+
+        _indexes[position] ??= new LocalIndex(type.Indexes[position], new IndexEntries(Layers?.Begin(null, Slot.None)));
+        _indexes[position]!.BuildSlice(packed, type.IndexSliceKeys);
+        return true;
+    }
+}

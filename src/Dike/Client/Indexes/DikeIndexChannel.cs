@@ -1,0 +1,66 @@
+using System.ComponentModel;
+using Dike.Client;
+using Dike.Wire;
+
+namespace Dike;
+
+/// <summary>What the generated look-ups of a <see cref="StateIndexAttribute"/> call. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class DikeIndexChannel : IDikeIndexKeys
+{
+    private readonly KeyChannel _channel;
+    private readonly IndexQuery _query;
+
+    internal DikeIndexChannel(KeyChannel channel, IndexQuery query)
+    {
+        _channel = channel;
+        _query = query;
+    }
+
+    /// <summary>Begins a look-up.</summary>
+    /// <param name="channel">The channel of the generated client.</param>
+    /// <param name="index">The name of the index.</param>
+    /// <param name="equal">The values of its leading members.</param>
+    /// <returns>The look-up.</returns>
+    public static DikeIndexChannel Of(ICallChannel channel, string index, object?[] equal) => channel is KeyChannel own
+        ? new(own, new IndexQuery(own.Machine.Indexes.First(one => one.Name == index), equal))
+        : throw new NotSupportedException($"{channel?.GetType()} has no indexes. Return a fake of the generated interface from Get.");
+
+    /// <summary>Narrows the range of the next member.</summary>
+    /// <param name="value">The bound.</param>
+    /// <param name="isUpper">Whether it ends the range.</param>
+    /// <param name="isIncluded">Whether the value itself matches.</param>
+    /// <returns>The narrower look-up.</returns>
+    public DikeIndexChannel Bound(object value, bool isUpper, bool isIncluded) => new(_channel, _query.Bound(value, isUpper, isIncluded));
+
+    /// <summary>Reads from the last entry to the first.</summary>
+    /// <returns>That look-up.</returns>
+    public DikeIndexChannel Descending() => new(_channel, _query.Descending());
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<string> KeysAsync(CancellationToken cancellationToken = default) => List(cancellationToken);
+
+    /// <inheritdoc/>
+    public Task<long> CountAsync(CancellationToken cancellationToken = default) => List(cancellationToken).CountAsync();
+
+    /// <inheritdoc cref="IRingChannel.ReadKeysAsync"/>
+    public IAsyncEnumerable<(string Key, TResult Result)> ReadKeysAsync<TArguments, TResult>(
+        MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
+        new IndexScan<(string, TResult)>(
+            _channel.Shell,
+            _channel.RequestOf(method, _channel.EncodeArguments(method, arguments, encode)),
+            ScanKind.IndexValues,
+            _query,
+            (key, value) => (key, KeyChannel.DecodeValue(method, value, decode)),
+            cancellationToken)
+        {
+            SkipsRejected = _channel.SkipsRejectedKeys,
+        };
+
+    private IndexScan<string> List(CancellationToken cancellationToken)
+    {
+        var listing = new MethodContract(0, _query.Range.Name, IsQuery: true, Consistency.Linearizable, "");
+        KeyedRequest request = _channel.RequestOf(listing, default) with { Schema = null };
+        return new(_channel.Shell, request, ScanKind.IndexKeys, _query, static (key, _) => key, cancellationToken);
+    }
+}

@@ -1,0 +1,37 @@
+using System.Text;
+
+namespace Dike.Wire;
+
+/// <summary>The entries that a <see cref="Scan"/> of an index reads; see <see cref="IndexEncoding"/>.</summary>
+/// <param name="Name">The index.</param>
+/// <param name="Definition">The caller's <see cref="IndexDefinition.Text"/>, by which it has encoded the bounds.</param>
+/// <param name="First">No entry is before it.</param>
+/// <param name="End">Every entry is before it.</param>
+/// <param name="IsDescending">Whether the last entry comes first.</param>
+internal sealed record IndexRange(string Name, string Definition, byte[] First, byte[] End, bool IsDescending)
+{
+    public int Bytes => (4 * sizeof(int)) + 1 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Definition) + First.Length + End.Length;
+
+    public static IndexRange Read(ref WireReader reader) => new(
+        reader.String(KeyRing.MaxKeyBytes),
+        reader.String(int.MaxValue),
+        reader.Bytes(IndexEncoding.MaxEntryBytes),
+        reader.Bytes(IndexEncoding.MaxEntryBytes),
+        reader.Bool());
+
+    public void Write(WireWriter writer)
+    {
+        writer.String(Name);
+        writer.String(Definition);
+        writer.Bytes(First);
+        writer.Bytes(End);
+        writer.Bool(IsDescending);
+    }
+
+    public IndexRange From(byte[] first) => first.AsSpan().SequenceCompareTo(First) > 0 ? this with { First = first } : this;
+
+    public IndexRange Before(byte[] end) => end.AsSpan().SequenceCompareTo(End) < 0 ? this with { End = end } : this;
+
+    /// <summary>What is left once an entry has been read.</summary>
+    public IndexRange Past(byte[] entry) => IsDescending ? Before(entry) : From([.. entry, 0]);
+}
