@@ -70,7 +70,8 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
 
     private void AddHeader(Reach reach, INamedTypeSymbol level)
     {
-        IEnumerable<SyntaxNode> nodes = level.DeclaringSyntaxReferences.SelectMany(declaration => declaration.GetSyntax().ChildNodes());
+        IEnumerable<SyntaxNode> nodes = level.DeclaringSyntaxReferences.SelectMany(declaration => declaration.GetSyntax().ChildNodes())
+            .Where(node => !IndexSyntax.Is(node, machine.Types.Compilation));
         foreach (SourcePiece piece in nodes.Where(node => node is not MemberDeclarationSyntax).Select(node => sources.Of(level, node)))
         {
             // An interface that only lists the handlers grows with every new one, and has no code.

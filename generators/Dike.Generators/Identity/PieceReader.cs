@@ -56,6 +56,7 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
         AttributeListSyntax when _isWorkflow => false,
         MethodDeclarationSyntax { AttributeLists.Count: > 0 } method =>
             model.GetDeclaredSymbol(method, cancellation) is not { } declared || !EffectShapes.IsEffect(declared),
+        AttributeListSyntax or AttributeSyntax => !IndexSyntax.Is(node, model.Compilation),
         VariableDeclaratorSyntax => node.Parent!.Parent != _root,
         AttributeArgumentSyntax { NameEquals.Name: { Identifier.Text: "Version" or "MinVersion" or "ClientName" or "Proven" } name } =>
             model.GetSymbolInfo(name, cancellation).Symbol?.ContainingAssembly.Name != "Dike",
@@ -64,7 +65,8 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
 
     /// <summary>The punctuation around what <see cref="IsIncluded"/> leaves out.</summary>
     private bool IsSeparator(SyntaxToken token) =>
-        token.Parent is AttributeArgumentListSyntax || (token.Parent is VariableDeclarationSyntax fields && fields.Parent == _root);
+        token.Parent is AttributeArgumentListSyntax || (token.Parent is VariableDeclarationSyntax fields && fields.Parent == _root)
+        || IndexSyntax.IsComma(token, model.Compilation);
 
     /// <summary>The modifiers and name of a workflow's method, and the name of its class.</summary>
     private bool IsLeftOutOfPin(SyntaxToken token) => (_isWorkflow && token.Parent == declaration) || token.Text == pinned?.Name;
