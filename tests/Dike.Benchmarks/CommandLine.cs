@@ -26,6 +26,7 @@ internal static class CommandLine
         root.Add(Compare.CompareVerb.Make());
         root.Add(ScaleVerb.Make());
         root.Add(ManyKeys.KeysVerb.Make());
+        root.Add(Indexes.IndexesVerb.Make());
         root.Add(Outbox.OutboxVerb.Make());
         root.Add(Watches.WatchesVerb.Make());
         root.Add(ManyKeys.SavingsHost.Make());

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Dike.Benchmarks.Control;
+using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
@@ -16,6 +17,7 @@ internal sealed class BankClientRole
     private readonly ClosedLoop<DikeException> _loop = new(isAbort: error => error is DikeAbortedException);
     private readonly List<string> _keys = [BusyKey];
     private DikeClient? _client;
+    private bool _hasRanked;
 
     /// <summary>A key in the middle partition, because the order of a transaction's groups decides which one coordinates.</summary>
     private static string BusyKey =>
@@ -71,6 +73,14 @@ internal sealed class BankClientRole
     private async Task<LoadResult> RunAsync(Load load)
     {
         Workload workload = Workload.All.Single(one => one.Name == load.Workload).Within(_keys.Count - 1);
+        if (workload.Call == BankCall.Page && !_hasRanked)
+        {
+            // A ring of its own, so that the other workloads keep no index.
+            _hasRanked = true;
+            await Client.Admin.CreateRingAsync(nameof(Ranked), Partitions, replicas: 3);
+            await RankedLoad.OpenAsync(Client, 0, workload.Accounts, RankedLoad.Open);
+        }
+
         LoadResult result = await _loop.RunAsync(load, _ => () => new ValueTask(CallAsync(workload)));
         return workload.Call == BankCall.Message ? result with { Seconds = result.Seconds + await AwaitDeliveryAsync() } : result;
     }
@@ -92,6 +102,7 @@ internal sealed class BankClientRole
             BankCall.Transfer => TransferAsync(first, other, options),
             BankCall.BusyTransfer => TransferAsync(first, _keys[0], options),
             BankCall.Message => Client.Checking(first, options).PayAsync(other, 1),
+            BankCall.Page => RankedLoad.ReadPageAsync(Client, workload.Accounts),
         };
     }
 

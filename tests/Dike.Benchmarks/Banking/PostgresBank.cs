@@ -49,7 +49,16 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
     }
 
     /// <summary>The table is in the cache since it was written, and every run begins with its own warm-up.</summary>
-    public Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token) => Task.CompletedTask;
+    public async Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token)
+    {
+        if (workload.Call == BankCall.Page)
+        {
+            // A table of its own, so that the other workloads keep no index.
+            string create = $"create table ranked as select id, id::bigint balance from generate_series(1, {workload.Accounts}) id";
+            await cluster.QueryAsync([create, "create index on ranked(balance, id)", "vacuum analyze ranked"], token);
+            await cluster.CatchUpAsync(token);
+        }
+    }
 
     public async Task<OrderedDictionary<string, double>> RunAsync(Workload workload, int seconds, CancellationToken token)
     {
@@ -92,6 +101,7 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
         {
             { Call: BankCall.Deposit, IsKeyed: true } => $"with done as ({Deposit}) insert into request select gen_random_uuid(), balance from done",
             { Call: BankCall.Deposit } => Deposit,
+            { Call: BankCall.Page } => "select id, balance from ranked where balance <= :a order by balance desc, id desc limit 20",
             { IsKeyed: true } => "call transfer_once(gen_random_uuid(), :a, :b)",
             _ => "call transfer(:a, :b)",
         };

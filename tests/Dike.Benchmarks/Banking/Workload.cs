@@ -8,6 +8,7 @@ internal enum BankCall
     Transfer,
     BusyTransfer,
     Message,
+    Page,
 }
 
 /// <summary>A row of the bank comparison. Callers pick among the accounts 1 to <paramref name="Accounts"/>; the busy account is 0.</summary>
@@ -25,6 +26,7 @@ internal sealed record Workload(string Name, string Label, BankCall Call, int Ac
         new("busy-512", "Transfers into one account, 512 callers", BankCall.BusyTransfer, SmallBank, Callers: 512),
         new("one-caller", "Transfers, one caller", BankCall.Transfer, SmallBank, Callers: 1),
         new("messages", "Transfers by message", BankCall.Message, SmallBank),
+        new("pages", "Pages of 20 by an index", BankCall.Page, SmallBank),
         new("deposits-keyed", "Deposits with idempotency keys", BankCall.Deposit, 1000, IsKeyed: true),
         new("transfers-keyed", "Transfers with idempotency keys", BankCall.Transfer, SmallBank, IsKeyed: true),
         new("deposits-large", "Deposits, large bank", BankCall.Deposit, LargeBank),

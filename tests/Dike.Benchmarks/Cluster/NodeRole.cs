@@ -65,7 +65,7 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         options.StateMachines.Add<Ledger>();
         options.StateMachines.Add<Warehouse>();
         options.StateMachines.Add<Backup.BankAccount>();
-        options.StateMachines.Add<Banking.Checking>();
+        options.StateMachines.Add<Banking.Checking>().Add<Indexes.Ranked>();
         if (watch is not null)
         {
             // These are the benchmarks with large states, for which the manual recommends pacing.

@@ -23,5 +23,6 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(DeployOptions))]
 [JsonSerializable(typeof(ManyKeys.KeysOptions))]
 [JsonSerializable(typeof(Outbox.OutboxOptions))]
+[JsonSerializable(typeof(Indexes.IndexesOptions))]
 [JsonSerializable(typeof(Watches.WatchesOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

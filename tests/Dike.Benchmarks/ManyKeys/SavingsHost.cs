@@ -50,6 +50,7 @@ internal static class SavingsHost
         Array.ForEach(seeds, options.Cluster.Seeds.Add);
         options.StateMachines.Add<Savings>().Add<Outbox.Payer>();
         options.StateMachines.Add<Events.Publisher>().AddConsumer<Events.Publisher, Events.Projection>("projection");
+        options.StateMachines.Add<Indexes.Ranked>().Add<Indexes.Unranked>();
         await using DikeNode node = await DikeNode.StartAsync(rocksDb ? options.UseRocksDb() : options);
         while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is not null)
         {
