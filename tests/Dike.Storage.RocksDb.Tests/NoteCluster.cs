@@ -20,6 +20,8 @@ internal sealed class NoteCluster(int size, string? parent = null) : IAsyncDispo
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    public Action<StateMachineCollection>? AddMachines { get; set; }
+
     public IDikeClient Client => Nodes[0].Client;
 
     public string Data(int node) => Path.Combine(_root, $"n{node}");
@@ -54,6 +56,7 @@ internal sealed class NoteCluster(int size, string? parent = null) : IAsyncDispo
         };
         Array.ForEach(size == 1 ? [] : _seeds, options.Cluster.Seeds.Add);
         options.StateMachines.Add<Note>();
+        AddMachines?.Invoke(options.StateMachines);
         Nodes[node] = await DikeNode.StartAsync(storage is null ? options : options.UseRocksDb(storage));
     }
 

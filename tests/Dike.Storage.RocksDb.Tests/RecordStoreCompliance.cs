@@ -116,15 +116,21 @@ public abstract class RecordStoreCompliance
         (byte[] first, byte[] end) = Range(random);
         Assert.All([first, end], key => Assert.Equal(model.GetValueOrDefault(Hex(key)), store.Find(key) is { } value ? Hex(value) : null));
 
-        int bytes = 1 << random.Next(14), left = bytes;
+        int bytes = 1 << random.Next(14);
+        Assert.Equal(PageOf(Between(model, first, end), bytes), Pairs(store.Scan(first, end, bytes)));
+        Assert.Equal(PageOf(Between(model, first, end).Reverse(), bytes), Pairs(store.ScanBack(first, end, bytes)));
+    }
+
+    private static List<KeyValuePair<string, string>> PageOf(IEnumerable<KeyValuePair<string, string>> pairs, int left)
+    {
         List<KeyValuePair<string, string>> page = [];
-        foreach (KeyValuePair<string, string> pair in Between(model, first, end).TakeWhile(_ => left > 0))
+        foreach (KeyValuePair<string, string> pair in pairs.TakeWhile(_ => left > 0))
         {
             page.Add(pair);
             left -= (pair.Key.Length + pair.Value.Length) / 2;
         }
 
-        Assert.Equal(page, Pairs(store.Scan(first, end, bytes)));
+        return page;
     }
 
     private static (byte[] First, byte[] End) Range(Random random) => (Bytes(random, 4), Bytes(random, 4));

@@ -93,6 +93,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Deploy(terminal),
             SimulateWorkloadCommand.Outbox(terminal),
             SimulateWorkloadCommand.Feeds(terminal),
+            SimulateWorkloadCommand.Indexes(terminal),
             SimulateWorkloadCommand.Transactions(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);

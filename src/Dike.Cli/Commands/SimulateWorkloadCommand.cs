@@ -27,6 +27,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Feeds(Terminal terminal) => new SimulateWorkloadCommand(terminal, "feeds", seed => new FeedWorkload(seed))
         .Create("Follows changes by watches, event feeds and a consumer, on whole nodes under virtual time and faults.");
 
+    public static Command Indexes(Terminal terminal) => new SimulateWorkloadCommand(terminal, "indexes", seed => new IndexWorkload(seed))
+        .Create("Compares look-ups in indexes with a model, on whole nodes under virtual time, faults and deploys.");
+
     public static Command Transactions(Terminal terminal) => new SimulateWorkloadCommand(terminal, "transactions", seed => new LedgerWorkload(seed))
         .Create("Runs transactions and queries over spread and busy keys, on whole nodes under virtual time and faults.");
 

@@ -40,5 +40,6 @@ internal sealed class RecordStores
     }
 
     private static bool IsMerged(GroupCore replica) =>
-        replica.Applier.Tables.Disk is not { } disk || (disk.Lease.Group.Leases == 1 && disk.Top.Chain.Count() <= MostLayers);
+        replica.Applier.Tables.Disk is not { } disk
+        || (disk.Lease.Group.Leases == 1 + replica.Applier.Contract.Indexes.Length && disk.Top.Chain.Count() <= MostLayers);
 }

@@ -1,0 +1,73 @@
+namespace Dike.Testing.Workloads;
+
+/// <summary>Its indexed members follow from the number of its highest write, so a late command changes nothing.</summary>
+internal abstract class CrateBase
+{
+    private string? _shelf;
+    private decimal _weight;
+
+    protected abstract int Number { get; set; }
+
+    public static string? ShelfOf(int number) => number % 3 == 0 ? null : new string('s', number % 3);
+
+    public static decimal WeightOf(int number) => ((number % 11) - 5) * (number % 2 == 0 ? 0.5m : 0.50m);
+
+    [Command]
+    public void Put(int number)
+    {
+        Number = Math.Max(Number, number);
+        _shelf = ShelfOf(Number);
+        _weight = WeightOf(Number);
+    }
+
+    /// <summary>Must be rolled back.</summary>
+    [Command]
+    public Reply Spoil()
+    {
+        _weight++;
+        return Reply.Reject("spoiled");
+    }
+
+#pragma warning disable CA1822 // A command is an instance method.
+    [Command]
+    public void Scrap(CommandContext context) => context.Forget();
+#pragma warning restore CA1822
+
+    [Query]
+    public (string? Shelf, decimal Weight) Read() => (_shelf, _weight);
+}
+
+[StateMachine, StateIndex("ByPlace", "_shelf", "_weight")]
+internal sealed partial class Crate : CrateBase
+{
+    private int _number;
+
+    protected override int Number { get => _number; set => _number = value; }
+}
+
+/// <summary>Has no index.</summary>
+[StateMachine(nameof(Crate), ClientName = nameof(BareCrate))]
+internal sealed partial class BareCrate : CrateBase
+{
+    private int _number;
+
+    protected override int Number { get => _number; set => _number = value; }
+}
+
+/// <summary>Gives the name to another index.</summary>
+[StateMachine(nameof(Crate), ClientName = nameof(WeighedCrate)), StateIndex("ByPlace", "_weight"), StateIndex("ByNumber", nameof(_number))]
+internal sealed partial class WeighedCrate : CrateBase
+{
+    private int _number;
+
+    protected override int Number { get => _number; set => _number = value; }
+}
+
+/// <summary>Its migration moves the indexed members.</summary>
+[StateMachine(nameof(Crate), ClientName = nameof(WideCrate)), StateIndex("ByPlace", "_shelf", "_weight")]
+internal sealed partial class WideCrate : CrateBase
+{
+    private long _number;
+
+    protected override int Number { get => (int)_number; set => _number = value; }
+}

@@ -1,0 +1,81 @@
+using System.Buffers;
+using Dike.Client;
+using Dike.Generators.Tests.Consumers;
+using Dike.Generators.Tests.Identity;
+using Dike.Node.Replicated;
+
+namespace Dike.Generators.Tests;
+
+public sealed class IndexTests
+{
+    [Theory]
+    [InlineData("[StateMachine, Serializable] [StateIndex(\"A\", nameof(_n))]")]
+    [InlineData("[StateMachine, Serializable, StateIndex(\"A\", \"_n\"), Dike.StateIndexAttribute(\"B\", \"_n\")]")]
+    [InlineData("[StateIndex(\"A\", \"_n\"), StateMachine, StateIndex(\"B\", \"_n\"), Serializable]")]
+    public void Index_ChangesNoCodeHash(string attributes)
+    {
+        const string Class = " public partial class M { int _n; [Command] public int Add() => ++_n; }";
+
+        Assert.Equal(BuiltCode.Of(Consumer.Compile("[StateMachine, Serializable]" + Class)), BuiltCode.Of(Consumer.Compile(attributes + Class)));
+    }
+
+    [Fact]
+    public void LookUps_WithAwkwardNames_Compile() => Consumer.Of("""
+        enum Inner { A } public class Lookup; public interface IMatches;
+        [StateMachine, StateIndex("class", "_event", "Event", "_1"), StateIndex("Lookup", "Kind")]
+        public partial class M
+        {
+            public int _event, Event, _1;
+            Inner? Kind { get; set; }
+            [Query] public int Count() => 1;
+            [Query] public Lookup? Keys(int token, params int[] value) => null;
+            [Query] public int Descending() => 1;
+            static object Use(IMPartitions all) => (all.@class(1, 2).From(3).Descending().KeysAsync(1, 2, 3), all.Lookup(null).CountAsync());
+        }
+        """).AssertClean();
+
+    [Fact]
+    public void AppendedMembers_ThatTheBytesLeaveOut_HaveTheirInitialValues()
+    {
+        MachineProbe old = Build("", "record T(int Z); [StateMachine] partial class M { T Held { get; } = new(1); int Z { get; } = 9; }");
+        MachineProbe next = Build(old.Contract.Text, """
+            record T(int Z, string? A = null, int B = 3);
+            [StateMachine, StateIndex("By", "Held.A", "Held.B", "City", "Late.Z")]
+            partial class M { T Held { get; } = new(1); int Z { get; } = 9; string City { get; } = "Oslo"; T Late { get; } = new(7); }
+            """);
+        IndexReader reader = next.Type.Indexes[0];
+
+        byte[] entry = reader.EntryOf("k", old.Export(old.Create()), new ArrayBufferWriter<byte>()).ToArray();
+
+        Assert.Equal(new IndexQuery(reader.Definition, [null, 3, "Oslo", 7]).Range.First, entry[..^4]);
+    }
+
+    [Fact]
+    public void State_ThatCannotBeRead_IsMarkedUntilItChanges()
+    {
+        MachineProbe machine = Build("", """[StateMachine, StateIndex("By", "N")] partial class M { long N { get; set; } }""");
+        var index = new LocalIndex(machine.Type.Indexes[0], new IndexEntries(null));
+        byte[] state = machine.Export(machine.Create());
+        Assert.Null(index.FindUnreadable());
+
+        index.Update("k", [], state.AsSpan(..^1));
+        Assert.Equal("k", index.FindUnreadable());
+        index.Update("k", state.AsSpan(..^1), state);
+        Assert.Null(index.FindUnreadable());
+    }
+
+    [Theory]
+    [InlineData("int A { get; } int N { get; } long Z { get; }", true)]
+    [InlineData("long A { get; } int N { get; }", false)]
+    [InlineData("int A { get; } uint N { get; }", false)]
+    [InlineData("int A { get; } int? N { get; }", false)]
+    [InlineData("int N { get; } int Z { get; }", false)]
+    public void Id_Stays_WhileTheSameBytesGiveTheSameEntry(string members, bool stays)
+    {
+        Assert.Equal(stays, IdOf("int A { get; } int N { get; }") == IdOf(members));
+
+        static ulong IdOf(string all) => Build("", $$"""[StateMachine, StateIndex("By", "N")] partial class M { {{all}} }""").Type.Indexes[0].Id;
+    }
+
+    private static MachineProbe Build(string contract, string source) => MachineProbe.Of(Consumer.Recorded(contract, source).Load(), "M");
+}
