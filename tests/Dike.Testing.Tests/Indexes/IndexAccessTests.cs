@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using Dike.Client;
 using Dike.Testing.Tests.Cli;
+using Dike.Wire;
 
 #pragma warning disable xUnit1051 // The clients' timeouts bound every call.
 
@@ -77,6 +79,25 @@ public sealed class IndexAccessTests(InvoiceNode fixture) : IClassFixture<Invoic
         Assert.Contains(fixture.Node.Judged, request => request is { Caller: "shop", Index: "ByStage", Method: "Unless", Key: null, Prefix: "" });
         await Assert.ThrowsAsync<DikeAccessDeniedException>(() => guest.InvoicePartitions().ByCity().CountAsync());
         await Assert.ThrowsAsync<DikeAccessDeniedException>(() => guest.InvoicePartitions().ByCity().KeysAsync().ToKeyPageAsync(1));
+    }
+
+    [Fact]
+    public async Task Check_NeedsTheAdminRole()
+    {
+        await using DikeClient shop = await fixture.Node.ConnectAsync("shop");
+        RingRoute ring = (await shop.Admin.GetRoutingTableAsync()).Rings.Single(one => one.Name == nameof(Invoice));
+        var check = new IndexCheck(ToolChannel.Of(shop.Admin).Shell, ring, 0, TimeSpan.FromMinutes(1));
+
+        Assert.Matches("needs the role Admin", Assert.Single(await check.RunAsync([new ReplicaCheck("a", 1, "hash")], default)));
+    }
+
+    [Fact]
+    public void LookUp_WithAPrefix_IsNoValidCall()
+    {
+        var call = new Call(1, 1, nameof(Invoice), 0, IsQuery: true, Consistency.Linearizable, default, 0, 1, 1, "*", default);
+        var scan = new Scan(ScanKind.IndexKeys, "shop/") { Index = new("ByCity", "", [], [2], IsDescending: false) };
+
+        Assert.Matches("has a prefix", (call with { Scan = scan }).Invalid());
     }
 
     private async Task<string> KeysAsync(int code, string caller, string line)

@@ -56,6 +56,19 @@ public sealed class OutcomeTests
     }
 
     [Fact]
+    public void NodeOfProtocol4_GetsNoLookUp()
+    {
+        var shell = new FakeShell("a") { Extensions = new(4, 5) };
+        var scan = new Scan(ScanKind.IndexKeys) { Index = new("ByCity", "_city:String", [], [2], IsDescending: false) };
+        long call = shell.Begin(FakeShell.Query() with { Aim = new(scan, null, null) });
+        shell.Settle(One);
+        shell.Advance(TimeSpan.FromMinutes(1), One);
+
+        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
+        Assert.Matches("has no indexes", shell.Error<DikeUnavailableException>(call).Message);
+    }
+
+    [Fact]
     public void Retry_NeverSent_IsUnknown()
     {
         var full = new FakeShell(1, "a");
