@@ -22,7 +22,7 @@ public sealed class IndexTests
     [Fact]
     public void LookUps_WithAwkwardNames_Compile() => Consumer.Of("""
         enum Inner { A } public class Lookup; public interface IMatches;
-        [StateMachine, StateIndex("class", "_event", "Event", "_1"), StateIndex("Lookup", "Kind")]
+        [StateMachine(ExpireAfter = "30m"), StateIndex("class", "_event", "Event", "_1"), StateIndex("Lookup", "Kind")]
         public partial class M
         {
             public int _event, Event, _1;

@@ -137,13 +137,19 @@ public sealed class IndexDeployTests
     });
 
     [Fact]
-    public async Task HeldFeatureLevel_RefusesLookUps()
+    public async Task HeldFeatureLevel_RefusesLookUps_UntilItRises()
     {
+        int? level = 3;
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Bill>().Configure(node => node.Cluster.MaxFeatureLevel = 3));
+            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Bill>().Configure(node => node.Cluster.MaxFeatureLevel = level));
         await cluster.Client.Bill("k").SetAsync(Stage.Open);
 
         Assert.Matches("needs feature level 4", await FailureAsync<DikeUnavailableException>(cluster.Client.BillPartitions().ByStage()));
+        Assert.All(await cluster.Client.Admin.Cluster.CheckAsync(), check => Assert.True(check.Agrees));
+
+        level = null;
+        await cluster.Nodes[0].RestartAsync();
+        Assert.Equal(1, await cluster.Client.BillPartitions().ByStage().CountAsync());
     }
 
     [Theory]

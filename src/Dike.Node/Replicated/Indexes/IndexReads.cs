@@ -19,9 +19,12 @@ internal static class IndexReads
         };
 
     /// <summary>Why this replica cannot answer the scan yet, or null.</summary>
-    public static string? FindDelay(Scan scan, Applier applier) => scan.Kind == ScanKind.CheckIndexes
-        ? applier.Contract.Indexes.Select((_, position) => applier.States.Indexes!.FindDelay(position)).FirstOrDefault(delay => delay is not null)
-        : applier.States.Indexes!.FindDelay(PositionOf(scan, applier.Contract));
+    public static string? FindDelay(Scan scan, Applier applier) => applier.States.Indexes switch
+    {
+        { } all when scan.Kind != ScanKind.CheckIndexes => all.FindDelay(PositionOf(scan, applier.Contract)),
+        { IsBuilding: true } all => applier.Contract.Indexes.Select((_, position) => all.FindDelay(position)).OfType<string>().FirstOrDefault(),
+        _ => null,
+    };
 
     /// <summary>Call it only when there is neither a mismatch nor a delay.</summary>
     public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)

@@ -80,6 +80,11 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
     /// <returns>The key that cannot be exported, or null.</returns>
     public (string Key, Exception Error)? PackChanged()
     {
+        if (!IsAnyOpen)
+        {
+            return null;
+        }
+
         _changed ??= new(states.Live.Keys(onlyDirty: true), StringComparer.Ordinal);
         foreach (string key in _changed.Order(StringComparer.Ordinal))
         {

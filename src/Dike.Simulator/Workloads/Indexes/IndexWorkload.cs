@@ -58,6 +58,12 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
         string key = _keys[place];
         string[] pair = [key, _keys[(place + 1) % _keys.Length]];
         int number = ++_lastNumber;
+        if (Seed % 4 == 1 && number % 4 == 0)
+        {
+            // As after a lack of memory. Otherwise a build would mostly end before its replica leads.
+            run.Cluster.Replicas.Where(one => one.IsLeader).ElementAtOrDefault(run.Random.Next(4))?.Applier.States.Indexes?.Discard();
+        }
+
         try
         {
             await (run.Random.Next(10) switch
