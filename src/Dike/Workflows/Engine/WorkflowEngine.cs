@@ -153,8 +153,13 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             _ when !Enum.IsDefined(mode) => Reply.Reject("invalid-mode", "The mode is Wait, Abandon or Terminate."),
             WorkflowPhase.NotStarted => Reply.Reject("not-started", "This key has no workflow."),
             WorkflowPhase.Completed => Reply.Reject("ended", "The workflow has completed, so it is too late to cancel it."),
+            WorkflowPhase.Failed when mode != WorkflowCancelMode.Terminate && instance.History.Steps.Find(IsOwed) is { } step => Reply.Reject(
+                "not-compensated",
+                $"The workflow has failed at {step}, and a cancel may leave its compensation unfinished. Retry it, or use the mode Terminate."),
             _ => instance.Cancel(mode),
         };
+
+        bool IsOwed(StoredStep one) => one.IsCause && Catalog.Steps.GetValueOrDefault(one.Name) is { IsCompensation: true };
     }
 
     /// <summary>Runs a failed instance again, on the current code if its steps match that.</summary>
