@@ -50,6 +50,9 @@ internal sealed class StoredStep(string name)
     /// <summary>Whether its failure has left the workflow's method.</summary>
     public bool IsCause { get; set; }
 
+    /// <summary>Whether the workflow's code has caught its failure in this replay. It is not stored.</summary>
+    public bool IsCaught { get; set; }
+
     public static StepKind KindOf(string name) => (StepKind)name[0];
 
     public static string Describe(string name, string key) => key.Length == 0 ? name : $"{name} '{key}'";

@@ -158,7 +158,12 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Conclude(WorkflowReplay replay)
     {
-        if (replay.Root.Failure is not null)
+        if (replay.FindLostCompensation() is [var first, ..] lost)
+        {
+            lost.ForEach(step => step.Stored.IsCause = true);
+            Fail(first.Task.Failure!.Message);
+        }
+        else if (replay.Root.Failure is not null)
         {
             Finish(WorkflowPhase.Cancelled);
         }

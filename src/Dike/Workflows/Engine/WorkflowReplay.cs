@@ -36,6 +36,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     private readonly List<LiveStep> _listeners = [];
     private int _delivered;
     private bool _hasOverflowed;
+    private bool _wasInterrupted;
 
     public WorkflowHistory History => history;
 
@@ -68,6 +69,10 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     }
 
     public bool HasReturned => Root.HasEnded || NextInput is not null;
+
+    /// <summary>Compensation that has failed unnoticed, because its helper has lost a race, or <c>WhenAll</c> has thrown a cancel instead.</summary>
+    public List<LiveStep> FindLostCompensation() => Steps.FindAll(step =>
+        _wasInterrupted && step is { Type.IsCompensation: true, Stored: { Outcome: WorkflowStepOutcome.Failed, IsCaught: false } });
 
     public void Run<T>(Func<WorkflowContext<T>, WorkflowTask> method, string key)
         where T : class
@@ -220,6 +225,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
                 step.Task.End(null, new WorkflowStepException(step.Stored));
                 break;
             case WorkflowStepOutcome.Cancelled:
+                _wasInterrupted = true;
                 step.Task.End(null, new WorkflowCancelledException());
                 break;
             case WorkflowStepOutcome.TimedOut:

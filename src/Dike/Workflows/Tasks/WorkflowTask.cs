@@ -77,6 +77,7 @@ public class WorkflowTask
         HasEnded = true;
         Value = value;
         Failure = failure;
+        MarkFailure(isCaught: false);
         waiting?.Invoke();
     }
 
@@ -89,10 +90,23 @@ public class WorkflowTask
 
         if (Failure is not null)
         {
+            MarkFailure(isCaught: true);
             ExceptionDispatchInfo.Throw(Failure);
         }
 
         return Value;
+    }
+
+    /// <summary>A failure counts as caught from when it is thrown into a method until it leaves that method.</summary>
+    private void MarkFailure(bool isCaught)
+    {
+        if (Failure?.GetBaseException() is WorkflowStepException failure)
+        {
+            foreach (StoredStep step in failure.Steps)
+            {
+                step.IsCaught = isCaught;
+            }
+        }
     }
 }
 
