@@ -92,7 +92,7 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
             : throw new DikeConfigurationException($"There is no ring '{filter.Ring}'. Nothing was changed. Rings: {names}.", CommandId.None);
     }
 
-    private async Task<OutboxPage> ReadAsync(RingPartition at, OutboxLists lists, int most)
+    public async Task<OutboxPage> ReadAsync(RingPartition at, OutboxLists lists, int most)
     {
         var request = new ToolRequest("The outbox request", (number, group, _) => new ListOutbox(number, group, lists, filter.PeerRing ?? "", most))
         {
