@@ -92,6 +92,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Idempotency(terminal),
             SimulateWorkloadCommand.Deploy(terminal),
             SimulateWorkloadCommand.Outbox(terminal),
+            SimulateWorkloadCommand.Workflows(terminal),
             SimulateWorkloadCommand.Feeds(terminal),
             SimulateWorkloadCommand.Indexes(terminal),
             SimulateWorkloadCommand.Transactions(terminal),

@@ -24,6 +24,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Outbox(Terminal terminal) => new SimulateWorkloadCommand(terminal, "outbox", seed => new OutboxWorkload(seed))
         .Create("Moves money by messages and bills it by effects, on whole nodes under virtual time and faults.");
 
+    public static Command Workflows(Terminal terminal) => new SimulateWorkloadCommand(terminal, "workflows", seed => new WorkflowWorkload(seed))
+        .Create("Signals, cancels, retries and edits running workflows, on whole nodes under virtual time and faults.");
+
     public static Command Feeds(Terminal terminal) => new SimulateWorkloadCommand(terminal, "feeds", seed => new FeedWorkload(seed))
         .Create("Follows changes by watches, event feeds and a consumer, on whole nodes under virtual time and faults.");
 

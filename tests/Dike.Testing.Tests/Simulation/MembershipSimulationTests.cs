@@ -10,6 +10,7 @@ public sealed class MembershipSimulationTests
     [InlineData("membership")]
     [InlineData("backup")]
     [InlineData("deploy")]
+    [InlineData("workflows")]
     [InlineData("idempotency")]
     public async Task Seeds_Pass_AndRepeat(string workload)
     {

@@ -1,0 +1,105 @@
+using Dike.Node;
+using Dike.Node.Replicated;
+using Dike.Workflows;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>Workflows book trips while callers signal, cancel and retry them. Even seeds also deploy an inserted step, and roll it back.</summary>
+internal sealed class WorkflowWorkload(int seed) : Workload(seed)
+{
+    /// <summary>Calls go to so many of the latest orders, which are likely to be running.</summary>
+    private const int Recent = 8;
+
+    private readonly Deployer? _deployer = seed % 2 == 0 ? new(isCalm: false, MakeBuilds) : null;
+    private readonly List<Traveller> _travellers = [];
+    private Agency _agency = null!;
+
+    public override int Acknowledged => _travellers.Sum(traveller => traveller.Acknowledged);
+
+    protected override string Machine => nameof(Trip);
+
+    protected override TimeSpan Length => TimeSpan.FromSeconds(6);
+
+    protected override bool UpgradesDike => _deployer is null;
+
+    protected override void AddMachine(StateMachineCollection machines)
+    {
+        machines.Add<Coach>(Declare).Add<Fare>(Declare);
+        if (_deployer is null)
+        {
+            machines.Add<Trip>();
+        }
+
+        static void Declare(StateMachineOptions ring)
+        {
+            ring.Partitions = 1;
+            ring.Replicas = 3;
+        }
+    }
+
+    protected override DikeTestClusterOptions DrawOptions(int nodes)
+    {
+        DikeTestClusterOptions options = base.DrawOptions(nodes);
+        options.ConfigureNode += _deployer is null ? null : _deployer.Install;
+        return Seed % 5 == 0 ? options.Configure(node => node.Limits.MaxOutboxBytes = 4 << 10) : options;
+    }
+
+    protected override Task OperateAsync(SimulationContext run)
+    {
+        _agency = new Agency(run);
+        run.Cluster.Services = _agency;
+        return _deployer?.RunAsync(run) ?? Task.CompletedTask;
+    }
+
+    protected override async Task CallAsync(SimulationContext run)
+    {
+        if (_travellers.Count > 40)
+        {
+            // Deploys last many times as long as other seeds.
+            await PauseAsync(run, 1500).ConfigureAwait(true);
+        }
+
+        int kind = run.Random.Next(10);
+        if (kind < 3 || _travellers.Count == 0)
+        {
+            var next = new Traveller(run, _travellers.Count);
+            _travellers.Add(next);
+            await (kind == 0 ? next.ConsentAsync() : Task.CompletedTask).ConfigureAwait(true);
+            await next.StartAsync().ConfigureAwait(true);
+            return;
+        }
+
+        Traveller traveller = _travellers[^(1 + run.Random.Next(Math.Min(Recent, _travellers.Count)))];
+        try
+        {
+            await (kind switch
+            {
+                < 5 => traveller.ConsentAsync(),
+                < 7 => traveller.CancelAsync(),
+                _ => traveller.TendAsync(),
+            }).ConfigureAwait(true);
+        }
+        catch (DikeException error) when (error.IsTransient)
+        {
+            run.Cluster.Note(error.Message);
+        }
+    }
+
+    protected override async Task CheckAsync(SimulationContext run, bool isLast)
+    {
+        await Task.WhenAll(_travellers.Select(traveller => traveller.FinishAsync())).ConfigureAwait(true);
+        await run.Cluster.UntilAsync("the workflows to leave no call or timer", () => run.Cluster.Replicas.All(IsIdle)).ConfigureAwait(true);
+        (Seat[] held, Seat[] released) = await run.Client.Coach(Coach.Key).SeatsAsync().ConfigureAwait(true);
+        await Task.WhenAll(_travellers.Select(traveller => traveller.AuditAsync(_agency, held, released))).ConfigureAwait(true);
+
+        WorkflowStatus[] fares = await Task.WhenAll(held.Select(seat => run.Client.Fare($"{seat.Ticket}").StatusAsync())).ConfigureAwait(true);
+        run.Require(fares.All(fare => fare.Phase != WorkflowPhase.Running), "A child workflow still runs after its parent has ended.");
+        OutboxReport outbox = await run.Client.Admin.GetOutboxAsync(new(OutboxParts.DeadLetters) { Ring = Machine }).ConfigureAwait(true);
+        run.Require(outbox.Entries.IsEmpty, $"All trips have ended, and a dead letter is left: {outbox.Entries.FirstOrDefault()}");
+
+        static bool IsIdle(Node.Groups.GroupCore replica) =>
+            replica.Members.Role != Paxos.ReplicaRole.Voter || replica.Applier is { Outbox.HasWork: false, Timers.Count: 0 };
+    }
+
+    private static MachineType[] MakeBuilds() => [new MachineType<Trip>(), new MachineType<InsuredTrip>()];
+}
