@@ -29,8 +29,9 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
         }
 
         // The keys and values of a call are data: "@alice" names no response file.
-        ParserConfiguration syntax =
-            arguments is ["call" or "watch" or "events", ..] ? new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false } : new();
+        ParserConfiguration syntax = arguments is ["call" or "watch" or "events" or "workflows", ..]
+            ? new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false }
+            : new();
         ParseResult parsed = root.Parse(arguments, syntax);
         if (parsed.Errors.Count > 0)
         {

@@ -40,7 +40,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
         }
     }
 
-    private static void WriteRaw(ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, byte[] bytes)
+    public static void WriteRaw(ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, byte[] bytes)
     {
         foreach (byte next in bytes)
         {
@@ -48,7 +48,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
         }
     }
 
-    private static byte[] ReadRaw(ref MemoryPackReader reader)
+    public static byte[] ReadRaw(ref MemoryPackReader reader)
     {
         reader.GetRemainingSource(out ReadOnlySpan<byte> bytes, out _);
         return bytes.ToArray();

@@ -11,6 +11,8 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
 {
     public MachineSchema Schema => schema;
 
+    public string Ring => options.Ring!;
+
     public ContractSheet Sheet => schema.Sheet;
 
     public IEnumerable<ContractLine> Methods => Sheet.Methods.Where(line => !IsEvent(line));

@@ -27,7 +27,7 @@ internal static class OutboxText
     public static string Incomplete(IReadOnlyList<string> problems) =>
         problems.Count == 0 ? "" : Invariant($" The list is incomplete. Partitions that did not answer: {problems.Count}.");
 
-    private static IEnumerable<string> LinesOf(DikeOutboxEntry entry)
+    public static IEnumerable<string> LinesOf(DikeOutboxEntry entry)
     {
         (string own, string peer) = ($"{entry.Ring} '{entry.Key}'", $"{entry.PeerRing} '{entry.PeerKey}'");
         string what = entry.Kind switch

@@ -50,7 +50,7 @@ internal sealed class RecordedCommandLine : IDisposable
             new SimulateCommand(terminal, _runner, Measure, Directory), new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
             new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal), new CertsCommand(terminal),
             new OutboxCommand(terminal), new ConsumersCommand(terminal), new WatchCommand(terminal), new EventsCommand(terminal),
-            new KeysCommand(terminal), new StateCommand(terminal),
+            new KeysCommand(terminal), new StateCommand(terminal), new WorkflowsCommand(terminal),
         ];
         return new CommandLine(terminal, verbs).RunAsync(arguments, interrupted);
     }
