@@ -45,6 +45,8 @@ internal static class WalletHost
             nameof(RichWallet) => dike.AddStateMachine<RichWallet>(),
             nameof(ClosingWallet) => dike.AddStateMachine<ClosingWallet>(),
             nameof(CardWallet) => dike.AddStateMachine<CardWallet>(),
+            nameof(OrderWallet) => dike.AddStateMachine<OrderWallet>(),
+            nameof(ScreenedOrderWallet) => dike.AddStateMachine<ScreenedOrderWallet>(),
             nameof(SharedWallet) => WithStore(dike.AddStateMachine<SharedWallet>()),
             nameof(EditedSharedWallet) => WithStore(dike.AddStateMachine<EditedSharedWallet>()),
             _ => throw new BenchmarkException($"There is no build '{build}'."),
