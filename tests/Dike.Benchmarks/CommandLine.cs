@@ -28,6 +28,7 @@ internal static class CommandLine
         root.Add(ManyKeys.KeysVerb.Make());
         root.Add(Indexes.IndexesVerb.Make());
         root.Add(Outbox.OutboxVerb.Make());
+        root.Add(Workflows.WorkflowsVerb.Make());
         root.Add(Watches.WatchesVerb.Make());
         root.Add(ManyKeys.SavingsHost.Make());
         root.Add(Deploys.DeployVerb.Make());
