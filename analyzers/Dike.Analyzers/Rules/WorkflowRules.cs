@@ -35,7 +35,8 @@ internal static class WorkflowRules
             when model.GetOperation(node, cancellation) is IInvocationOperation call =>
             [DIKE0100_WorkflowInvalid.Check(call, model.GetEnclosingSymbol(node.SpanStart, cancellation)?.ContainingType)],
         AwaitExpressionSyntax when model.GetOperation(node, cancellation) is IAwaitOperation awaiting
-            && model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol within => [DIKE0101_ForeignAwait.Check(awaiting, within)],
+            && model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol within =>
+            [DIKE0101_ForeignAwait.Check(awaiting, within), DIKE0103_CompensationSkipped.Check(awaiting, within)],
         _ => [],
     };
 }

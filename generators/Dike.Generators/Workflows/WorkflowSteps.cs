@@ -34,7 +34,7 @@ internal static class WorkflowSteps
     {
         SyntaxNode[] nodes = [.. workflow.Machine.DeclaringSyntaxReferences.SelectMany(part => part.GetSyntax().DescendantNodes())];
         HashSet<string> used = [.. nodes.OfType<SimpleNameSyntax>().Select(name => name.Identifier.ValueText)];
-        HashSet<string> compensation = FindCompensation(nodes);
+        HashSet<string> compensation = new Compensation(workflow.Machine).FindNames();
         IEnumerable<INamedTypeSymbol> targets = nodes.OfType<GenericNameSyntax>().Where(name => name.Identifier.ValueText == "Ask")
             .Select(name => compilation.GetSemanticModel(name.SyntaxTree).GetTypeInfo(name.TypeArgumentList.Arguments[0]).Type)
             .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
@@ -84,28 +84,6 @@ internal static class WorkflowSteps
                 yield return new StepShape($"ask {machine}.{command.WireName}", name, target, command, [.. command.WireParameters], command.Result);
             }
         }
-    }
-
-    /// <summary>
-    /// The names that a <c>catch</c> or <c>finally</c> reaches, through helpers too. A lambda without parameters counts, because sagas collect
-    /// their compensation in those.
-    /// </summary>
-    private static HashSet<string> FindCompensation(SyntaxNode[] nodes)
-    {
-        ILookup<string?, SyntaxNode> helpers = nodes.Where(node => node is MethodDeclarationSyntax or LocalFunctionStatementSyntax)
-            .ToLookup(node => ((node as MethodDeclarationSyntax)?.Identifier ?? (node as LocalFunctionStatementSyntax)?.Identifier)?.ValueText);
-        var open = new Stack<SyntaxNode>(nodes.Where(
-            node => node is CatchClauseSyntax or FinallyClauseSyntax or ParenthesizedLambdaExpressionSyntax { ParameterList.Parameters.Count: 0 }));
-        HashSet<string> names = [];
-        while (open.Count > 0)
-        {
-            foreach (string name in open.Pop().DescendantNodes().OfType<SimpleNameSyntax>().Select(one => one.Identifier.ValueText).Where(names.Add))
-            {
-                helpers[name].ToList().ForEach(open.Push);
-            }
-        }
-
-        return names;
     }
 
     /// <summary>Changes with whatever changes the bytes of equal arguments. Histories store it.</summary>

@@ -14,6 +14,8 @@ public enum Drill
     Loser,
     Chance,
     Child,
+    GuardedChild,
+    Wrapped,
     Bug,
     Endless,
     Saga,
@@ -103,6 +105,8 @@ public sealed partial class Exercise
         Drill.Loser => await WorkflowTask.WhenAny(Saga(flow), flow.Delay(TimeSpan.FromHours(1))) is WorkflowTask<string> ? "won" : "late",
         Drill.Chance => await Chance(flow),
         Drill.Child => await flow.Ask<Purchase>("child").Buy(2) ?? "unpaid",
+        Drill.GuardedChild => await GuardedChild(flow),
+        Drill.Wrapped => await Later(() => flow.Start().Call("a"), flow),
         Drill.Bug => throw new InvalidOperationException(await flow.Start().Call("oops")),
         Drill.Endless => await Endless(flow),
         Drill.Saga => await Saga(flow),
@@ -119,6 +123,25 @@ public sealed partial class Exercise
     {
         await flow.Start().Call(name + "1");
         return await flow.Start().Call(name + "2");
+    }
+
+    private static async WorkflowTask<string> Later(Func<WorkflowTask<string>> call, WorkflowContext flow)
+    {
+        await flow.Delay(TimeSpan.Zero);
+        return await call();
+    }
+
+    private static async WorkflowTask<string> GuardedChild(WorkflowContext<Exercise> flow)
+    {
+        try
+        {
+            return await flow.Ask<Purchase>("child").Buy(2) ?? "unpaid";
+        }
+        catch (WorkflowStepException)
+        {
+            await flow.Start().Undo("order");
+            throw;
+        }
     }
 
     private static async WorkflowTask<string> Race(WorkflowContext flow)

@@ -107,6 +107,16 @@ public sealed class WorkflowCancelTests : WorkflowCluster
     }
 
     [Fact]
+    public async Task OfACallThatAHelperWraps_IsNotTakenForCompensation()
+    {
+        Outside.Down.Add("a");
+        await DrillAsync(Drill.Wrapped);
+        await Exercise.CancelAsync(WorkflowCancelMode.Abandon);
+
+        Assert.Equal(WorkflowPhase.Cancelled, (await Exercise.StatusAsync()).Phase);
+    }
+
+    [Fact]
     public async Task OfARace_IsNoWin()
     {
         await DrillAsync(Drill.Race);

@@ -67,6 +67,28 @@ public sealed class WorkflowFailureTests : WorkflowCluster
     }
 
     [Fact]
+    public async Task ParentThatCompensates_EndsItsFailedChild_AndCanUseItsKeyAgain()
+    {
+        await ThenRunAsync(Cluster.Client.Purchase("hoarder").StartBuyAsync(5));
+        await DrillAsync(Drill.GuardedChild);
+        await ThenRunAsync(Cluster.Client.Purchase("hoarder").CancelAsync());
+        Assert.Equal("not-failed", await RejectionAsync(Purchase.RetryAsync()));
+
+        await ThenRunAsync(Exercise.RetryAsync(fromStart: true));
+        await ThenRunAsync(Purchase.SignalAsync(new Approval("ann")));
+        Assert.Equal(("charge ann ok", 3), (await Exercise.WaitForRunAsync(), await LeftAsync()));
+    }
+
+    [Fact]
+    public async Task RetryFromTheStart_DropsNoFailedCompensation()
+    {
+        Outside.Broken.UnionWith(["charge ann", "sorry"]);
+        await BuyApprovedAsync();
+
+        Assert.Equal("not-compensated", await RejectionAsync(Purchase.RetryAsync(fromStart: true)));
+    }
+
+    [Fact]
     public async Task TooManySteps_Compensate_AndNameTheWayOut()
     {
         Assert.Contains("StartOver", (await DrillAsync(Drill.Endless)).Error, StringComparison.Ordinal);

@@ -4,6 +4,8 @@ namespace Dike.Workflows;
 internal sealed class StepDriver<T>(WorkflowCalls<T> calls, T machine, CommandContext context, WorkflowHistory history)
     where T : class, IStateMachine<T>
 {
+    private bool _hasDismissed;
+
     private long Now => context.Time.UtcTicks;
 
     public void Drive(WorkflowReplay replay)
@@ -40,6 +42,7 @@ internal sealed class StepDriver<T>(WorkflowCalls<T> calls, T machine, CommandCo
     /// <summary>At the end of a round the waits end. Calls that nobody awaits go on.</summary>
     public void LetGo()
     {
+        DismissFailedChildren();
         foreach (int index in Pending())
         {
             if (history.Steps[index].IsWait)
@@ -50,6 +53,21 @@ internal sealed class StepDriver<T>(WorkflowCalls<T> calls, T machine, CommandCo
             {
                 calls.NotifyChild(context, child, cancel: null, isWaiting: false);
             }
+        }
+    }
+
+    /// <summary>Once a parent has compensated or ended, a retry of its failed child could charge for what was released.</summary>
+    private void DismissFailedChildren()
+    {
+        if (_hasDismissed)
+        {
+            return;
+        }
+
+        _hasDismissed = true;
+        foreach (StoredStep child in history.Steps.Where(one => one is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0 }))
+        {
+            calls.NotifyChild(context, child, WorkflowCancelMode.Wait, isWaiting: false);
         }
     }
 
@@ -113,6 +131,11 @@ internal sealed class StepDriver<T>(WorkflowCalls<T> calls, T machine, CommandCo
     {
         StoredStep stored = step.Stored;
         stored.StartedAt = Now;
+        if (step.Type.IsCompensation)
+        {
+            DismissFailedChildren();
+        }
+
         if (step.Wait.Length is { } length)
         {
             stored.DueAt = Math.Max(Now, (step.Wait.From ?? Now) + length.Ticks);

@@ -42,7 +42,10 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     {
         WorkflowInstance<T> instance = Open(machine, context);
         var caller = new WorkflowParent(parent, context.Sender!, step, IsWaiting: true);
-        bool isNew = instance.History.Phase == WorkflowPhase.NotStarted;
+
+        // A parent that starts over, or is retried from its start, uses its children's keys again.
+        bool isNew = instance.History.Phase == WorkflowPhase.NotStarted
+            || (instance.History is { HasEnded: true, Parent: { } earlier } && earlier.Address == caller.Address && earlier.Step != step);
         if (!isNew && instance.History.Parent?.Step != step)
         {
             calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, AlreadyStarted, OncePerKey), null);
@@ -62,10 +65,10 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     public Reply FollowParent(T machine, CommandContext context, Guid step, WorkflowCancelMode? cancel, bool isWaiting)
     {
         WorkflowInstance<T> instance = Open(machine, context);
-        if (instance.History.Parent is { IsWaiting: true } parent && parent.Step == step)
+        if (instance.History.Parent is { } parent && parent.Step == step && !instance.History.HasEnded)
         {
-            instance.History.Parent = parent with { IsWaiting = isWaiting };
-            return cancel is { } mode ? instance.Cancel(mode) : instance.Save();
+            instance.History.Parent = parent with { IsWaiting = parent.IsWaiting && isWaiting };
+            return cancel is { } mode && instance.FailedCompensation is null ? instance.Cancel(mode) : instance.Save();
         }
 
         return Reply.Done;
@@ -153,13 +156,9 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             _ when !Enum.IsDefined(mode) => Reply.Reject("invalid-mode", "The mode is Wait, Abandon or Terminate."),
             WorkflowPhase.NotStarted => Reply.Reject("not-started", "This key has no workflow."),
             WorkflowPhase.Completed => Reply.Reject("ended", "The workflow has completed, so it is too late to cancel it."),
-            WorkflowPhase.Failed when mode != WorkflowCancelMode.Terminate && instance.History.Steps.Find(IsOwed) is { } step => Reply.Reject(
-                "not-compensated",
-                $"The workflow has failed at {step}, and a cancel may leave its compensation unfinished. Retry it, or use the mode Terminate."),
+            WorkflowPhase.Failed when mode != WorkflowCancelMode.Terminate && instance.FailedCompensation is { } step => NotCompensated(step),
             _ => instance.Cancel(mode),
         };
-
-        bool IsOwed(StoredStep one) => one.IsCause && Catalog.Steps.GetValueOrDefault(one.Name) is { IsCompensation: true };
     }
 
     /// <summary>Runs a failed instance again, on the current code if its steps match that.</summary>
@@ -169,6 +168,11 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         if (instance.History.Phase != WorkflowPhase.Failed)
         {
             return Reply.Reject("not-failed", $"Only a failed workflow can be retried, and this one is {instance.History.Phase}.");
+        }
+
+        if (fromStart && instance.FailedCompensation is { } owed)
+        {
+            return NotCompensated(owed);
         }
 
         calls.Alarm(context.Cancel(machine));
@@ -220,6 +224,10 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
 
     /// <summary>Why this build would strand the instance, or null.</summary>
     public string? FindRefusal(T machine, string key) => Code.FindRefusal(machine, key);
+
+    private static Rejection NotCompensated(StoredStep step) => Reply.Reject(
+        "not-compensated",
+        $"The workflow has failed at {step}, so its compensation may be unfinished. Retry it from there, or cancel it with the mode Terminate.");
 
     private WorkflowInstance<T> Open(T machine, CommandContext context) => new(this, machine, context, Code.Read(machine));
 }

@@ -14,6 +14,10 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     public WorkflowHistory History => history;
 
+    /// <summary>The step of a <c>catch</c> or <c>finally</c> at which the instance has failed, or null.</summary>
+    public StoredStep? FailedCompensation =>
+        history.Steps.Find(step => step.IsCause && engine.Catalog.Steps.GetValueOrDefault(step.Name) is { IsCompensation: true });
+
     private long Now => context.Time.UtcTicks;
 
     private StepDriver<T> Driver => field ??= new(engine.Calls, machine, context, history);
@@ -23,6 +27,13 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     {
         // A command that starts a later step has no caller who could wait for the level.
         context.RequireLevel(FeatureLevels.Background);
+        if (history.HasEnded)
+        {
+            engine.Calls.Timer(context.Cancel(machine), Expiry);
+            engine.Catalog.Result?.Clear(machine);
+            history.IsCancelPending = false;
+        }
+
         Driver.LetGo();
         StoredEvent[] unread = engine.Catalog.KeepOnly(machine, history.Events.Where(one => one.IsUnread));
         history.Steps.Clear();
