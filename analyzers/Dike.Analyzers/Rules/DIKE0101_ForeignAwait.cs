@@ -28,7 +28,8 @@ internal static class DIKE0101_ForeignAwait
             (true, false) when awaiting.Operation is IInvocationOperation call && EffectShapes.IsEffect(call.TargetMethod) =>
                 $"write await flow.Start().{call.TargetMethod.Name}(...)",
             (true, false) => WorkflowAdvice.Replacing((awaiting.Operation as IInvocationOperation)?.TargetMethod.Name),
-            (false, true) when within.MethodKind == MethodKind.AnonymousFunction => "give the lambda a return type, as in async WorkflowTask (x) => ...",
+            (false, true) when within.MethodKind == MethodKind.AnonymousFunction =>
+                "give the lambda a return type, as in async WorkflowTask (x) => ...",
             (false, true) => $"let {within.Name} return WorkflowTask or WorkflowTask<T>",
             _ => null,
         };

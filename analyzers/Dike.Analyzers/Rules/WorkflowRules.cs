@@ -19,7 +19,8 @@ internal static class WorkflowRules
             return;
         }
 
-        IEnumerable<Diagnostic> faults = root.DescendantNodes().SelectMany(node => Check(node, model, context.CancellationToken)).OfType<Diagnostic>();
+        IEnumerable<Diagnostic> faults =
+            root.DescendantNodes().SelectMany(node => Check(node, model, context.CancellationToken)).OfType<Diagnostic>();
         foreach (Diagnostic fault in faults.Distinct())
         {
             context.ReportDiagnostic(fault);

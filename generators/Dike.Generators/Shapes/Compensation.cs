@@ -51,7 +51,8 @@ internal sealed class Compensation
 
     /// <summary>Whether a lambda goes to a helper that neither keeps it nor calls it in a clause, as one for retries does.</summary>
     private bool IsOnlyCalled(SyntaxNode lambda) =>
-        lambda.Parent is ArgumentSyntax { NameColon: null, Parent.Parent: InvocationExpressionSyntax { Expression: SimpleNameSyntax name } call } argument
+        lambda.Parent is ArgumentSyntax { NameColon: null, Parent.Parent: InvocationExpressionSyntax call } argument
+        && call.Expression is SimpleNameSyntax name
         && _helpers[name.Identifier.ValueText].ToArray() is { Length: 1 } helper
         && helper[0].ChildNodes().OfType<ParameterListSyntax>().First().Parameters
             .ElementAtOrDefault(call.ArgumentList.Arguments.IndexOf(argument)) is { } parameter

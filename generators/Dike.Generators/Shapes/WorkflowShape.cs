@@ -62,7 +62,8 @@ internal sealed class WorkflowShape
 
     public static bool IsRetired(IMethodSymbol method) => Option(method, "Retired", false);
 
-    public static string[] ContinuedBy(IMethodSymbol method) => Option(method, "Continues", "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+    public static string[] ContinuedBy(IMethodSymbol method) =>
+        Option(method, "Continues", "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
 
     public static IParameterSymbol[] InputOf(IMethodSymbol method) => [.. method.Parameters.Where(parameter => !IsContext(parameter.Type))];
 
@@ -155,7 +156,8 @@ internal sealed class WorkflowShape
     private string? FindProblem(string subject, ITypeSymbol? type) => type switch
     {
         null => null,
-        _ when (_types.FindProblem(type, inState: true) ?? _types.FindProblem(type, inState: false)) is { } why => $"{subject} cannot be stored: {why}",
+        _ when (_types.FindProblem(type, inState: true) ?? _types.FindProblem(type, inState: false)) is { } why =>
+            $"{subject} cannot be stored: {why}",
         _ when !_types.IsVisibleToCallers(type) => $"{subject} has a private type; make that internal or public",
         _ => null,
     };

@@ -56,6 +56,7 @@ internal sealed class WorkflowExtensions(WorkflowShape workflow, MemberWriter wr
     private void WriteWait()
     {
         bool hasValue = workflow.Result is not null;
+        string change = hasValue ? "(status, value)" : "status";
         writer.Code.Line($$"""
             /// <summary>Waits until the workflow has completed, however long that takes.</summary>
             /// <exception cref="{{Space}}.WorkflowFailedException">It has failed, was cancelled, or was not started.</exception>
@@ -63,7 +64,7 @@ internal sealed class WorkflowExtensions(WorkflowShape workflow, MemberWriter wr
                 this {{Beside(workflow.Machine, "I{0}")}} workflow, {{TokenType}} cancellationToken = default)
             {
                 var changes = workflow.Watch{{(hasValue ? "Result" : "Status")}}Async(cancellationToken);
-                await foreach (var {{(hasValue ? "(status, value)" : "status")}} in {{TaskType}}AsyncEnumerableExtensions.ConfigureAwait(changes, false))
+                await foreach (var {{change}} in {{TaskType}}AsyncEnumerableExtensions.ConfigureAwait(changes, false))
                 {
                     if (status.Phase == {{Space}}.WorkflowPhase.Completed)
                     {

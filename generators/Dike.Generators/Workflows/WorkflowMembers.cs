@@ -113,7 +113,8 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
 
         void Outcome(string step, string access, string type, ITypeSymbol? value)
         {
-            string arguments = List("result.Id", type == "AskResult" ? "result.Code" : "null", "result.Error", value is null ? "null" : "result.Value");
+            string arguments =
+                List("result.Id", type == "AskResult" ? "result.Code" : "null", "result.Error", value is null ? "null" : "result.Value");
             Command("Internal = true", access, WorkflowShape.CommandOf(step), [$"global::Dike.{Generic(type, value)} result"], "Receive", arguments);
         }
     }
@@ -162,14 +163,16 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
             workflow.KeepFor is { } time ? $"new global::System.TimeSpan({DefaultValues.Literal((long)Durations.TicksOf(time))}));" : "null);",
         ];
         writer.Code.Line(GeneratedCode);
-        writer.Method($"static global::System.Func<{_machine}, string, string?>? global::Dike.IStateMachine<{_machine}>.FindRefusal", $"{Engine}.FindRefusal");
+        writer.Method(
+            $"static global::System.Func<{_machine}, string, string?>? global::Dike.IStateMachine<{_machine}>.FindRefusal", $"{Engine}.FindRefusal");
         writer.Code.Line(GeneratedCode).Open("private static class DikeWorkflow");
         writer.Code.Line($"internal static readonly {Space}.WorkflowEngine<{_machine}> Engine = new(");
         writer.Code.Line(string.Join("\n", arguments.Select(line => "    " + line))).Close();
     }
 
     private string StepType(string name, uint shape, bool isCompensation, ITypeSymbol? value) =>
-        $"    new({Text(name)}, {Text(WorkflowShape.CommandOf(name))}, {Number(shape)}, {DefaultValues.Literal(isCompensation)}, {ValuesOf(name, value)}),";
+        $"    new({Text(name)}, {Text(WorkflowShape.CommandOf(name))}, {Number(shape)}, "
+        + $"{DefaultValues.Literal(isCompensation)}, {ValuesOf(name, value)}),";
 
     private string MethodOf(IMethodSymbol method)
     {

@@ -132,7 +132,8 @@ public sealed class KeyLifetimeTests : BackgroundCluster<Basket>
         await Basket.OpenAsync();
         var options = new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<LastingBasket>(ring => ring.Partitions = 2);
         await using DikeTestCluster later = await DikeTestCluster.StartAsync(options);
-        Assert.Contains("expire", string.Concat((await later.Client.RestoreAsync(await Cluster.Client.BackUpAsync())).Notices), StringComparison.Ordinal);
+        var restored = await later.Client.RestoreAsync(await Cluster.Client.BackUpAsync());
+        Assert.Contains("expire", string.Concat(restored.Notices), StringComparison.Ordinal);
 
         await later.AdvanceTimeAsync(TimeSpan.FromHours(23));
         Assert.Equal(1, await later.Client.LastingBasketPartitions().CountAsync());

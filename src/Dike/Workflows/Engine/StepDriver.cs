@@ -65,7 +65,8 @@ internal sealed class StepDriver<T>(WorkflowCalls<T> calls, T machine, CommandCo
         }
 
         _hasDismissed = true;
-        foreach (StoredStep child in history.Steps.Where(one => one is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0 }))
+        foreach (StoredStep child in history.Steps.Where(
+            one => one is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0 }))
         {
             calls.NotifyChild(context, child, WorkflowCancelMode.Wait, isWaiting: false);
         }

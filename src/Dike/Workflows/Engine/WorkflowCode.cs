@@ -49,7 +49,7 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
 
         if (replay.Steps.Count > replay.Recorded)
         {
-            return Invariant($"the code has {replay.Steps[replay.Recorded].Stored} as step {replay.Recorded + 1}, and the instance is past that point");
+            return Invariant($"the code has {replay.Steps[replay.Recorded].Stored} as step {replay.Recorded + 1}, which the instance has passed");
         }
 
         // A wait that has started keeps its timer, so it can neither gain a timeout nor lose one.
@@ -59,7 +59,7 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
         return other is null ? null : Invariant($"the code waits for step {other.Index + 1}, {other.Stored}, in another way");
     }
 
-    /// <summary>Why this build would strand an instance, or null. Even its own code replays it, because a migration may have changed a value.</summary>
+    /// <summary>Why this build would strand an instance, or null. Even its own code replays it, because a migration may change values.</summary>
     public string? FindRefusal(T machine, string key)
     {
         if (Read(machine) is not { Phase: WorkflowPhase.Running, Pin: { Length: > 0 } pin }

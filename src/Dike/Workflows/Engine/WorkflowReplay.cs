@@ -147,7 +147,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         return task;
     }
 
-    private static ulong HashOf(CommandRequest? request, WorkflowStepType type) => type.Shape == 0 ? 0 : XxHash3.HashToUInt64(request?.Arguments ?? []);
+    private static ulong HashOf(CommandRequest? request, WorkflowStepType type) =>
+        type.Shape == 0 ? 0 : XxHash3.HashToUInt64(request?.Arguments ?? []);
 
     private static CommandRequest? Capture(Action<CommandContext, Guid> call, Guid id)
     {
@@ -180,7 +181,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     }
 
     /// <summary>An instance that is restored from a backup repeats the same calls under the same ids, so services can ignore them.</summary>
-    private Guid IdOf(LiveStep step) => CommandContext.IdFrom(Invariant($"{history.Seed} {step.Index} {step.Type.Name} {step.Stored.Arguments.Hash}"));
+    private Guid IdOf(LiveStep step) =>
+        CommandContext.IdFrom(Invariant($"{history.Seed} {step.Index} {step.Type.Name} {step.Stored.Arguments.Hash}"));
 
     /// <returns>Null after a fault. The task then never completes.</returns>
     private LiveStep? Add(WorkflowTask task, WorkflowStepType type, string key, string? ring)
