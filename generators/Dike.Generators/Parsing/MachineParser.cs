@@ -22,12 +22,7 @@ internal static class MachineParser
         UndoKind undo = valid ? UndoKinds.Of(machine, compilation) : UndoKind.Export;
         StateMember[] ranked = valid ? Rankings.Of(machine) : [];
         AddState(book, state, ranked, undo);
-        SnapshotShape? snapshot = valid ? machine.Snapshots.FirstOrDefault() : null;
-        if (snapshot is not null)
-        {
-            book.Add(snapshot.Type);
-        }
-
+        SnapshotShape? snapshot = valid ? AddSnapshot(book, machine) : null;
         MigrationParser? migrations = valid ? new MigrationParser(machine) : null;
         migrations?.AddCodecs(book);
         EquatableArray<CodecModel> codecs = book.Complete();
@@ -125,6 +120,17 @@ internal static class MachineParser
                 book.AddSearched(member.Field.Type);
             }
         }
+    }
+
+    private static SnapshotShape? AddSnapshot(CodecBook book, MachineShape machine)
+    {
+        SnapshotShape? snapshot = machine.Snapshots.FirstOrDefault();
+        if (snapshot is not null)
+        {
+            book.Add(snapshot.Type);
+        }
+
+        return snapshot;
     }
 
     private static string StateShapeOf(StateMember[] state, SnapshotShape? snapshot, CodecBook book) => snapshot is null
