@@ -86,7 +86,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             HasHadCommands |= gathered.Length > 0;
             Extend(gathered, isRestore: false, now, outputs);
             RaiseVersion(gathered.Length > 0, now, outputs);
-            RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueWork(now)), now, outputs, gathered);
+            RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueWork(now)), now, outputs);
             ProposeSkips(now, outputs);
             if (runsTimers)
             {
@@ -209,11 +209,11 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     }
 
     /// <summary>In front of every batch until it is applied, because a proposal may be lost. An idle group is not woken for it.</summary>
-    private void RaiseLevel(bool hasWork, Moment now, GroupOutputs outputs, PendingCommand[]? gathered = null)
+    private void RaiseLevel(bool hasWork, Moment now, GroupOutputs outputs)
     {
-        // A revision's entry raises the level only part of the way. A client retries a command that needs more, but a message would fail.
+        // A revision's entry raises the level only part of the way. A message that needs more would fail, and a result could not be erased.
         if (hasWork && options.ClusterLevel() is >= FeatureLevels.Records and int level && level > applier.Tables.Level
-            && (!Revisions.IsExtending || (level > FeatureLevels.Revisions && gathered?.Any(one => one.Command is Delivery) == true)))
+            && (!Revisions.IsExtending || level > FeatureLevels.Revisions))
         {
             Add(LogEntry.RaiseLevel(level), null, now, outputs);
         }
