@@ -25,6 +25,10 @@ public sealed class DikeBuilder
         where TMachine : class, IStateMachine<TMachine>
         where TConsumer : class, IDikeConsumer => Configure(options => options.StateMachines.AddConsumer<TMachine, TConsumer>(name, configure));
 
+    /// <inheritdoc cref="StateMachineCollection.AddUniqueValues"/>
+    public DikeBuilder AddUniqueValues(Action<StateMachineOptions>? configure = null) =>
+        Configure(options => options.StateMachines.AddUniqueValues(configure));
+
     /// <summary>Changes options after the configuration was read.</summary>
     /// <param name="configure">Changes them.</param>
     /// <returns>This builder.</returns>

@@ -59,6 +59,11 @@ public sealed class StateMachineCollection
         return this;
     }
 
+    /// <summary>Registers the machine <c>dike.unique</c> for <see cref="Dike.Uniqueness.DikeUniqueExtensions"/>.</summary>
+    /// <param name="configure">Changes how this node runs it.</param>
+    /// <returns>This object.</returns>
+    public StateMachineCollection AddUniqueValues(Action<StateMachineOptions>? configure = null) => Add<Uniqueness.UniqueMachine>(configure);
+
     /// <summary>The options of a class by its wire name, also before it is registered: settings are read first.</summary>
     /// <param name="name">The wire name.</param>
     /// <returns>Its options; changes count until the node starts.</returns>

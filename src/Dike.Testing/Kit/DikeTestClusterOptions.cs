@@ -71,6 +71,10 @@ public sealed class DikeTestClusterOptions
         where TMachine : class, IStateMachine<TMachine>
         where TConsumer : class, IDikeConsumer => Configure(options => options.StateMachines.AddConsumer<TMachine, TConsumer>(name, configure));
 
+    /// <inheritdoc cref="StateMachineCollection.AddUniqueValues"/>
+    public DikeTestClusterOptions AddUniqueValues(Action<StateMachineOptions>? configure = null) =>
+        Configure(options => options.StateMachines.AddUniqueValues(configure));
+
     /// <summary>Changes the options of every node and of the client. The cluster sets names, addresses, storage and logging itself.</summary>
     /// <param name="configure">Called for each start of a node.</param>
     /// <returns>These options.</returns>

@@ -1,0 +1,130 @@
+using Dike.Uniqueness;
+
+namespace Dike.Testing.Tests.Uniqueness;
+
+#pragma warning disable xUnit1051 // Virtual time bounds every call.
+
+public sealed class UniqueTests
+{
+    [Fact]
+    public async Task Claim_ByRivals_OneWinsAndOnlyItCanRelease()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        IDikeClient dike = cluster.Client;
+        string[] ids = ["änn", "böb", "😀"];
+
+        Exception?[] errors = await Task.WhenAll(ids.Select(async id => await Record.ExceptionAsync(() => dike.TransactAsync(tx =>
+        {
+            tx.Unique("email", "a@b").Claim(id);
+            tx.Subscriber(id).SetEmail("a@b");
+        }))));
+
+        string winner = ids[Array.IndexOf(errors, null)];
+        DikeUniqueValue value = dike.Unique("email", "a@b");
+        Assert.Equal(2, errors.Count(error => error is CommandRejectedException { RejectionCode: DikeUniqueValue.TakenCode }));
+        Assert.Equal([winner], await dike.SubscriberPartitions().KeysAsync().ToListAsync());
+        await cluster.SnapshotAndRestoreAsync();
+        await value.ClaimAsync(winner);
+        Assert.Equal(DikeUniqueValue.NotOwnerCode, (await Assert.ThrowsAsync<CommandRejectedException>(() => value.ReleaseAsync("x"))).RejectionCode);
+        Assert.Equal(winner, await value.OwnerAsync());
+        Assert.Null(await dike.Unique("login", "a@b").OwnerAsync());
+        await value.ReleaseAsync(winner);
+        await value.ReleaseAsync(winner);
+        Assert.Null(await value.OwnerAsync());
+    }
+
+    [Fact]
+    public async Task Claim_OddValues_StayApart()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        string[] values = ["", " ", "\0", "\uD800", "\uD801", "\uFFFD", "a/b", new('x', 1 << 20), new string('x', 1 << 20) + "y"];
+
+        await Task.WhenAll(values.Select((value, id) => cluster.Client.Unique("set", value, ignoreCase: true).ClaimAsync($"{id}")));
+
+        Assert.Equal("4", await cluster.Client.Unique("set", "\uD801", ignoreCase: true).OwnerAsync());
+        Assert.Throws<ArgumentException>(() => cluster.Client.Unique("", "value"));
+        await Assert.ThrowsAsync<ArgumentException>(() => cluster.Client.Unique("set", "value").ClaimAsync(""));
+    }
+
+    [Fact]
+    public async Task Claim_InAKeyedTransactionWithValues_Repeats()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            TransactionResult<int> changes = await cluster.Client.TransactAsync(
+                tx =>
+                {
+                    tx.Unique("email", "a@b").Claim("ann");
+                    return tx.Subscriber("ann").SetEmail("a@b");
+                },
+                new() { IdempotencyKey = "once", Ring = nameof(Subscriber) });
+            Assert.Equal(1, changes.Value);
+        }
+    }
+
+    [Theory]
+    [InlineData("Ann@EXAMPLE.org", "ann@example.org")]
+    [InlineData("ÄŽЯΣς\u212Aẞß", "äžяσσkßß")]
+    [InlineData("Iİı", "iİı")]
+    [InlineData("\U00010400", "\U00010428")]
+    public void Fold_IsFixed(string text, string folded) => Assert.Equal(folded, CaseFolding.Fold(text));
+
+    [Fact]
+    public void KeyOf_IsFixed()
+    {
+        Assert.Equal(
+            "email/031a2e0b4499d708589902c6ccec9b04a1c6299f596f9046ac03b287e5e2aac3", UniqueContract.KeyOf("email", "A@b", ignoreCase: true));
+        Assert.NotEqual(UniqueContract.KeyOf("email", "a@b", ignoreCase: false), UniqueContract.KeyOf("email", "A@b", ignoreCase: false));
+    }
+
+    /// <summary>The guide's recipe, run twice, while one key changes its address after the scan has read it.</summary>
+    [Fact]
+    public async Task Backfill_FindsDuplicatesAndClaimsNoFormerAddress()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        IDikeClient dike = cluster.Client;
+        await Task.WhenAll(((string[])["a@b", "A@B", "old"]).Select((email, id) => dike.Subscriber($"{id}").SetEmailAsync(email)));
+        var scanned = await dike.SubscriberPartitions().EmailAsync().ToListAsync();
+        await dike.Subscriber("2").SetEmailAsync("new");
+        List<string> duplicates = [];
+
+        foreach ((string id, string email) in scanned.Concat(scanned))
+        {
+            Exception? error = await Record.ExceptionAsync(() => dike.TransactAsync(tx =>
+            {
+                tx.Subscriber(id).RequireEmail(email);
+                tx.Unique("email", email, ignoreCase: true).Claim(id);
+            }));
+            duplicates.AddRange(error is CommandRejectedException { RejectionCode: DikeUniqueValue.TakenCode } ? [id] : []);
+        }
+
+        string loser = await dike.Unique("email", "a@B", ignoreCase: true).OwnerAsync() == "0" ? "1" : "0";
+        Assert.Equal([loser, loser], duplicates);
+        Assert.Null(await dike.Unique("email", "old", ignoreCase: true).OwnerAsync());
+    }
+
+    private static Task<DikeTestCluster> StartAsync() =>
+        DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Subscriber>().AddUniqueValues());
+}
+
+[StateMachine]
+public sealed partial class Subscriber
+{
+    private string _email = "";
+    private int _changes;
+
+    [Command]
+    public int SetEmail(string email)
+    {
+        _email = email;
+        return ++_changes;
+    }
+
+    [Command]
+    public Reply RequireEmail(string email) => _email == email ? Reply.Done : Reply.Reject("changed");
+
+    [Query]
+    public string Email() => _email;
+}
