@@ -161,6 +161,24 @@ internal sealed unsafe class RocksDatabase : IDisposable
     /// <summary>A failure shows at the next write.</summary>
     public void Compact(ReadOnlySpan<byte> first, ReadOnlySpan<byte> last) => rocksdb_compact_range(_db, first, first.Length, last, last.Length);
 
+    /// <summary>Rewrites every file, also those of the last level. It does not report a failure.</summary>
+    public void CompactAll()
+    {
+        const byte Force = 2;
+        nint options = rocksdb_compactoptions_create();
+        rocksdb_compactoptions_set_bottommost_level_compaction(options, Force);
+        rocksdb_compact_range_opt(_db, options, null, 0, null, 0);
+        rocksdb_compactoptions_destroy(options);
+    }
+
+    /// <summary>RocksDB starts a new manifest once the old one exceeds this size, and has grown by this percentage.</summary>
+    public void LimitManifest(string bytes, string percent)
+    {
+        nint error = 0;
+        rocksdb_set_db_options(_db, 2, ["max_manifest_file_size", "max_manifest_space_amp_pct"], [bytes, percent], ref error);
+        Check(error);
+    }
+
     /// <summary>The data files, as the manifest lists them.</summary>
     public List<(string Name, long Length)> Files()
     {

@@ -46,6 +46,14 @@ internal sealed class RocksFolder(DataDirectory directory)
         }
     }
 
+    /// <summary>The data files and manifests. A crash brings no other one back.</summary>
+    public string[] ListDurably()
+    {
+        IReadOnlyList<string> names = directory.Files.FileNames(Location);
+        directory.Files.SyncDirectory(Location);
+        return [.. names.Where(name => name.EndsWith(".sst", StringComparison.Ordinal) || name.StartsWith("MANIFEST-", StringComparison.Ordinal))];
+    }
+
     public void MarkFlushed(long sequence)
     {
         Span<byte> mark = stackalloc byte[MarkBytes];

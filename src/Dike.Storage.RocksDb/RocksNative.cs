@@ -146,6 +146,21 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_compact_range(nint db, ReadOnlySpan<byte> first, nint firstLength, ReadOnlySpan<byte> last, nint lastLength);
 
     [LibraryImport(Library)]
+    public static partial nint rocksdb_compactoptions_create();
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_compactoptions_set_bottommost_level_compaction(nint options, byte value);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_compactoptions_destroy(nint options);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_compact_range_opt(nint db, nint options, byte* first, nint firstLength, byte* last, nint lastLength);
+
+    [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
+    public static partial void rocksdb_set_db_options(nint db, int count, [In] string[] names, [In] string[] values, ref nint error);
+
+    [LibraryImport(Library)]
     public static partial nint rocksdb_livefiles(nint db);
 
     [LibraryImport(Library)]

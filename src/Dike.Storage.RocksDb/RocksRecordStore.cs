@@ -16,6 +16,7 @@ internal sealed class RocksRecordStore : IRecordStore
     private readonly Thread _upkeep;
     private readonly ManualResetEventSlim _closing = new();
     private readonly Lock _flushLock = new();
+    private readonly Lock _purgeLock = new();
     private readonly Lock _disposeLock = new();
     private int _calls;
     private long _flushed;
@@ -116,6 +117,8 @@ internal sealed class RocksRecordStore : IRecordStore
 
     public void Reclaim(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) => _deleted.Add(first, end);
 
+    public Task PurgeAsync() => Task.Factory.StartNew(Purge, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
     public void Flush()
     {
         using Call call = Enter();
@@ -150,6 +153,15 @@ internal sealed class RocksRecordStore : IRecordStore
             SpinWait.SpinUntil(() => Volatile.Read(ref _calls) == 0);
             Database.Dispose();
             _closing.Dispose();
+        }
+    }
+
+    private void Purge()
+    {
+        lock (_purgeLock)
+        {
+            using Call call = Enter();
+            RocksPurge.Run(Database, _folder, _closing);
         }
     }
 

@@ -3,6 +3,8 @@ namespace Dike.Storage.RocksDb;
 /// <summary>RocksDB's settings for a memory budget, and the disk space that they need.</summary>
 internal sealed class RocksTuning(long memoryBytes)
 {
+    public const string ManifestBytes = "4M";
+
     private const int WriteBuffers = 3;
     private const long CompactionBytes = 256 << 20;
 
@@ -16,7 +18,7 @@ internal sealed class RocksTuning(long memoryBytes)
         ';',
         "paranoid_checks=true;compression=kLZ4Compression;max_open_files=2048;max_file_opening_threads=1",
         "info_log_level=WARN_LEVEL;max_log_file_size=1M;keep_log_file_num=2;stats_dump_period_sec=0;stats_persist_period_sec=0",
-        "max_manifest_file_size=4M;allow_fallocate=false;avoid_flush_during_shutdown=true",
+        $"max_manifest_file_size={ManifestBytes};allow_fallocate=false;avoid_flush_during_shutdown=true",
         $"write_buffer_size={_bufferBytes};max_write_buffer_number={WriteBuffers}",
 
         // Flushes are small and span all keys, so every few of them rewrite the whole first level.

@@ -11,10 +11,10 @@ public sealed class LayersTests
     [InlineData(
         "src/Dike",
         "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Inspection "
-        + "Outboxes Backup Locks Hosting")]
+        + "Outboxes Backup Locks Erasure Uniqueness Hosting")]
     [InlineData(
         "src/Dike.Node",
-        "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Options Identity Directory "
+        "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Options Identity Directory "
         + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
     [InlineData(
         "src/Dike.Node/Groups",

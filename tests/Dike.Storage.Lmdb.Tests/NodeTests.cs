@@ -42,6 +42,17 @@ public sealed class NodeTests : IDisposable
     }
 
     [Fact]
+    public async Task PurgeAsync_IsRefused()
+    {
+        (_, DikeNode[] running) = await FoundAsync(1, partitions: 1);
+
+        var refusal = await Assert.ThrowsAsync<DikeConfigurationException>(() => running[0].Client.Admin.PurgeAsync(Bound));
+
+        Assert.Contains("LmdbLogStore cannot purge", refusal.Message, StringComparison.Ordinal);
+        await StopAsync(running);
+    }
+
+    [Fact]
     public async Task StartAsync_BuildWithAChangedCommand_KeepsTheEarlierResults()
     {
         (string[] seeds, DikeNode[] running) = await FoundAsync(1, partitions: 1);

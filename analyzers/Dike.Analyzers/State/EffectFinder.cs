@@ -64,7 +64,7 @@ internal sealed class EffectFinder(BodyCollector body)
     {
         ISymbol? member = place.Symbol();
         if (member is { Name: "Random" or "NewGuid" or "Forget" or "After" or "Complete" or "Reject" or "Send" or "Start" or "Cancel" or "Publish" }
-                or { Name: "Ask" or "At" or "Every" or "CancelEffect" or "CancelAllEffects" }
+                or { Name: "Ask" or "At" or "Every" or "CancelEffect" or "CancelAllEffects" or "Erase" }
             && member.ContainingType.Is(KnownNames.CommandContext)
             || (place.Receiver() is ILocalReferenceOperation { Type: var drawn } && drawn.Is(KnownNames.DeterministicRandom)))
         {

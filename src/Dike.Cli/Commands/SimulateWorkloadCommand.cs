@@ -18,6 +18,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
         new SimulateWorkloadCommand(terminal, "idempotency", seed => new IdempotencyWorkload(seed))
             .Create("Repeats calls with idempotency keys on whole nodes under virtual time and faults.");
 
+    public static Command Erasure(Terminal terminal) => new SimulateWorkloadCommand(terminal, "erasure", seed => new ErasureWorkload(seed))
+        .Create("Erases keys, purges and searches the disks of whole nodes under virtual time and faults.");
+
     public static Command Deploy(Terminal terminal) => new SimulateWorkloadCommand(terminal, "deploy", seed => new DeployWorkload(seed))
         .Create("Deploys changed code to whole nodes, and rolls it back, under virtual time and faults.");
 

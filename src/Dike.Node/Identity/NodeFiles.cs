@@ -1,5 +1,6 @@
 using Dike.Node.Persistence;
 using Dike.Storage;
+using Dike.Storage.Files;
 using Dike.Wire;
 
 namespace Dike.Node.Identity;
@@ -109,7 +110,7 @@ internal sealed class NodeFiles : IDisposable
     public string BeginAnew(NodePlatform platform)
     {
         ulong before = Identity.Incarnation;
-        string place = Directory.SetAside($"damaged-{before:x16}");
+        string place = Directory.SetAside($"{SettingAside.CopyPrefix}{before:x16}");
         Membership = null;
         Identity = new NodeIdentity(Identity.Name, platform.NextId(), 1) { GrantMs = Identity.GrantMs, Starts = [platform.NextId()] };
         Documents.Write(Directory, IdentityDocument, Identity.Write);

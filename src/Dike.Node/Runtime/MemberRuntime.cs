@@ -263,7 +263,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Identity = parts.Files.Identity,
             Membership = membership,
             Roster = parts.Local.Roster!,
-            Scaling = parts.MakeScaling(),
+            Scaling = parts.MakeScaling() with { BeginPurge = all => new FilePurge(parts.Files.Directory, store.Log, files, disk.Disk, all).Step },
             Queue = parts.Queue,
             Store = store.Log,
             Recovered = recovered,

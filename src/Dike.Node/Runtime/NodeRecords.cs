@@ -28,6 +28,8 @@ internal sealed class NodeRecords(NodeParts parts, ISnapshotStore snapshots) : I
     /// <inheritdoc cref="IRecordStore.MemoryBytes"/>
     public long? MemoryBytes => _store?.MemoryBytes;
 
+    public RecordDisk? Disk => _disk;
+
     /// <summary>Whether the store has stopped the node.</summary>
     public bool HasFailed => Volatile.Read(ref _failure) is not null;
 

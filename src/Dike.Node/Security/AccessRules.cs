@@ -42,6 +42,7 @@ internal static class AccessRules
         or GetActivity
         or Call { Scan.Kind: ScanKind.InspectKeys or ScanKind.InspectIndex }
         or ReadEvidence { Offset: not 0 }
-        or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect }
+        or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect or ClusterAction.Purge }
+        or Call { Purpose: CallPurpose.OutboxOrder, Arguments.Span: [(byte)SystemCommandKind.Purge, < (byte)PurgeAction.Release, ..] }
         or BackupCall { Action: not (BackupAction.Describe or BackupAction.Capture or BackupAction.Close) };
 }

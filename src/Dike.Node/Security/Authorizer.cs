@@ -87,6 +87,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
     }
 
     private static object OrderOf(Call call) => call.Scan is { } scan ? $"{scan.Kind} of '{ErrorText.ShortKey(call.Key)}'"
+        : call.Arguments.Span[0] == (byte)SystemCommandKind.Purge ? "A step of a purge"
         : call.Arguments.Span[0] == (byte)SystemCommandKind.ConsumerOrder ? Payloads.Decode(call.Arguments[1..], ConsumerOrder.Read)
         : Payloads.Decode(call.Arguments[1..], OutboxOrder.Read);
 
@@ -104,7 +105,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             // These name no method or key that the host's rule could judge.
             return needed <= caller.Role ? null
-                : needed == DikeRole.Admin ? "a consumer order or an outbox order needs the role Admin"
+                : needed == DikeRole.Admin ? "a purge, a consumer order or an outbox order needs the role Admin"
                 : "directory calls, deliveries and two-phase-commit messages need the role Node";
         }
 

@@ -185,6 +185,29 @@ internal sealed class GroupLayers
         _keys.Disk.Wake(this);
     }
 
+    /// <summary>Gives up the snapshots before one that the log names, and the history.</summary>
+    /// <param name="slot">That snapshot, or none if the group should have no records here.</param>
+    /// <returns>False while the store has older records, because a merge or a reader is not done.</returns>
+    public bool TryPurge(Slot slot)
+    {
+        lock (_gate)
+        {
+            _owesManifest |= _saved.RemoveAll(saved => saved.Slot < slot) > 0;
+            _conversion = _saved.Exists(saved => saved.Layer == _conversion?.Source) ? _conversion : null;
+            Layer[] bases = [.. Needed.Where(layer => layer.Place.Parent is null)];
+            if (_merge is null && bases.All(layer => slot != Slot.None && _saved.Exists(saved => saved.Layers.Contains(layer))))
+            {
+                Array.ForEach(bases, layer => layer.Place = layer.Place with { History = [] });
+                _owesManifest |= bases.Length > 0;
+                DeleteUnneeded();
+                return true;
+            }
+        }
+
+        Disk.Wake(this);
+        return false;
+    }
+
     public void Release(LayerLease lease)
     {
         lock (_gate)
@@ -203,12 +226,7 @@ internal sealed class GroupLayers
         lock (_gate)
         {
             _merge = Needed.Contains(_merge?.Layer) ? _merge : FindMerge();
-            WriteManifest();
-            foreach (long id in _ids.Except(NeededIds).ToArray())
-            {
-                _keys.Delete(id);
-                _ids.Remove(id);
-            }
+            DeleteUnneeded();
         }
 
         if (_merge?.CopyNext() != false)
@@ -230,6 +248,16 @@ internal sealed class GroupLayers
         .OrderBy(children => children.Key!.Chain.Count())
         .Select(children => new LayerMerge(_keys, children.Single()))
         .FirstOrDefault();
+
+    private void DeleteUnneeded()
+    {
+        WriteManifest();
+        foreach (long id in _ids.Except(NeededIds).ToArray())
+        {
+            _keys.Delete(id);
+            _ids.Remove(id);
+        }
+    }
 
     private Layer? FindIndex(Layer records, ulong id) => _saved.Find(saved => saved.Layer == records)?.Indexes.Find(index => index.Id == id)?.Layer;
 

@@ -45,6 +45,9 @@ internal interface IRecordStore : IDisposable
     {
     }
 
+    /// <summary>Ends once no file holds a key or value that was deleted or overwritten before the call.</summary>
+    Task PurgeAsync();
+
     /// <summary>Makes all earlier changes durable.</summary>
     void Flush();
 }

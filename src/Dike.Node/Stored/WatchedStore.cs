@@ -27,6 +27,8 @@ internal sealed class WatchedStore(IRecordStore store, Action<Exception> onFaile
 
     public void Reclaim(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) => store.Reclaim(first, end);
 
+    public Task PurgeAsync() => store.PurgeAsync();
+
     public void Flush() => Watch([], [], (_, _) => store.Flush());
 
     public void Dispose() => store.Dispose();

@@ -22,6 +22,9 @@ internal interface IFileSystem
     /// <summary>The names, without path, of the files in a directory.</summary>
     IReadOnlyList<string> FileNames(string directory);
 
+    /// <summary>The names of the directories in a directory. Only a purge asks, so a disk that sees none may leave them out.</summary>
+    IReadOnlyList<string> DirectoryNames(string directory) => throw new NotSupportedException();
+
     bool Exists(string path);
 
     /// <summary>Makes an empty file, in place of one that has this name.</summary>

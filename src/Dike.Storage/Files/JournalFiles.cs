@@ -36,6 +36,7 @@ internal sealed class JournalFiles
     private readonly string _path;
     private JournalManifest _manifest;
     private Segment? _unnoted;
+    private long _purgedThrough;
 
     /// <summary>The numbers of segments that were given up and whose files wait to be used again.</summary>
     private Queue<long> _spares = new();
@@ -191,10 +192,34 @@ internal sealed class JournalFiles
         }
 
         long mostSpares = Files.FreeBytes(_path) - _directory.SnapshotReserve < AmpleBytes ? 1 : Math.Max(1, MostFiles - (_manifest.Last - first + 1));
-        while (_spares.Count > mostSpares)
+        DeleteSpares(mostSpares, rest);
+    }
+
+    /// <summary>From now on, no file that exists is used for another segment.</summary>
+    /// <returns>The last segment.</returns>
+    public long EndReuse()
+    {
+        _purgedThrough = _unnoted?.Header.Number ?? _manifest.Last;
+        DeleteSpares(0, rest: null);
+        return _purgedThrough;
+    }
+
+    /// <summary>If the segments up to one that <see cref="EndReuse"/> returned are given up, deletes all that is left of them, durably.</summary>
+    public bool TryDeleteThrough(long segment)
+    {
+        if (_manifest.First <= segment)
         {
-            Files.DeleteSlowly(SegmentPath(_path, _spares.Dequeue()), rest ?? (static _ => { }));
+            return false;
         }
+
+        DeleteSpares(MostFiles, rest: null);
+        foreach (string name in Files.FileNames(_path).Where(name => Path.GetExtension(name) is DamagedSuffix or NewSuffix))
+        {
+            Files.Delete(Path.Combine(_path, name));
+        }
+
+        Files.SyncDirectory(_path);
+        return true;
     }
 
     /// <inheritdoc cref="DataDirectory.MakeRoom"/>
@@ -205,6 +230,14 @@ internal sealed class JournalFiles
 
     /// <summary>The name under which a damaged segment is kept.</summary>
     public static string KeptAs(string segment) => segment + DamagedSuffix;
+
+    private void DeleteSpares(long mostSpares, Action<TimeSpan>? rest)
+    {
+        while (_spares.TryPeek(out long oldest) && (_spares.Count > mostSpares || oldest <= _purgedThrough))
+        {
+            Files.DeleteSlowly(SegmentPath(_path, _spares.Dequeue()), rest ?? (static _ => { }));
+        }
+    }
 
     private void Note(JournalManifest manifest)
     {

@@ -93,6 +93,21 @@ internal sealed class JournalThread
         return isWritten && !_queue.HasRecords;
     }
 
+    /// <inheritdoc cref="IPurgeableLog.TryPurge"/>
+    public bool TryPurge(ref long boundary)
+    {
+        bool isDone = false;
+        long known = boundary;
+        lock (_writing)
+        {
+            Guard(() => isDone = !_queue.IsDropping && _writer.TryPurge(ref known, _synced));
+        }
+
+        boundary = known;
+        _queue.Wake();
+        return isDone;
+    }
+
     private void Run()
     {
         // There may have been no space for the next segment when the journal was opened.

@@ -162,6 +162,41 @@ internal sealed class JournalWriter : IDisposable
     }
 
     /// <summary>
+    /// See <see cref="IPurgeableLog.TryPurge"/>. The boundary is the last segment that may hold old bytes, as a prepared one does if its file was
+    /// used before. The writer moves past it, and the segments up to it are then given up as usual.
+    /// </summary>
+    public bool TryPurge(ref long boundary, long synced)
+    {
+        // Only then is the preparing task at rest, and a full disk still has its reserve.
+        if (!HasNext)
+        {
+            return false;
+        }
+
+        if (boundary == 0)
+        {
+            boundary = _files.EndReuse();
+        }
+
+        if (_segment.Header.Number <= boundary)
+        {
+            _nextBlock = _segment.Blocks;
+            Write([], synced, BatchKind.Idle);
+            return false;
+        }
+
+        if (_files.TryDeleteThrough(boundary))
+        {
+            return true;
+        }
+
+        _use.Shrink();
+        _segments.Prepare(_use.Start);
+        Volatile.Write(ref _overdue, _use.Start.Segment <= boundary ? _use.Holders() : []);
+        return false;
+    }
+
+    /// <summary>
     /// Takes the groups that keep the oldest segment, if the journal is longer than it should be: once per segment that was begun, or given up at rest. While the disk is full, however long it is: once per segment that
     /// is the oldest. Safe to call from any thread.
     /// </summary>

@@ -11,6 +11,9 @@ internal static class SettingAside
     /// <summary>The folder of the optional record store.</summary>
     public const string RecordsName = "records";
 
+    /// <summary>How the name of each copy starts that a node has set aside.</summary>
+    public const string CopyPrefix = "damaged-";
+
     private const string DocumentName = "set-aside";
     private static readonly string[] Places = ["", JournalFiles.DirectoryName, SnapshotFiles.DirectoryName, RecordsName];
 
@@ -18,6 +21,23 @@ internal static class SettingAside
     {
         _ = directory.DocumentPath(name); // Refuses a name that is none.
         directory.WriteDocument(DocumentName, Encoding.UTF8.GetBytes(name));
+    }
+
+    /// <summary>Deletes the files of all those copies, durably.</summary>
+    public static void DeleteCopies(DataDirectory directory)
+    {
+        IFileSystem files = directory.Files;
+        IEnumerable<string> folders =
+            from name in files.DirectoryNames(directory.Location)
+            where name.StartsWith(CopyPrefix, StringComparison.Ordinal)
+            let copy = Path.Combine(directory.Location, name)
+            from place in files.DirectoryNames(copy).Append("").Intersect(Places)
+            select Path.Combine(copy, place);
+        foreach (string folder in folders)
+        {
+            files.FileNames(folder).ToList().ForEach(name => files.Delete(Path.Combine(folder, name)));
+            files.SyncDirectory(folder);
+        }
     }
 
     /// <summary>Moves what is left to move, if anything is.</summary>

@@ -151,6 +151,62 @@ public sealed class SnapshotFiles : ISnapshotStore
         return _damagedPacks is [var damage, ..] ? throw damage : null;
     }
 
+    /// <summary>Drops a group's snapshots before one that its synced log names.</summary>
+    internal void DropBefore(GroupId group, Slot slot)
+    {
+        List<string> unused;
+        lock (_saving)
+        {
+            lock (_gate)
+            {
+                List<SnapshotName> older = [.. _index.SlotsOf(group).Where(one => one < slot).Select(one => new SnapshotName(group, one))];
+                unused = LoosePathsOf(older);
+                older.ForEach(_index.Remove);
+            }
+        }
+
+        unused.ForEach(DeleteSlowly);
+    }
+
+    /// <summary>Replaces the packs that hold dropped snapshots, and deletes the drafts of the last process.</summary>
+    /// <exception cref="IOException">A pack is damaged, or the disk is full.</exception>
+    internal void Repack()
+    {
+        _left.DropAll();
+        lock (_saving)
+        {
+            SnapshotName[][] survivors;
+            lock (_gate)
+            {
+                survivors = [.. _index.Packs.Where(pack => pack.LiveBytes < pack.Bytes).Select(pack => KeptIn([pack]))];
+            }
+
+            _files.SyncDirectory(_path);
+            foreach (SnapshotName[] names in survivors)
+            {
+                using var draft = new PackDraft();
+                CopyInto(draft, names);
+                SnapshotPack? pack = TrySave(draft);
+                Enlist(pack);
+                if ((pack?.Entries.Length ?? 0) < names.Length)
+                {
+                    throw new IOException($"A pack in '{_path}' is damaged, or there is no space to rewrite it. Free the disk, and purge again.");
+                }
+            }
+        }
+    }
+
+    /// <summary>The files that hold no kept snapshot: drafts, unreadable packs, and those being deleted. A crash brings no other one back.</summary>
+    internal string[] FindStrays()
+    {
+        string[] paths = [.. _files.FileNames(_path).Select(name => Path.Combine(_path, name))];
+        _files.SyncDirectory(_path);
+        lock (_gate)
+        {
+            return [.. paths.Except(_index.All.Select(name => PathOf(name.Group, name.Slot)))];
+        }
+    }
+
     /// <summary>The snapshots of all groups, in order; for who looks at a whole directory.</summary>
     internal IReadOnlyList<SnapshotName> ListAll()
     {
@@ -329,7 +385,12 @@ public sealed class SnapshotFiles : ISnapshotStore
             loose = _index.Candidates.Count > MaxLoose ? [.. _index.Candidates.SkipLast(MaxLoose / 2)] : [];
         }
 
-        SnapshotPack? pack = loose.Length > 0 ? TryWritePack(loose) : null;
+        Enlist(loose.Length > 0 ? TryWritePack(loose) : null);
+    }
+
+    /// <summary>Takes a new pack into the index, if there is one, and deletes the files that are no longer needed.</summary>
+    private void Enlist(SnapshotPack? pack)
+    {
         List<string> unused = [];
         lock (_gate)
         {
@@ -354,12 +415,18 @@ public sealed class SnapshotFiles : ISnapshotStore
         SnapshotName[] moved;
         lock (_gate)
         {
-            moved = [.. draft.Choose(_index.Packs).SelectMany(old => old.Entries).Where(entry => ReferenceEquals(_index.FindPacked(entry.Name), entry)).Select(entry => entry.Name)];
+            moved = KeptIn(draft.Choose(_index.Packs));
         }
 
         CopyInto(draft, moved);
-        return draft.TrySave(_files, Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{++_lastPack:d10}{PackSuffix}")), new Pace(Rest));
+        return TrySave(draft);
     }
+
+    private SnapshotName[] KeptIn(IEnumerable<SnapshotPack> packs) =>
+        [.. packs.SelectMany(old => old.Entries).Where(entry => ReferenceEquals(_index.FindPacked(entry.Name), entry)).Select(entry => entry.Name)];
+
+    private SnapshotPack? TrySave(PackDraft draft) =>
+        draft.TrySave(_files, Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{++_lastPack:d10}{PackSuffix}")), new Pace(Rest));
 
     private void CopyInto(PackDraft draft, IEnumerable<SnapshotName> names)
     {

@@ -37,6 +37,9 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
     public IReadOnlyList<string> FileNames(string directory) =>
         [.. Directory.EnumerateFiles(directory).Select(Path.GetFileName).OfType<string>()];
 
+    public IReadOnlyList<string> DirectoryNames(string directory) =>
+        [.. Directory.EnumerateDirectories(directory).Select(Path.GetFileName).OfType<string>()];
+
     public bool Exists(string path) => File.Exists(path);
 
     public IStorageFile Create(string path)

@@ -10,7 +10,7 @@ namespace Dike.Storage;
 /// The file format is described in docs/internals/formats.md.
 /// </summary>
 /// <remarks>Payloads must not change until they are synced. Nothing bounds the queue: the node bounds what it has in flight.</remarks>
-public sealed class WriteAheadLog : ILogStore
+public sealed class WriteAheadLog : ILogStore, IPurgeableLog
 {
     private readonly JournalFiles _files;
     private readonly WriteAheadLogOptions _options;
@@ -131,6 +131,8 @@ public sealed class WriteAheadLog : ILogStore
 
     /// <inheritdoc/>
     public IReadOnlyList<GroupId> TakeCheckpointRequests() => _writer?.TakeOverdue() ?? [];
+
+    bool IPurgeableLog.TryPurge(ref long boundary) => _thread!.TryPurge(ref boundary);
 
     /// <summary>Ends abruptly, as a killed process does: what is queued is dropped, nothing is flushed or reported any more. Waits only for a write, or for a segment's preparation, that is under way.</summary>
     /// <remarks>Not from a callback of this log. Disposing afterwards is allowed and does nothing.</remarks>

@@ -59,6 +59,12 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     public IReadOnlyList<string> FileNames(string directory) =>
         [.. _files.Keys.Where(path => Path.GetDirectoryName(path) == directory).Select(path => Path.GetFileName(path))];
 
+    public IReadOnlyList<string> DirectoryNames(string directory) =>
+    [
+        .. _files.Keys.Select(path => Path.GetRelativePath(directory, path).Split(Path.DirectorySeparatorChar))
+            .Where(parts => parts is [not "..", _, ..]).Select(parts => parts[0]).Distinct(),
+    ];
+
     public bool Exists(string path) => _files.ContainsKey(path);
 
     public IStorageFile Create(string path)

@@ -11,7 +11,7 @@ namespace Dike.Testing.Virtual;
 /// <param name="watch">Told what becomes durable.</param>
 /// <param name="stop">Ends the process when the last segment of a full disk is used up, as the real node ends.</param>
 internal sealed class VirtualJournal(VirtualProcess process, JournalFiles files, WriteAheadLogOptions options, NodeWatch watch, Action stop)
-    : ILogStore
+    : ILogStore, IPurgeableLog
 {
     private readonly List<LogRecord> _queued = [];
     private RecoveredJournal? _recovered;
@@ -57,6 +57,8 @@ internal sealed class VirtualJournal(VirtualProcess process, JournalFiles files,
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) => _recovered!.Index.Read(group, first, last);
 
     public IReadOnlyList<GroupId> TakeCheckpointRequests() => _writer?.TakeOverdue() ?? [];
+
+    public bool TryPurge(ref long boundary) => _writer!.TryPurge(ref boundary, _synced);
 
     public ValueTask DisposeAsync() => default;
 

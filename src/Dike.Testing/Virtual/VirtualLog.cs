@@ -7,7 +7,7 @@ namespace Dike.Testing.Virtual;
 /// <summary>A log whose syncs take virtual time, so that a killed process loses what was not synced.</summary>
 /// <param name="process">The process that has it open.</param>
 /// <param name="durable">The synced records, which outlive the process.</param>
-internal sealed class VirtualLog(VirtualProcess process, List<LogRecord> durable) : ILogStore
+internal sealed class VirtualLog(VirtualProcess process, List<LogRecord> durable) : ILogStore, IPurgeableLog
 {
     private readonly EntryIndex<LogRecord> _index = new();
     private readonly List<LogRecord> _unsynced = [];
@@ -36,6 +36,9 @@ internal sealed class VirtualLog(VirtualProcess process, List<LogRecord> durable
 
     public IReadOnlyList<EntryBatch> Read(GroupId group, Slot first, Slot last) =>
         _index.Read(group, first, last, static (record, _, _) => RecordFormat.BatchesOf(record.Write));
+
+    /// <summary>It has no files.</summary>
+    public bool TryPurge(ref long boundary) => true;
 
     public ValueTask DisposeAsync() => default;
 

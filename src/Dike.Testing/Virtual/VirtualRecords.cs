@@ -86,6 +86,12 @@ internal sealed class VirtualRecords : IRecordStore
     public void DeleteRange(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end) =>
         Change(_versions.Add(Content.Except(Scan(first, end, int.MaxValue))));
 
+    public Task PurgeAsync()
+    {
+        Flush();
+        return Task.CompletedTask;
+    }
+
     public void Flush() => Change([Content]);
 
     public void Dispose() => _isDisposed = true;

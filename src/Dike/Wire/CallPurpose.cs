@@ -24,7 +24,7 @@ internal enum CallPurpose
     /// <summary>A leader of this group delivers the results of its effects.</summary>
     Results,
 
-    /// <summary>An operator's <see cref="Wire.OutboxOrder"/> or <see cref="ConsumerOrder"/>.</summary>
+    /// <summary>An operator's <see cref="Wire.OutboxOrder"/>, <see cref="ConsumerOrder"/> or <see cref="PurgeOrder"/>.</summary>
     OutboxOrder,
 }
 
@@ -40,7 +40,7 @@ internal static class CallPurposes
             SystemCommandKind.Ask => CallPurpose.GroupQuestion,
             SystemCommandKind.Messages => CallPurpose.Messages,
             SystemCommandKind.Results => CallPurpose.Results,
-            SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder => CallPurpose.OutboxOrder,
+            SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder or SystemCommandKind.Purge => CallPurpose.OutboxOrder,
             _ => CallPurpose.GroupWork,
         };
 }

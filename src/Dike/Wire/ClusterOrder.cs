@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 
 namespace Dike.Wire;
@@ -18,6 +19,7 @@ internal enum ClusterAction : byte
     Snapshot = 12,
     Inspect = 13,
     Recover = 14,
+    Purge = 15,
 }
 
 /// <summary>
@@ -45,28 +47,27 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
     public long Slot { get; init; }
 
     /// <summary>Whether the named node answers it, and not the directory's leader.</summary>
-    public bool IsForReplica => Action is ClusterAction.Snapshot or ClusterAction.Inspect;
+    public bool IsForReplica => Action is ClusterAction.Snapshot or ClusterAction.Inspect or ClusterAction.Purge;
 
-    public ushort LeastProtocol => Action >= ClusterAction.Inspect ? Protocols.Findings : Protocols.Layout;
+    public ushort LeastProtocol =>
+        Action == ClusterAction.Purge ? Protocols.Background : Action >= ClusterAction.Inspect ? Protocols.Findings : Protocols.Layout;
+
+    /// <summary>
+    /// For a purge: the slot before which the node must keep nothing of each group. <see cref="Slot"/> names the attempt, and
+    /// <see cref="IsForced"/> includes the files that groups share. The answer's value says what the node waits for, and is empty at the end.
+    /// </summary>
+    public ImmutableArray<(int Group, long Slot)> Barriers { get; init; } = [];
 
     public bool IsForced { get; init; }
 
     /// <summary>An earlier attempt may have done it. For a status: the client has already been referred, so any node answers.</summary>
     public bool IsRepeat { get; init; }
 
-    public static ClusterOrder Read(ref WireReader reader) => new(ClusterAction.Status)
+    public static ClusterOrder Read(ref WireReader reader)
     {
-        Correlation = reader.Int64(),
-        Action = (ClusterAction)reader.Byte(),
-        TimeoutMs = reader.Int32(),
-        Node = reader.String(FrameLimits.MaxNameBytes),
-        To = reader.String(FrameLimits.MaxNameBytes),
-        Ring = reader.String(FrameLimits.MaxNameBytes),
-        Number = reader.Int32(),
-        Slot = reader.Int64(),
-        IsForced = reader.Bool(),
-        IsRepeat = reader.Bool(),
-    };
+        ClusterOrder order = ReadFields(ref reader);
+        return order.Action != ClusterAction.Purge ? order : order with { Barriers = reader.List(static (ref one) => (one.Int32(), one.Int64())) };
+    }
 
     public override void Write(WireWriter writer)
     {
@@ -80,6 +81,14 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
         writer.Int64(Slot);
         writer.Bool(IsForced);
         writer.Bool(IsRepeat);
+        if (Action == ClusterAction.Purge)
+        {
+            writer.List(Barriers, barrier =>
+            {
+                writer.Int32(barrier.Group);
+                writer.Int64(barrier.Slot);
+            });
+        }
     }
 
     public override string? Invalid() =>
@@ -94,6 +103,20 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
         string[] words = [$"{Action}", Ring, number, Node, To, IsForced ? "by force" : ""];
         return string.Join(' ', words.Where(word => word.Length > 0));
     }
+
+    private static ClusterOrder ReadFields(ref WireReader reader) => new(ClusterAction.Status)
+    {
+        Correlation = reader.Int64(),
+        Action = (ClusterAction)reader.Byte(),
+        TimeoutMs = reader.Int32(),
+        Node = reader.String(FrameLimits.MaxNameBytes),
+        To = reader.String(FrameLimits.MaxNameBytes),
+        Ring = reader.String(FrameLimits.MaxNameBytes),
+        Number = reader.Int32(),
+        Slot = reader.Int64(),
+        IsForced = reader.Bool(),
+        IsRepeat = reader.Bool(),
+    };
 }
 
 /// <summary>Readers skip unknown properties, so the status can grow without a new protocol.</summary>

@@ -40,4 +40,5 @@ internal enum SystemCommandKind : byte
     StartConsumer = 27,
     ConsumerProgress = 28,
     TimeOutRequests = 29,
+    Purge = 33,
 }

@@ -68,6 +68,7 @@ public sealed class DIKE0004Tests
     [InlineData("""[Command] public void A() { File.Delete("a"); Drop(); } void Drop() => File.Delete(name);""", null)]
     [InlineData("""[Command] public void A() => Drop(current); static void Drop(Order order) { order.Grow(); File.Delete("a"); }""", null)]
     [InlineData("""[Command] public void A(CommandContext c) => Drop(c); static void Drop(CommandContext c) { c.Forget(); File.Delete("a"); }""", null)]
+    [InlineData("""[Command] public void A(CommandContext c) => Do(c); static void Do(CommandContext c) { c.Erase(); File.Delete("a"); }""", null)]
     [InlineData("""[Command] public void A() { foreach (int n in numbers) { name = File.ReadAllText("a"); File.Delete("a"); } }""", null)]
     [InlineData("""[Command] public int A() { File.WriteAllText("a", "x"); return File.ReadAllText("a").Length; }""", null)]
     [InlineData("""[Command] public Reply A() { File.Delete("a"); Console.Out.WriteLine("b"); return (Reply.Done.Then(r => File.Delete("c"))); }""",

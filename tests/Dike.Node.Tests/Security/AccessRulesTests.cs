@@ -99,7 +99,7 @@ public sealed class AccessRulesTests : IDisposable
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
             .. Enum.GetValues<SystemCommandKind>()
                 .Except([SystemCommandKind.Begin, SystemCommandKind.BeginWithValues, SystemCommandKind.Described])
-                .Where(kind => kind is not (SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder))
+                .Where(kind => kind is not (SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder or SystemCommandKind.Purge))
                 .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];
 

@@ -35,6 +35,10 @@ internal sealed class RunningReplies
         {
             outputs.Answers.Add((ticket, Answer.Of(ticket, result)));
         }
+        else if (result.IsErased)
+        {
+            outputs.Answers.Add((ticket, Answer.Erased(ticket, result)));
+        }
         else if (result.Reply is not { } reply)
         {
             outputs.Answers.Add((ticket, Answer.ReplyIsElsewhere(ticket, result, holder)));

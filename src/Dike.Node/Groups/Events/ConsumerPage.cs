@@ -30,6 +30,14 @@ internal sealed record ConsumerPage(ImmutableArray<StoredEvent> Events, Immutabl
     public static ConsumerPage After(ConsumerPosition at, int size, Applier applier)
     {
         EventQueue retained = applier.Events.Retained;
+        int first = retained.IndexAfter(at.Through);
+        if (first < retained.Count && retained[first].IsErased)
+        {
+            // A page of its own moves the position, so that a failing event is always the next one.
+            int last = Enumerable.Range(first, retained.Count - first).TakeWhile(index => retained[index].IsErased).Last();
+            return new([], [], at with { Through = retained[last].Sequence });
+        }
+
         if (at.StatesAfter is null)
         {
             ImmutableArray<StoredEvent> next = EventReads.Take(retained.After(at.Through), size, MaxBytes, out _);

@@ -40,6 +40,9 @@ internal static class Answer
             "The command was applied. Its reply was computed by the process that held the first request, which is gone: the reply is lost.",
             default);
 
+    public static CallResult Erased(CallTicket ticket, StoredResult result) =>
+        new(ticket.Correlation, CallStatus.ReplyFailed, Outcome.Applied, result.Slot, "", "Its key has been erased since.", default);
+
     /// <summary>The id belongs to another command. That one's answer is no answer to this one, which is not executed.</summary>
     public static CallResult IdIsTaken(CallTicket ticket) => new(
         ticket.Correlation,

@@ -469,6 +469,7 @@ internal sealed class Applier
     {
         var context = new SystemContext(this, at, held as Waiter, applied, outputs);
         bool runsNow = false;
+        SystemCommand? command = null;
         CommandOutcome outcome;
         if (IsClosed)
         {
@@ -484,7 +485,8 @@ internal sealed class Applier
         else if (entry.Method == TransactionPart.Tag)
         {
             _runner.Pass(at.Slot);
-            outcome = new((context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot)).Execute(entry, context), null, null);
+            command = context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot);
+            outcome = new(command.Execute(entry, context), null, null);
         }
         else if (Transactions.IsLocked(entry.Key))
         {
@@ -495,6 +497,11 @@ internal sealed class Applier
         {
             runsNow = true;
             outcome = _runner.Run(entry, held, at);
+        }
+
+        if (_tables.Level >= FeatureLevels.Background)
+        {
+            ErasureRules.Tag(outcome.Result, entry, command, _description.Ring);
         }
 
         return Commit(entry, outcome, runsNow, context);

@@ -94,6 +94,7 @@ internal sealed record CommandOutput(
             else if (draft.Item.Kind == WorkKind.EffectCancellation)
             {
                 OutboxRules.CancelEffects(draft.Item, table.Outbox, table.Type.Contract.Scope);
+                ErasureRules.Commit(draft.Item, table);
             }
             else if (draft.Item.Kind == WorkKind.Event)
             {

@@ -40,7 +40,7 @@ internal sealed class EventQueue
     public StoredEvent RemoveFirst()
     {
         StoredEvent removed = this[0];
-        if (_lastOfKey[removed.Key] == _first)
+        if (_lastOfKey.GetValueOrDefault(removed.Key, -1) == _first)
         {
             _lastOfKey.Remove(removed.Key);
         }
@@ -54,6 +54,18 @@ internal sealed class EventQueue
 
         Invariant.Require(Count > 0 || (Bytes == 0 && _lastOfKey.Count == 0), $"no events have {Bytes} bytes and {_lastOfKey.Count} keys");
         return removed;
+    }
+
+    /// <summary>Leaves only the places of a key's events. They count like events, but <see cref="After(long)"/> passes over them.</summary>
+    public void Erase(string key)
+    {
+        for (long at = _lastOfKey.Remove(key, out long last) ? last : -1; at >= _first; at = At(at).Previous)
+        {
+            ref StoredEvent erased = ref At(at).Event;
+            Bytes -= erased.Bytes;
+            erased = erased with { Key = "", Type = 0, Data = default };
+            Bytes += erased.Bytes;
+        }
     }
 
     /// <summary>The index of the first event with a greater sequence, or <see cref="Count"/>.</summary>
@@ -76,7 +88,10 @@ internal sealed class EventQueue
     {
         for (int index = IndexAfter(sequence); index < Count; index++)
         {
-            yield return this[index];
+            if (this[index] is { IsErased: false } next)
+            {
+                yield return next;
+            }
         }
     }
 

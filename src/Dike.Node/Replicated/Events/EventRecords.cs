@@ -53,6 +53,13 @@ internal sealed class EventRecords() : RecordKind<StoredEvent>(SnapshotSection.E
 
     protected override IEnumerable<StoredEvent> All(RecordTable table) => table.Events.Retained.ToArray();
 
+    /// <summary>No cursor outlives a restore, so a backup needs no places of erased events.</summary>
+    protected override (IEnumerable<StoredEvent> Records, int Count) ForBackup(RecordTable table)
+    {
+        StoredEvent[] events = [.. table.Events.Retained.After(0)];
+        return (events, events.Length);
+    }
+
     protected override void Write(WireWriter writer, StoredEvent record, bool hasMessages) => record.Write(writer);
 
     protected override StoredEvent Read(ref WireReader reader) => StoredEvent.Read(ref reader);

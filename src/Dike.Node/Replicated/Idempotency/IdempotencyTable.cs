@@ -15,6 +15,7 @@ internal sealed class IdempotencyTable
     // How often the final results name each layout but 0.
     private readonly Dictionary<ulong, int> _layouts = [];
     private PackedResults _packed = PackedResults.InMemory();
+    private OwnerIndex? _owners;
     private long _localBytes;
     private long _changes;
 
@@ -93,6 +94,12 @@ internal sealed class IdempotencyTable
     public IEnumerable<ulong> Layouts(bool forBackup) =>
         LayoutTable.NamedBy(_unfinished.Values.Where(record => !forBackup || IsBackedUp(record)).Select(record => record.Result))
             .Where(layout => layout != 0).Concat(_layouts.Where(uses => uses.Value > 0).Select(uses => uses.Key));
+
+    /// <summary>The records with a <see cref="KeyTag"/>, until the table changes. The first call reads all records.</summary>
+    public IEnumerable<IdempotencyRecord> OwnedBy(ulong tag) => (_owners ??= new(All)).Find(tag).Select(id => _packed.Find(id)!);
+
+    /// <summary>Frees the memory that <see cref="OwnedBy"/> takes.</summary>
+    public void DropOwnerIndex() => _owners = null;
 
     public bool IsOpenTicket(long slot, CommandId origin) =>
         _unfinished.GetValueOrDefault(origin)?.Result is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
@@ -179,6 +186,7 @@ internal sealed class IdempotencyTable
     private void Note(IdempotencyRecord record, int uses)
     {
         _changes++;
+        _owners?.Note(record, isAdded: uses > 0);
         foreach (ulong layout in (ReadOnlySpan<ulong>)[record.Result.PrintLayout, record.Result.ValueLayout])
         {
             if (layout != 0 && !record.Result.IsDeferred)

@@ -11,7 +11,8 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal abstract record SystemCommand(SystemCommandKind Kind)
 {
-    private static readonly Decoder[] Families = [TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead];
+    private static readonly Decoder[] Families =
+        [TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead, PurgeStep.TryRead];
 
     /// <summary>Reads a command from its first byte on. Returns null if the kind is another family's.</summary>
     private delegate SystemCommand? Decoder(ref WireReader reader);

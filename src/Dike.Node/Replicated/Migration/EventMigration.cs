@@ -14,9 +14,13 @@ internal sealed class EventMigration(MachineCalls stored, MachineType type)
     public EventQueue Convert(EventQueue events)
     {
         var converted = new EventQueue();
-        foreach (StoredEvent one in events.After(0))
+        foreach (StoredEvent one in events.ToArray())
         {
-            if (Convert(one.Type, one.Key, one.Data) is { } data)
+            if (one.IsErased)
+            {
+                converted.Add(one);
+            }
+            else if (Convert(one.Type, one.Key, one.Data) is { } data)
             {
                 converted.Add(one with { Data = data });
             }

@@ -24,7 +24,7 @@ internal enum WorkKind : byte
     /// <summary>Likewise: an event for the <see cref="EventLog"/>. Among the dead letters, one of the <see cref="ParkedEvents"/>.</summary>
     Event = 6,
 
-    /// <summary>Likewise: the effect to cancel, or all of the key if the id is empty.</summary>
+    /// <summary>Likewise: the effect to cancel, or all of the key if the id is empty. With a <see cref="KeyTag"/> as arguments, an erasure.</summary>
     EffectCancellation = 7,
 
     /// <summary>A request that has no reply yet. Its method is the reply command, and it has no arguments.</summary>

@@ -15,7 +15,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     [
         new RevisionRecord(),
         new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
-        new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new StateRecords(),
+        new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new ErasureRecords(),
+        new StateRecords(),
     ];
 
     public MachineType Type => type;
@@ -34,6 +35,9 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public OutboxTable Outbox { get; } = new();
 
     public EventLog Events { get; } = new();
+
+    /// <summary>The slot of each erasure by its <see cref="KeyTag"/>, until a purge has told the other groups.</summary>
+    public SortedDictionary<ulong, long> Erasures { get; } = [];
 
     public TransactionTable Transactions { get; } = new(type.Contract.Scope);
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -9,6 +10,9 @@ internal static class SessionCodec
 
     /// <summary>Stands in place of a status, which follows after two layouts. Needs <see cref="FeatureLevels.Revisions"/>.</summary>
     private const byte LayoutsMark = 128;
+
+    /// <summary>Before the layouts: one owner follows, or a list of participants. Need <see cref="FeatureLevels.Background"/>.</summary>
+    private const byte OwnerMark = 129, ParticipantsMark = 130;
 
     public static void Write(WireWriter writer, Session session, bool hasMessages)
     {
@@ -26,6 +30,7 @@ internal static class SessionCodec
 
     public static void WriteResult(WireWriter writer, StoredResult result, bool hasMessages)
     {
+        WriteOwners(writer, result);
         WriteLayouts(writer, result);
         writer.Byte((byte)result.Status);
         writer.Int64(result.Slot);
@@ -44,9 +49,12 @@ internal static class SessionCodec
 
     public static StoredResult ReadResult(ref WireReader reader)
     {
+        (ulong owner, ImmutableArray<ulong> participants) = ReadOwners(ref reader);
         (ulong print, ulong value) = ReadLayouts(ref reader);
         var status = (CallStatus)reader.Byte();
         var result = new StoredResult(status, reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), default, reader.Bool());
+        result.Owner = owner;
+        result.Participants = participants;
         Holder holder = result.IsComputedElsewhere ? new Holder(reader.UInt64(), reader.UInt64()) : default;
         return result with { Holder = holder, Print = reader.UInt64(), Value = reader.Bytes(int.MaxValue), PrintLayout = print, ValueLayout = value };
     }
@@ -103,5 +111,29 @@ internal static class SessionCodec
         }
 
         return session;
+    }
+
+    private static void WriteOwners(WireWriter writer, StoredResult result)
+    {
+        if (result is { MayHoldData: true, Owner: KeyTag.None })
+        {
+            writer.Byte(ParticipantsMark);
+            writer.List(result.Participants, writer.UInt64);
+        }
+        else if (result is { MayHoldData: true, Owner: not KeyTag.Unknown })
+        {
+            writer.Byte(OwnerMark);
+            writer.UInt64(result.Owner);
+        }
+    }
+
+    private static (ulong Owner, ImmutableArray<ulong> Participants) ReadOwners(ref WireReader reader)
+    {
+        if (reader.Peek() is not (OwnerMark or ParticipantsMark))
+        {
+            return (KeyTag.Unknown, []);
+        }
+
+        return reader.Byte() == OwnerMark ? (reader.UInt64(), []) : (KeyTag.None, reader.List(static (ref item) => item.UInt64()));
     }
 }

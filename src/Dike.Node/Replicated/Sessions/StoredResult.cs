@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -15,6 +16,7 @@ namespace Dike.Node.Replicated;
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
     private const string LevelCode = "feature-level";
+    private const string ErasedCode = "erased";
 
     // Every replica allocates a result for every command, and nearly all have none of these.
     private Details _details = Code.Length + Message.Length == 0 ? Details.None : new Details(Code, Message);
@@ -52,6 +54,25 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         set => _details = value == ValueLayout ? _details : _details with { ValueLayout = value };
     }
 
+    /// <summary>The <see cref="KeyTag"/> of the command's key, if it <see cref="MayHoldData"/>.</summary>
+    public ulong Owner { get; set; }
+
+    /// <summary>The tags of a transaction's keys, in all its groups.</summary>
+    public ImmutableArray<ulong> Participants
+    {
+        get => _details.Participants;
+        set => _details = value.IsEmpty && Participants.IsEmpty ? _details : _details with { Participants = value };
+    }
+
+    /// <summary>The tags of the keys whose erasure concerns it.</summary>
+    public ImmutableArray<ulong> Owners => !MayHoldData ? [] : Owner == KeyTag.None ? Participants : [Owner];
+
+    /// <summary>Whether it has a value or a text, or may get one. It does not read the message, in which replicas may differ.</summary>
+    public bool MayHoldData => Status == CallStatus.Done ? !Value.IsEmpty || (IsComputedElsewhere && !IsErased) : Code != CallExtras.ReusedCode;
+
+    /// <summary>Whether an erasure has taken its value.</summary>
+    public bool IsErased => IsComputedElsewhere && Code == ErasedCode;
+
     /// <summary>The computation of this very process, or null. Not replicated: it is in no hash, and gone after a restart.</summary>
     public RunningReply? Reply { get => _details.Reply; set => _details = value == Reply ? _details : _details with { Reply = value }; }
 
@@ -68,7 +89,21 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     }
 
     /// <summary>This result as the answer to a command that has waited for it.</summary>
-    public StoredResult Ending(StoredResult waiting) => this with { Print = waiting.Print, PrintLayout = waiting.PrintLayout };
+    public StoredResult Ending(StoredResult waiting) => this with
+    {
+        Print = waiting.Print,
+        PrintLayout = waiting.PrintLayout,
+        Owner = waiting.Owner,
+        Participants = waiting.Participants,
+    };
+
+    /// <summary>The same outcome without value and texts. A value becomes a lost reply, which every release can restore from a backup.</summary>
+    public StoredResult Erased() => new(Status, Slot, KeepsChanges ? ErasedCode : Code, "", default, IsComputedElsewhere: KeepsChanges)
+    {
+        Print = Print,
+        PrintLayout = PrintLayout,
+        Owner = KeyTag.None,
+    };
 
     /// <summary>Whether a command with this result was decided and has changed nothing.</summary>
     public static bool IsRefusal(CallStatus status) =>
@@ -120,6 +155,8 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         string Code, string Message, Holder Holder = default, RunningReply? Reply = null, string? LocalMessage = null, Exception? Error = null)
     {
         public static Details None { get; } = new("", "");
+
+        public ImmutableArray<ulong> Participants { get; init; } = [];
 
         public ulong PrintLayout { get; init; }
 

@@ -54,6 +54,9 @@ internal enum SnapshotSection : ushort
     /// <summary>Left out without events.</summary>
     Events = 18,
 
+    /// <summary>One item per key that was erased since the last purge. Left out where there are none.</summary>
+    Erasures = 19,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 

@@ -90,7 +90,7 @@ internal sealed class GroupCapture
     };
 
     private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
-        ? new EventSummary(events.Count, NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))
+        ? new EventSummary(events.After(0).Count(), NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))
         : null;
 
     private static IEnumerable<uint> ParkedTypes(Applier applier) =>

@@ -21,6 +21,7 @@ internal sealed class ClusterSide
     private readonly MapGossip _gossip;
     private readonly MoveDriver _driver;
     private readonly ClusterController _controller;
+    private readonly NodePurge _purge;
     private ClusterMap? _seen;
     private ClusterMap? _reaped;
     private int _untilLook;
@@ -30,6 +31,7 @@ internal sealed class ClusterSide
     {
         (_setup, _scaling, _groups, _control, Reaper) = (setup, setup.Scaling!, groups, control, reaper);
         _gossip = new MapGossip(setup, _scaling, control);
+        _purge = new NodePurge(setup, groups);
         _driver = new MoveDriver(setup, groups, control, _gossip);
         _controller = new ClusterController(setup, _scaling, control, _gossip, new DirectoryWriter(submit));
     }
@@ -174,6 +176,7 @@ internal sealed class ClusterSide
             (_, null) when _setup.Features.IsHeldBelow(FeatureLevels.Layout) =>
                 input.Refused("feature-level", _setup.Features.Refuse(FeatureLevels.Layout) ?? ""),
             (_, null) => Answer.NoQuorum(input.Ticket, _setup.Features.Refuse(FeatureLevels.Layout) ?? "This node has no cluster map yet."),
+            ({ Action: ClusterAction.Purge }, { } map) => _purge.Answer(input, map.Version, now),
             ({ Action: ClusterAction.Status } order, { } map) when isLeader || leader is null || order.IsRepeat => input.Done(
                 map.Version,
                 JsonSerializer.SerializeToUtf8Bytes(

@@ -21,6 +21,9 @@ internal sealed record ScalingSetup
     /// <summary>False while the map's addresses may be those of a cluster that this one was copied from.</summary>
     public required Func<bool> TrustsAddresses { get; init; }
 
+    /// <summary>Starts an attempt, with or without the files that groups share. Null only where the log cannot purge.</summary>
+    public Func<bool, PurgeFiles>? BeginPurge { get; init; }
+
     public required int MaxMoves { get; init; }
 
     public required int MaxFrameBytes { get; init; }

@@ -15,6 +15,9 @@ internal readonly record struct StoredEvent(long Sequence, ulong Salt, long Time
     /// <summary>About how much memory it takes. It decides what is trimmed, so it is part of the format.</summary>
     public int Bytes => 200 + Data.Length + (sizeof(char) * Key.Length);
 
+    /// <summary>Whether it only marks the place of an erased event, so that cursors which point there stay valid.</summary>
+    public bool IsErased => Key.Length == 0;
+
     public Guid Id
     {
         get

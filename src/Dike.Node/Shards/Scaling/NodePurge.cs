@@ -1,0 +1,138 @@
+using System.Text;
+using Dike.Node.Groups;
+using Dike.Node.Groups.Snapshots;
+using Dike.Paxos;
+using Dike.Storage;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Scaling;
+
+/// <summary>The next step of a purge in a node's files, off the event loop. It returns what it waits for, or null at the end.</summary>
+/// <param name="snapshots">Each replica's snapshot, which the synced log names. Nothing older stays, and nothing of other groups.</param>
+/// <exception cref="IOException">An operator must act.</exception>
+internal delegate string? PurgeFiles(IReadOnlyDictionary<GroupId, Slot> snapshots);
+
+/// <summary>A node's part of a purge. Each of the client's polls moves it a step on, so nothing is stored, and a restart begins again.</summary>
+internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
+{
+    private const int SnapshotsAtOnce = 4;
+    private const int MaxAttempts = 8;
+
+    private readonly List<Attempt> _attempts = [];
+
+    public CallResult Answer(ClusterOrderReceived input, long mapVersion, in Moment now)
+    {
+        string? refusal = setup.Store is IPurgeableLog
+            ? setup.Features.IsHeldBelow(FeatureLevels.Background) ? setup.Features.Refuse(FeatureLevels.Background) : null
+            : $"Its log store {setup.Store.GetType().Name} cannot purge. Replace the node by one that uses the built-in journal.";
+        string? wait = null;
+        if (refusal is null && !input.Order.Barriers.IsEmpty)
+        {
+            Attempt attempt = Find(input.Order);
+            wait = TakeSnapshots(attempt, input.Order, now, out refusal) ?? attempt.Continue(setup.Snapshots);
+            refusal ??= attempt.Failure;
+        }
+
+        CallResult answer = input.Done(mapVersion, Encoding.UTF8.GetBytes(refusal ?? wait ?? ""));
+        return refusal is null ? answer : answer with { Code = PurgeOrder.RefusedCode, Message = refusal };
+    }
+
+    private Attempt Find(ClusterOrder order)
+    {
+        Attempt attempt = _attempts.Find(one => one.Id == order.Slot) ?? new(order.Slot, setup.Scaling!.BeginPurge!(order.IsForced));
+        _attempts.RemoveAll(one => one.Id == order.Slot);
+        _attempts.Add(attempt);
+        _attempts.RemoveRange(0, Math.Max(0, _attempts.Count - MaxAttempts));
+        return attempt;
+    }
+
+    private string? TakeSnapshots(Attempt attempt, ClusterOrder order, in Moment now, out string? refusal)
+    {
+        ILookup<int, long> barriers = order.Barriers.ToLookup(one => one.Group, one => one.Slot);
+        string? wait = setup.Recovered.Where(log => !log.Value.IsTombstone && log.Key != GroupId.Directory)
+            .Select(log => $"Group {log.Key} has a log here, and is not open; see 'dike status'.").FirstOrDefault();
+        Dictionary<GroupId, Slot> saved = [];
+        int taking = 0;
+        refusal = null;
+        foreach (GroupHost host in groups.All.Where(host => host != groups.Directory))
+        {
+            GroupId group = host.Description.Group;
+            GroupSummary replica = host.Summary;
+            long barrier = barriers[group.Value].FirstOrDefault(long.MaxValue);
+            if (host.IsHalted)
+            {
+                return refusal = $"Its replica of group {group} has halted. Repair it, or run 'dike reseed'.";
+            }
+
+            // While a snapshot is under way, the log may not name the latest one yet. A busy node always has some under way.
+            if (!replica.IsTakingSnapshot)
+            {
+                attempt.Named[(group, replica.Id)] = replica.Snapshot;
+            }
+
+            saved[group] = attempt.Named.GetValueOrDefault((group, replica.Id));
+            if (saved[group].Value >= barrier)
+            {
+                continue;
+            }
+
+            wait ??= barrier == long.MaxValue
+                ? $"Ring '{host.Description.Ring}' has just been created or deleted. Purge again."
+                : $"Group {group} has yet to save a snapshot. {host.SnapshotFailure ?? replica.Fault ?? replica.Deploy?.Text}".TrimEnd();
+            if (replica.Applied.Value >= barrier && !host.IsBlocked && taking++ < SnapshotsAtOnce)
+            {
+                host.Step(static (core, _, moment, outputs) => core.TakeSnapshot(isForced: true, moment, outputs), 0, now);
+            }
+        }
+
+        attempt.Saved = saved;
+        return wait;
+    }
+
+    /// <summary>It runs in the snapshot store's queue, which ends before the data directory closes.</summary>
+    private sealed record Attempt(long Id, PurgeFiles Step) : SnapshotRequest
+    {
+        private volatile string? _wait = "Its files are being rewritten.";
+        private volatile string? _failure;
+        private volatile IReadOnlyDictionary<GroupId, Slot>? _running;
+
+        public override bool IsLong => true;
+
+        /// <summary>For each replica, the last snapshot that its synced log was seen to name.</summary>
+        public Dictionary<(GroupId, ReplicaId), Slot> Named { get; } = [];
+
+        public Dictionary<GroupId, Slot> Saved { get; set; } = [];
+
+        public string? Failure => _failure;
+
+        public string? Continue(ISnapshotRunner runner)
+        {
+            if (_running is null && _wait is not null)
+            {
+                _running = Saved;
+                runner.Run(GroupId.Directory, this);
+            }
+
+            return _wait;
+        }
+
+        public override SnapshotAnswer? Run(GroupId group, ISnapshotStore store)
+        {
+            try
+            {
+                _wait = Step(_running!);
+            }
+            catch (IOException error) when (DiskFullException.IsCauseOf(error))
+            {
+                _wait = error.Message;
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                _failure = error.Message;
+            }
+
+            _running = null;
+            return null;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+namespace Dike.Testing.Workloads;
+
+#pragma warning disable CA1822 // A command is an instance method, even if it only sends.
+
+internal sealed record Noted(string Text);
+
+/// <summary>Leaves a note wherever a key's data can stay.</summary>
+[StateMachine, Publishes<Noted>, StateIndex("ByNote", nameof(_note))]
+internal sealed partial class Patient
+{
+    private string _note = "";
+    private int _coins;
+
+    [Effect]
+    public static Task Mail(string note) => throw new PermanentEffectException(note);
+
+    [Command]
+    public string Note(string note, CommandContext context)
+    {
+        _note = note;
+        context.Publish(new Noted(note));
+        context.After(this, TimeSpan.FromDays(100)).Refuse(note);
+        context.Start(this).Mail(note);
+        return note;
+    }
+
+    [Command]
+    public Reply Refuse(string note) => Reply.Reject("refused", note);
+
+    [Command]
+    public void Inherit() => _coins++;
+
+    [Command]
+    public string Leave(string heir, CommandContext context)
+    {
+        context.Send<Patient>(heir).Inherit();
+        context.Erase();
+        return _note;
+    }
+
+    [Query]
+    public (string Note, int Coins) Read() => (_note, _coins);
+}

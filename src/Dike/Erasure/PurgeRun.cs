@@ -1,0 +1,192 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dike.Client;
+using Dike.Wire;
+
+namespace Dike.Erasure;
+
+/// <summary>Drives one purge: first the replicated state of every group, and then the files of every node.</summary>
+internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<string>? progress, CancellationToken cancellationToken)
+{
+    private const string Incomplete = "The purge is not complete.";
+    private const int NodePollMs = 50;
+    private const int GroupPollMs = 500;
+
+    /// <summary>A node that has just started counts as down for a moment.</summary>
+    private const int DownPolls = 6;
+
+    private readonly ToolChannel _tools = ToolChannel.Of(admin);
+    private long _start;
+    private long _reportedSecond;
+
+    public async Task RunAsync()
+    {
+        _start = _tools.Time.GetTimestamp();
+        ClusterStatus after = await SettledAsync(0).ConfigureAwait(false);
+        ClusterStatus before;
+
+        // A replica that moves can bring an old snapshot to a node that is done.
+        do
+        {
+            before = after;
+
+            // Without barriers, a node only says whether it is able to purge.
+            await PurgeNodesAsync(before, [], hasSharedFiles: false).ConfigureAwait(false);
+            ImmutableArray<(int, long)> barriers = await PurgeGroupsAsync(before).ConfigureAwait(false);
+
+            // No node rewrites its shared files while a peer could still send it old records.
+            await PurgeNodesAsync(before, barriers, hasSharedFiles: false).ConfigureAwait(false);
+            long[] versions = await PurgeNodesAsync(before, barriers, hasSharedFiles: true).ConfigureAwait(false);
+            after = await SettledAsync(versions.Max()).ConfigureAwait(false);
+        }
+        while (!PlacementOf(before).SequenceEqual(PlacementOf(after)));
+    }
+
+    private static IEnumerable<(int, long)> PlacementOf(ClusterStatus status) =>
+        status.Partitions.Select(one => (one.Group, one.Configuration)).Concat(status.Nodes.Select(node => (node.Id, -1L)));
+
+    private static DikeUnavailableException Unavailable(string reason, Exception? inner = null) =>
+        new($"{Incomplete} {reason}", CommandId.None, Outcome.Unknown, inner);
+
+    private async Task<ClusterStatus> SettledAsync(long version)
+    {
+        for (int polls = 0; ; polls++)
+        {
+            ClusterStatus status = await admin.Cluster.GetStatusAsync(cancellationToken).ConfigureAwait(false);
+            string down = string.Concat(status.Nodes.Where(node => !node.IsUp).Select(node => $"Node '{node.Name}' is down. "));
+            if (down.Length > 0 && polls >= DownPolls)
+            {
+                throw Unavailable($"{down}Start it, or remove it and destroy its disk. Then purge again.");
+            }
+
+            if (down.Length == 0 && status.Version >= version && !status.Partitions.Any(one => one.IsMoving))
+            {
+                return status;
+            }
+
+            await PauseAsync(down.Length > 0 ? down.TrimEnd() : "Replicas are moving between nodes.", GroupPollMs).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>For each group, a slot from which its state holds nothing of the erased keys.</returns>
+    private async Task<ImmutableArray<(int, long)>> PurgeGroupsAsync(ClusterStatus status)
+    {
+        RoutingTable routes = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        Dictionary<string, string> machines = routes.Rings.ToDictionary(ring => ring.Name, ring => ring.Machine);
+        int[] all = [.. Enumerable.Range(0, status.Partitions.Length)];
+        var none = new PurgeOrder(PurgeAction.Mark, 0, 0, []);
+
+        // An acknowledged transaction may have yet to erase its key in a participant.
+        PurgeOrder[] started = await StepAllAsync(_ => none).ConfigureAwait(false);
+        PurgeOrder[] settled = await StepAllAsync(at => started[at] with { Action = PurgeAction.Sweep }).ConfigureAwait(false);
+        PurgeOrder[] listed = await _tools.ForEachAsync(all, ListAsync).ConfigureAwait(false);
+
+        // Twice, because a message can leave its sender after its receiver was swept.
+        ulong[][] chunks = [.. listed.SelectMany(one => one.Tags).Chunk(PurgeOrder.MaxTags)];
+        foreach (ulong[] tags in chunks.Concat(chunks))
+        {
+            await StepAllAsync(at => listed[at] with { Action = PurgeAction.Sweep, Tags = [.. tags] }).ConfigureAwait(false);
+        }
+
+        PurgeOrder[] released = await StepAllAsync(at => settled[at] with { Action = PurgeAction.Release }).ConfigureAwait(false);
+
+        // The directory holds no keys.
+        return [(0, 0), .. all.Select(at => (status.Partitions[at].Group, released[at].Slot))];
+
+        Task<PurgeOrder[]> StepAllAsync(Func<int, PurgeOrder> order) =>
+            _tools.ForEachAsync(all, at => StepAsync(status.Partitions[at], machines, order(at)));
+
+        async Task<PurgeOrder> ListAsync(int at)
+        {
+            List<ulong> tags = [];
+            while (true)
+            {
+                PurgeOrder next = settled[at] with { Action = PurgeAction.List, Tags = [.. tags.TakeLast(1)] };
+                PurgeOrder page = await StepAsync(status.Partitions[at], machines, next).ConfigureAwait(false);
+                tags.AddRange(page.Tags);
+                if (page.Tags.Length < PurgeOrder.MaxTags)
+                {
+                    return page with { Tags = [.. tags] };
+                }
+            }
+        }
+    }
+
+    private async Task<PurgeOrder> StepAsync(PartitionPlacement at, Dictionary<string, string> machines, PurgeOrder order)
+    {
+        string subject = $"In {new RingPartition(at.Ring, at.Partition)}:";
+        string machine = machines.GetValueOrDefault(at.Ring) ?? throw Unavailable($"Ring '{at.Ring}' is being created or deleted. Purge again.");
+        byte[] arguments = [(byte)SystemCommandKind.Purge, .. Payloads.Encode(order.Write).Span];
+        var request = new KeyedRequest(at.Ring, machine, OutboxOrder.Command, Consistency.Linearizable, "purge", arguments, null)
+        {
+            Aim = new Aim(null, at.Partition, null),
+            Timeout = _tools.Settings.Timeout,
+            TakesRefusals = true,
+        };
+        while (true)
+        {
+            CallResult answer = await CallAsync(request, subject).ConfigureAwait(false);
+            if (answer.Status == CallStatus.Done)
+            {
+                return Payloads.Decode(answer.Value, PurgeOrder.Read);
+            }
+
+            await PauseAsync($"{subject} {answer.Message}", GroupPollMs).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>The version of each node's cluster map.</returns>
+    private Task<long[]> PurgeNodesAsync(ClusterStatus status, ImmutableArray<(int, long)> barriers, bool hasSharedFiles)
+    {
+        var order = new ClusterOrder(ClusterAction.Purge) { Slot = unchecked((long)_tools.NewId()), Barriers = barriers, IsForced = hasSharedFiles };
+        return _tools.ForEachAsync(status.Nodes, async node =>
+        {
+            string subject = $"On node '{node.Name}':";
+            var request = new ClusterRequest(order with { Node = node.Name }) { Timeout = _tools.Settings.Timeout };
+            while (true)
+            {
+                CallResult answer = await CallAsync(request, subject).ConfigureAwait(false);
+                if (answer.Value.IsEmpty)
+                {
+                    return answer.Slot;
+                }
+
+                await PauseAsync($"{subject} {Encoding.UTF8.GetString(answer.Value.Span)}", NodePollMs).ConfigureAwait(false);
+            }
+        });
+    }
+
+    private async Task<CallResult> CallAsync(CallRequest request, string subject)
+    {
+        CallResult answer;
+        try
+        {
+            answer = await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DikeException error) when (error is not (DikeAccessDeniedException or DikeConfigurationException))
+        {
+            throw Unavailable($"{subject} {error.Message}", error);
+        }
+
+        return answer.Code != PurgeOrder.RefusedCode
+            ? answer
+            : throw new DikeConfigurationException($"{Incomplete} {subject} {answer.Message}", CommandId.None, Outcome.Unknown);
+    }
+
+    private async Task PauseAsync(string reason, int milliseconds)
+    {
+        TimeSpan elapsed = _tools.Time.GetElapsedTime(_start);
+        if (elapsed > maxWait)
+        {
+            throw Unavailable($"Its time is over. {reason}");
+        }
+
+        if (Interlocked.Exchange(ref _reportedSecond, (long)elapsed.TotalSeconds) < (long)elapsed.TotalSeconds)
+        {
+            progress?.Report(reason);
+        }
+
+        await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _tools.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}
