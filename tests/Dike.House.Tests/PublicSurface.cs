@@ -11,7 +11,7 @@ internal static class PublicSurface
     private static readonly ImmutableHashSet<string> Namespaces =
         ImmutableHashSet.Create(
             StringComparer.Ordinal, "Dike", "Dike.Paxos", "Dike.Storage", "Dike.Node", "Dike.Testing", "Microsoft.AspNetCore.Builder",
-            "Aspire.Hosting", "Aspire.Hosting.ApplicationModel");
+            "Aspire.Hosting", "Aspire.Hosting.ApplicationModel", "Dike.Workflows", "Dike.Uniqueness");
 
     /// <summary>Files whose public types are read together or not at all.</summary>
     private static readonly ImmutableHashSet<string> Together = ImmutableHashSet.Create(

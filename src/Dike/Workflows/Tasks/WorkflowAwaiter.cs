@@ -18,14 +18,3 @@ public readonly struct WorkflowAwaiter(WorkflowTask task) : INotifyCompletion, I
 
     public void OnCompleted(Action continuation) => task.Continuations += continuation;
 }
-
-/// <summary>Awaits a <see cref="WorkflowTask{T}"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly struct WorkflowAwaiter<T>(WorkflowTask<T> task) : INotifyCompletion, IWorkflowAwaiter
-{
-    public bool IsCompleted => task.IsCompleted;
-
-    public T GetResult() => (T)task.Unwrap()!;
-
-    public void OnCompleted(Action continuation) => task.Continuations += continuation;
-}

@@ -56,33 +56,3 @@ public sealed class WorkflowTaskBuilder
         }
     }
 }
-
-/// <summary>Runs an async method that returns a <see cref="WorkflowTask{T}"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WorkflowTaskBuilder<T>
-{
-    private readonly WorkflowTaskBuilder _inner = new(new WorkflowTask<T>());
-
-    public WorkflowTask<T> Task => (WorkflowTask<T>)_inner.Task;
-
-    public static WorkflowTaskBuilder<T> Create() => new();
-
-    public void SetResult(T result) => _inner.Task.End(result);
-
-    public void SetException(Exception exception) => _inner.SetException(exception);
-
-    public void Start<TStateMachine>(ref TStateMachine stateMachine)
-        where TStateMachine : IAsyncStateMachine => stateMachine.MoveNext();
-
-    public void SetStateMachine(IAsyncStateMachine stateMachine)
-    {
-    }
-
-    public void AwaitUnsafeOnCompleted<TAwaiter, TStateMachine>(ref TAwaiter awaiter, ref TStateMachine stateMachine)
-        where TAwaiter : ICriticalNotifyCompletion
-        where TStateMachine : IAsyncStateMachine => AwaitOnCompleted(ref awaiter, ref stateMachine);
-
-    public void AwaitOnCompleted<TAwaiter, TStateMachine>(ref TAwaiter awaiter, ref TStateMachine stateMachine)
-        where TAwaiter : INotifyCompletion
-        where TStateMachine : IAsyncStateMachine => _inner.AwaitOnCompleted(ref awaiter, ref stateMachine);
-}
