@@ -1,6 +1,5 @@
 using System.Text;
 using Dike.Paxos;
-using Dike.Storage.Files;
 using Dike.Uniqueness;
 
 namespace Dike.Storage.RocksDb.Tests;

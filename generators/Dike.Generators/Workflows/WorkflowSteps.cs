@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -51,7 +52,7 @@ internal static class WorkflowSteps
         ];
     }
 
-    private static IEnumerable<HandlerShape> HandlersOf(INamedTypeSymbol machine, Compilation compilation) =>
+    private static ImmutableArray<HandlerShape> HandlersOf(INamedTypeSymbol machine, Compilation compilation) =>
         new HandlerShapes(new TypeClassifier(compilation, machine), machine).Find();
 
     private static IEnumerable<StepShape> EffectsOf(WorkflowShape workflow, Compilation compilation) =>

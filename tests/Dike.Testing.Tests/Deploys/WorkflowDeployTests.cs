@@ -1,4 +1,3 @@
-using Dike.Backup;
 using Dike.Node;
 using Dike.Workflows;
 using static Dike.Testing.Tests.Deploys.DeployScript;
