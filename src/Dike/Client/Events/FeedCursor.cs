@@ -12,6 +12,8 @@ internal sealed class FeedCursor(string ring, string? key)
     private const byte Format = 1;
     private const int PositionBytes = sizeof(uint) + sizeof(long);
 
+    private static readonly int MaxLength = Base64Url.GetEncodedLength(1 + (FrameLimits.MaxPartitions * PositionBytes) + sizeof(uint));
+
     public string Of(ImmutableArray<FeedPosition> positions)
     {
         ReadOnlySpan<byte> body = Payloads.Encode(writer =>
@@ -28,6 +30,11 @@ internal sealed class FeedCursor(string ring, string? key)
     /// <exception cref="DikeCursorException">This feed has not given it.</exception>
     public ImmutableArray<FeedPosition> Parse(string cursor)
     {
+        if (cursor.Length > MaxLength)
+        {
+            throw Refuse(DikeCursorProblem.Invalid);
+        }
+
         byte[] bytes = Base64Url.IsValid(cursor, out int length) ? new byte[length] : [];
         Base64Url.DecodeFromChars(cursor, bytes, out _, out _);
         ImmutableArray<FeedPosition> positions =
