@@ -111,6 +111,7 @@ internal static class ContractEmitter
 
     private static IEnumerable<SchemaNote> CallNotesOf(MachineModel machine) =>
     [
+        .. machine.WebNotes,
         .. from handler in machine.Handlers
            where handler.Parameters.Any(parameter => parameter.IsParams)
            select new SchemaNote(SchemaNote.Params, "", handler.WireName),

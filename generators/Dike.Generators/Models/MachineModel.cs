@@ -137,6 +137,9 @@ internal sealed record MachineModel(
 
     public bool HasStateCollections { get; init; }
 
+    /// <summary>What JSON over HTTP needs beyond the contract.</summary>
+    public EquatableArray<Compatibility.SchemaNote> WebNotes { get; init; }
+
     /// <summary>The numbers of the commands that may create a key. Empty if all may.</summary>
     public EquatableArray<uint> Creators { get; init; }
 

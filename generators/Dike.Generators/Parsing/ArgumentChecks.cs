@@ -32,6 +32,16 @@ internal sealed class ArgumentChecks(CodecBook codecs, TypeClassifier types)
         return name;
     }
 
+    /// <summary>The parts of a collection, tuple or nullable, with their annotations.</summary>
+    public static IEnumerable<ITypeSymbol> ItemsOf(ITypeSymbol type, TypeShape shape) => type switch
+    {
+        _ when shape.Form is TypeForm.Object or TypeForm.Union or TypeForm.Converted || shape.Arguments.IsEmpty => [],
+        IArrayTypeSymbol array => [array.ElementType],
+        INamedTypeSymbol { IsTupleType: true } tuple => tuple.TupleElements.Select(element => element.Type),
+        INamedTypeSymbol queue when shape.Form == TypeForm.PriorityQueue => queue.TypeArguments.Reverse(),
+        _ => ((INamedTypeSymbol)type).TypeArguments,
+    };
+
     private bool CanRefuse(ITypeSymbol type, HashSet<ITypeSymbol> seen) =>
         seen.Add(type) && PartsOf(type).Any(part => part.Place.RefusesNull || part.Place.RefusesSet || CanRefuse(part.Type, seen));
 
@@ -44,14 +54,7 @@ internal sealed class ArgumentChecks(CodecBook codecs, TypeClassifier types)
             return [];
         }
 
-        IEnumerable<ITypeSymbol> items = type switch
-        {
-            _ when shape.Form is TypeForm.Object or TypeForm.Union or TypeForm.Converted || shape.Arguments.IsEmpty => [],
-            IArrayTypeSymbol array => [array.ElementType],
-            INamedTypeSymbol { IsTupleType: true } tuple => tuple.TupleElements.Select(element => element.Type),
-            INamedTypeSymbol queue when shape.Form == TypeForm.PriorityQueue => queue.TypeArguments.Reverse(),
-            _ => ((INamedTypeSymbol)type).TypeArguments,
-        };
+        IEnumerable<ITypeSymbol> items = ItemsOf(type, shape);
         IEnumerable<ITypeSymbol> subclasses = shape.Form == TypeForm.Union ? shape.Arguments : types.SubclassesOf(shape);
         return
         [
@@ -75,7 +78,7 @@ internal sealed class ArgumentChecks(CodecBook codecs, TypeClassifier types)
         return (type, new CheckedPlace(codecs.NameOf(type), TypeNames.Identifier(member.Name), 0, !takesNull, isCollection, null));
     }
 
-    private static ITypeSymbol AnnotatedTypeOf(INamedTypeSymbol? level, ObjectMember member) => level switch
+    public static ITypeSymbol AnnotatedTypeOf(INamedTypeSymbol? level, ObjectMember member) => level switch
     {
         null => member.Type,
         _ when !SymbolEqualityComparer.Default.Equals(level, member.Level) => AnnotatedTypeOf(level.BaseType, member),

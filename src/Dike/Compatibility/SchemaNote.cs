@@ -92,6 +92,15 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>The place of a custom snapshot.</summary>
     public const string Snapshot = "Export";
 
+    /// <summary>A reference in a call or an event that is not declared to exclude null. Only clients get this note and the next two.</summary>
+    public const string Nullable = "nullable";
+
+    /// <summary>A stored member that <c>[JsonIgnore]</c> hides from the app's own JSON.</summary>
+    public const string Ignored = "ignored";
+
+    /// <summary>The documentation id of a method whose name in C# is not its wire name.</summary>
+    public const string Declared = "declared";
+
     /// <summary>Contracts list an event as a command whose name has a prefix.</summary>
     public static bool IsEvent(string method) => method.StartsWith("event:", StringComparison.Ordinal);
 

@@ -40,6 +40,9 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     /// <summary>What messages and <see cref="StateMachineAttribute.Removed"/> put before the name of a member.</summary>
     public string Label { get; init; } = "";
 
+    /// <summary>Where a collection or tuple stands. See <see cref="SchemaNote.Tuple"/> for the places of its parts.</summary>
+    public string Place { get; init; } = "";
+
     public bool IsFlags { get; init; }
 
     /// <summary>Reads past an opaque value.</summary>
@@ -87,6 +90,7 @@ internal sealed class Layout(LayoutForm form, string type, string kind)
     /// <summary>The <see cref="Parts"/> as one type: a key and its value have the bytes of a tuple.</summary>
     public Layout Item => Parts is [var only] ? only : new(LayoutForm.Tuple, $"tuple<{string.Join(", ", Parts.Select(part => part.Type))}>", "tuple")
     {
+        Place = Place,
         Members = [.. Parts.Select((part, index) => new LayoutMember("", index + 1, "", part))],
     };
 

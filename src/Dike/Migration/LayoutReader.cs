@@ -137,7 +137,7 @@ internal sealed class LayoutReader(MachineSchema schema, MachineSchema other)
 
     private Layout OfFramework(WireType type, string text, string place, string label)
     {
-        var layout = new Layout(FormOf(type.Name, type.Arguments.Count), text, type.Name) { Label = label };
+        var layout = new Layout(FormOf(type.Name, type.Arguments.Count), text, type.Name) { Label = label, Place = place };
         Layout[] parts = [.. type.Arguments.Select((part, index) => Of(part, Invariant($"{place}/{index}"), label))];
         if (layout.Form != LayoutForm.Tuple)
         {

@@ -376,7 +376,8 @@ file static class MContract
         Text = global::IM.Contract,
         Undo = global::Dike.UndoKind.Export,
         HasPackables = false,
-        CallNotes = "# M optional {Item} | Price,Remark\n",
+        CallNotes = "# M nullable {Item}.Remark | true\n"
+            + "# M optional {Item} | Price,Remark\n",
         Notes = "# M order | file\n"
             + "# M format | 2\n"
             + "# M unrecorded extra | true\n"

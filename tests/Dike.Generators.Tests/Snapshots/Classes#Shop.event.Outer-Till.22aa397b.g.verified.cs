@@ -351,6 +351,9 @@ file static class RegisterContract
         Undo = global::Dike.UndoKind.Replay,
         HasPackables = false,
         Deferred = global::System.Collections.Immutable.ImmutableArray.Create<global::Dike.DeferredCodec>(global::Dike.DeferredCodec.Of(global::Shop.@event.RegisterCodec.EncodeInt32)),
+        CallNotes = "# till-1 declared pay | M:Shop.event.Outer.Till.checked(Dike.CommandContext,System.Int32,System.String)\n"
+            + "# till-1 nullable Own() | true\n"
+            + "# till-1 nullable Own(name) | true\n",
         Notes = "# till-1 order | name\n"
             + "# till-1 format | 2\n"
             + "# till-1 tuple Read() | Count,Limit\n"
