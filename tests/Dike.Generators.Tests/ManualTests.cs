@@ -33,7 +33,10 @@ public sealed class ManualTests
         """;
 
     private static readonly string[] Libraries =
-        ["Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.AspNetCore.", "Dike.Node.", "Dike.Storage.", "Dike.Testing.", "xunit.v3.assert."];
+    [
+        "Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.AspNetCore.", "Dike.Node.", "Dike.OpenApi.", "Dike.Storage.", "Dike.Testing.",
+        "xunit.v3.assert.",
+    ];
 
     private static readonly MetadataReference[] References =
     [

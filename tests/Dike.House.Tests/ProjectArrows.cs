@@ -19,6 +19,7 @@ internal static class ProjectArrows
         ["Dike.Simulator"] = ["Dike.Testing", "Dike.Generators"],
         ["Dike.Cli"] = ["Dike.Node", "Dike.Simulator"],
         ["Dike.AspNetCore"] = ["Dike"],
+        ["Dike.OpenApi"] = ["Dike.AspNetCore"],
         ["Dike.Aspire.Hosting"] = [],
         ["Dike.Templates"] = [],
         ["Dike.Generators"] = [],

@@ -1,4 +1,6 @@
 using System.Globalization;
+using Dike.AspNetCore.Api;
+using Dike.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting;
@@ -20,17 +22,30 @@ internal sealed class DikeExceptionHandler(
     : IExceptionHandler, IDeveloperPageExceptionFilter, IStartupFilter
 {
     private readonly DikeProblemDetailsOptions _options = options.Value;
+    private readonly DikeProblemDetailsOptions _apiOptions = options.Value.ForApi();
+
+    /// <summary>Logs one of Dike's exceptions, and says what the caller learns of it. Returns null for any other.</summary>
+    public ErrorResponse? Describe(HttpContext http, Exception exception)
+    {
+        bool isApi = http.GetEndpoint()?.Metadata.GetMetadata<ApiRoute>() is not null;
+        var error = ErrorResponse.Of(exception, isApi ? _apiOptions : _options, environment.IsDevelopment());
+        if (error?.Problem.Status is int status)
+        {
+            Log(exception, status);
+        }
+
+        return error;
+    }
 
     public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
     {
         HttpResponse response = httpContext.Response;
         if (response.HasStarted || cancellationToken.IsCancellationRequested
-            || ErrorResponse.Of(exception, _options, environment.IsDevelopment()) is not { Problem.Status: int status } error)
+            || Describe(httpContext, exception) is not { Problem.Status: int status } error)
         {
             return false;
         }
 
-        Log(exception, status);
         response.Clear();
         response.StatusCode = status;
         response.Headers.CacheControl = "no-store";
@@ -64,7 +79,8 @@ internal sealed class DikeExceptionHandler(
     }
 
     /// <summary>Whether it is an ordinary answer to the caller, whose stack helps no developer.</summary>
-    private static bool IsRoutine(Exception error) => error is CommandRejectedException or IdempotencyHeaderException;
+    private static bool IsRoutine(Exception error) =>
+        error is CommandRejectedException or IdempotencyHeaderException or InvalidRequestException || PageErrors.IsMarked(error);
 
     /// <summary>Steers every request to the app's own writer or ASP.NET Core's default one, which customizes the finished body once.</summary>
     private async Task WriteAsync(ProblemDetailsContext context)
@@ -98,7 +114,7 @@ internal sealed class DikeExceptionHandler(
     }
 
     private Task CatchAsync(HttpContext http, RequestDelegate next) =>
-        CatchAsync(http, next, static error => error is DikeException or DikeCanceledException or IdempotencyHeaderException);
+        CatchAsync(http, next, static error => error is DikeException or DikeCanceledException || IsRoutine(error));
 
     private async Task CatchAsync(HttpContext http, RequestDelegate next, Func<Exception, bool> catches)
     {

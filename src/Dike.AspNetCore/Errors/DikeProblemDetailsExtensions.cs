@@ -1,4 +1,5 @@
 using Dike;
+using Dike.AspNetCore.Api;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting;
@@ -29,6 +30,8 @@ public static class DikeProblemDetailsExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IDeveloperPageExceptionFilter, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, DikeExceptionHandler>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ApiStartup>());
+        services.TryAddSingleton<DikeExceptionHandler>();
 
         // The order is left alone, because an earlier handler may answer some of Dike's exceptions on purpose.
         ServiceDescriptor first = services.First(service => service.ServiceType == typeof(IExceptionHandler) && !service.IsKeyedService);

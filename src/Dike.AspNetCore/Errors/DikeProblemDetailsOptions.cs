@@ -14,4 +14,16 @@ public sealed class DikeProblemDetailsOptions
 
     /// <summary>Whether an <c>IExceptionHandler</c> of the app sees Dike's exceptions first.</summary>
     internal bool HasEarlierHandler { get; set; }
+
+    /// <summary>What the routes of <c>MapDike</c> use, whose callers are seldom trusted.</summary>
+    internal DikeProblemDetailsOptions ForApi()
+    {
+        var copy = new DikeProblemDetailsOptions { IncludeCommandId = false, RejectionStatusCodes = { ["not-found"] = 404 } };
+        foreach ((string code, int status) in RejectionStatusCodes)
+        {
+            copy.RejectionStatusCodes[code] = status;
+        }
+
+        return copy;
+    }
 }

@@ -1,3 +1,4 @@
+using Dike.Client;
 using Microsoft.AspNetCore.Mvc;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
@@ -14,6 +15,9 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
             DikeException error => new(Describe(error.Code, error.Outcome, error.IsTransient), RetryAfter(error)),
             DikeCanceledException error => new(Describe(DikeErrorCode.Canceled, error.Outcome, isTransient: false), null),
             IdempotencyHeaderException error => new(Describe(error), null),
+            InvalidRequestException error => new(Describe(error), null),
+            ArgumentException { ParamName: { } place } error when PageErrors.IsMarked(error) =>
+                new(Describe(new InvalidRequestException(place, error.Message)), null),
             _ => null,
         };
         if (response is not null && exception is CommandRejectedException rejection)
@@ -52,6 +56,15 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         Title = "The request needs a valid idempotency key.",
         Detail = error.Message,
         Extensions = { ["code"] = "InvalidIdempotencyKey", ["outcome"] = nameof(Outcome.NotApplied) },
+    };
+
+    private static ProblemDetails Describe(InvalidRequestException error) => new()
+    {
+        Type = "urn:dike:error:InvalidRequest",
+        Status = error.StatusCode,
+        Title = "The request is invalid.",
+        Detail = error.Message,
+        Extensions = { ["code"] = "InvalidRequest", ["outcome"] = nameof(Outcome.NotApplied), ["place"] = error.Place },
     };
 
     private static ProblemDetails Describe(DikeErrorCode code, Outcome outcome, bool isTransient)

@@ -6,7 +6,7 @@ using Dike.Migration;
 namespace Dike.Json;
 
 /// <summary>Turns JSON into the bytes that a generated client would send. The reverse of <see cref="JsonRenderer"/>.</summary>
-internal sealed class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
+internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
 {
     public const string NoDefault = "is missing, and the node publishes no default for it.";
 
@@ -42,11 +42,20 @@ internal sealed class ArgumentWriter(MachineSchema schema, TextWriter? warnings 
     public byte[]? DefaultOf(LayoutMember member) =>
         (schema.Notes(SchemaNote.Default, member.Place).Select(InitialValue.Parse).FirstOrDefault() ?? member.FindInitial())?.Bytes;
 
-    private static byte[] Join(IEnumerable<byte[]> parts) => [.. parts.SelectMany(part => part)];
+    protected static byte[] Join(IEnumerable<byte[]> parts)
+    {
+        List<byte> all = [];
+        foreach (byte[] part in parts)
+        {
+            all.AddRange(part);
+        }
 
-    private static byte[] WithHeader(Layout type, byte[][] members) => Join(type.HasHeader ? [[(byte)members.Length], .. members] : members);
+        return [.. all];
+    }
 
-    private static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
+    protected static byte[] WithHeader(Layout type, byte[][] members) => Join(type.HasHeader ? [[(byte)members.Length], .. members] : members);
+
+    protected static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
 
     private static string List(IEnumerable<string> names) => string.Join(", ", names);
 
@@ -61,7 +70,7 @@ internal sealed class ArgumentWriter(MachineSchema schema, TextWriter? warnings 
             .Aggregate((all, flag) => [.. all.Zip(flag, (left, right) => (byte)(left | right))])
         : EnumValue(type, text);
 
-    private byte[] Value(Layout type, JsonElement value, string path) => (type, value.ValueKind) switch
+    protected virtual byte[] Value(Layout type, JsonElement value, string path) => (type, value.ValueKind) switch
     {
         ({ Form: LayoutForm.Opaque }, _) => throw JsonRenderer.Undescribed(type.Type),
         ({ Kind: "JsonElement" }, _) => ScalarWriter.Encode("String", value.GetRawText()),
@@ -103,6 +112,7 @@ internal sealed class ArgumentWriter(MachineSchema schema, TextWriter? warnings 
         }
 
         LayoutMember chosen = Names.Find(type.Cases, NameOf, name.ToString())
+            ?? Array.Find(type.Cases, one => one.OldNames.Contains(name.ToString()))
             ?? throw new FormatException($"set \"{JsonRenderer.CaseProperty}\" to one of {List(type.Cases.Select(NameOf))}.");
         byte[] tag = chosen.Id < Layout.WideTag ? [(byte)chosen.Id] : [Layout.WideTag, .. ScalarWriter.Bytes((ushort)chosen.Id)];
         return [.. tag, .. Members(chosen.Layout, value.EnumerateObject().Where(one => one.Name != JsonRenderer.CaseProperty), path)];
@@ -110,7 +120,7 @@ internal sealed class ArgumentWriter(MachineSchema schema, TextWriter? warnings 
         string NameOf(LayoutMember option) => JsonRenderer.NameOf(option.Layout.Type, type.Cases.Select(one => one.Layout.Type));
     }
 
-    private byte[] Members(Layout type, IEnumerable<JsonProperty> properties, string path)
+    protected virtual byte[] Members(Layout type, IEnumerable<JsonProperty> properties, string path)
     {
         if (type.Form is not (LayoutForm.Class or LayoutForm.Struct))
         {

@@ -26,6 +26,8 @@ internal sealed class JsonRenderer
 
     private bool IsCut { get; init; }
 
+    private bool IsWeb { get; init; }
+
     private long Remaining => _input.BaseStream.Length - _input.BaseStream.Position;
 
     /// <summary>What the layout does not describe becomes Base64. An absent appended member gets its default, if the schema has that.</summary>
@@ -39,6 +41,14 @@ internal sealed class JsonRenderer
     /// <exception cref="FormatException">The layout does not describe the value.</exception>
     /// <exception cref="EndOfStreamException">The bytes end too early.</exception>
     public static JsonNode? RenderExactly(Layout layout, ReadOnlySpan<byte> bytes) => Render(layout, bytes, isExact: true, depth: 0);
+
+    /// <summary>In the forms of <see cref="WebJson"/>, and with the defaults of absent members.</summary>
+    /// <inheritdoc cref="RenderExactly" path="/exception"/>
+    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes)
+    {
+        using var input = new BinaryReader(new MemoryStream(bytes));
+        return new JsonRenderer(input, isExact: false) { IsWeb = true }.Read(layout, depth: 0);
+    }
 
     /// <summary>A case's class name, with its namespace only where two cases need it.</summary>
     public static string NameOf(string type, IEnumerable<string> cases) =>
@@ -80,6 +90,9 @@ internal sealed class JsonRenderer
     private JsonNode? ReadWhole(Layout type, int depth, bool isTail) => (depth > WireType.MaxDepth ? LayoutForm.Opaque : type.Form) switch
     {
         LayoutForm.Opaque => throw Undescribed(type.Type),
+        LayoutForm.Scalar when IsWeb && WebJson.IsWide(type.Kind) => _scalars.Digits(type.Kind),
+        LayoutForm.Enum when IsWeb => _scalars.EnumNames(type),
+        LayoutForm.Tuple when IsWeb && WebJson.IsObject(type) => Members(type, type.Members.Length, depth + 1, isTail),
         LayoutForm.Scalar => _scalars.Scalar(type.Kind),
         LayoutForm.Enum => _scalars.Enum(type),
         LayoutForm.Nullable => _input.ReadBoolean() ? Read(type.Parts[0], depth + 1, isTail) : null,
@@ -143,7 +156,7 @@ internal sealed class JsonRenderer
             (long start, bool isLast) = (_input.BaseStream.Position, index == count - 1);
             try
             {
-                members[member.Name] = Read(member.Layout, depth, isTail && isLast);
+                members[IsWeb ? WebJson.NameOf(member.Name) : member.Name] = Read(member.Layout, depth, isTail && isLast);
             }
             catch (FormatException) when (isTail)
             {
@@ -158,7 +171,11 @@ internal sealed class JsonRenderer
 
     private void AddDefault(JsonObject members, LayoutMember member, int depth)
     {
-        if (!_isExact && member.FindInitial()?.Bytes is { } initial)
+        if (IsWeb)
+        {
+            members[WebJson.NameOf(member.Name)] = RenderForWeb(member.Layout, member.FindInitial()?.Bytes ?? throw Undescribed(member.Layout.Type));
+        }
+        else if (!_isExact && member.FindInitial()?.Bytes is { } initial)
         {
             members[member.Name] = Render(member.Layout, initial, isExact: false, depth);
         }

@@ -35,6 +35,18 @@ internal sealed class JsonScalars(BinaryReader input)
         return Array.Find(type.Members, one => one.Id == value) is { } member ? member.Name : Number(value);
     }
 
+    /// <summary>The name of a value, those of its flags, or else its number.</summary>
+    public string EnumNames(Layout type)
+    {
+        BigInteger value = Integer(type.Kind);
+        LayoutMember[] flags = type.IsFlags ? Array.FindAll(type.Members, one => one.Id != 0 && ((BigInteger)one.Id & ~value).IsZero) : [];
+        bool isNamed = flags.Length > 0 && flags.Aggregate(BigInteger.Zero, (all, one) => all | (BigInteger)one.Id) == value;
+        return Array.Find(type.Members, one => one.Id == (decimal)value)?.Name
+            ?? (isNamed ? string.Join(", ", flags.Select(one => one.Name)) : value.ToString(Invariant));
+    }
+
+    public string Digits(string scalar) => scalar == "Int64" ? input.ReadInt64().ToString(Invariant) : Scalar(scalar)!.ToString();
+
     public JsonNode? Scalar(string scalar) => scalar switch
     {
         "Boolean" => input.ReadBoolean(),

@@ -1,0 +1,68 @@
+using Dike.AspNetCore.Api;
+
+namespace Dike;
+
+/// <summary>Names what <c>MapDike</c> serves. Nothing else can be reached.</summary>
+public sealed class DikeApiBuilder
+{
+    private readonly List<Func<ApiMachine, IEnumerable<ApiRoute>>> _routes = [];
+
+    internal DikeApiBuilder()
+    {
+    }
+
+    /// <summary>The largest body of a command, from 2 bytes to 16 MiB. A larger one gets status 413. Default: 256 KiB.</summary>
+    public int MaxBodyBytes { get; set; } = 256 << 10;
+
+    /// <summary>The ring, timeouts and consistency of all calls. It must have no command id and no idempotency key.</summary>
+    public DikeCallOptions? CallOptions { get; set; }
+
+    /// <summary>The key of a keyed <see cref="IDikeClient"/>, or null for the default client.</summary>
+    public string? ClientName { get; set; }
+
+    /// <summary>Serves commands as <c>POST {key}/method-name</c>, and queries and their watches as <c>GET</c>.</summary>
+    /// <param name="methods">Names in C# or on the wire. Overloads go by their wire names, but a workflow's <c>Signal</c> means all signals.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder Expose(params string[] methods)
+    {
+        ArgumentNullException.ThrowIfNull(methods);
+        return Add(machine => methods.SelectMany(machine.Find).Select(method => new CallRoute(machine, method)));
+    }
+
+    /// <summary>Serves all events of a key as server-sent events, at <c>GET {key}/events</c>.</summary>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ExposeEvents() => Add(machine => [new EventsRoute(machine)]);
+
+    /// <summary>Lists all keys of the ring page by page, at the prefix itself.</summary>
+    /// <param name="query">The query whose result comes with each key, or null for the keys alone.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ExposePages(string? query = null) => Add(machine => [new PageRoute(machine, query, null)]);
+
+    /// <summary>Looks up keys of the whole ring page by page, at <c>GET index-name</c>.</summary>
+    /// <param name="index">The name of a <see cref="StateIndexAttribute"/>.</param>
+    /// <param name="query">The query whose result comes with each key, or null for the keys alone.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ExposeIndex(string index, string? query = null)
+    {
+        ArgumentNullException.ThrowIfNull(index);
+        return Add(machine => [new PageRoute(machine, query, new IndexFilter(machine, index))]);
+    }
+
+    internal ApiRoute[] Build(ApiMachine machine)
+    {
+        ApiRoute[] routes = [.. _routes.SelectMany(make => make(machine))];
+        machine.Require(routes.Length > 0, "nothing is exposed. Call Expose with the names of methods");
+        machine.Require(MaxBodyBytes is >= 2 and <= 16 << 20, "MaxBodyBytes must be from 2 bytes to 16 MiB");
+        machine.Require(
+            CallOptions is null or { CommandId: null, IdempotencyKey: null },
+            "all requests would share the id in CallOptions. Remove it, and let callers send the header Idempotency-Key");
+        machine.RequireDistinct(routes.Select(route => $"{route.Verb} {route.Pattern}"), "routes. Expose one of them under another prefix");
+        return routes;
+    }
+
+    private DikeApiBuilder Add(Func<ApiMachine, IEnumerable<ApiRoute>> routes)
+    {
+        _routes.Add(routes);
+        return this;
+    }
+}

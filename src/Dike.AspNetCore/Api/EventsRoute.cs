@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+using Dike.Compatibility;
+using Dike.Json;
+using Dike.Migration;
+using Microsoft.AspNetCore.Http;
+
+namespace Dike.AspNetCore.Api;
+
+/// <summary>The events of a key.</summary>
+internal sealed class EventsRoute : ApiRoute
+{
+    public EventsRoute(ApiMachine machine)
+        : base(machine, HttpMethods.Get, "/{key}/events")
+    {
+        machine.Require(!machine.Contract.Events.IsEmpty, "it has no events. Declare them with [Publishes<T>], or remove ExposeEvents");
+        MachineSchema schema = machine.Contract.Schema;
+        foreach (EventContract type in machine.Contract.Events)
+        {
+            Layout data = new LayoutReader(schema, schema).Arguments(schema.Sheet.Find(LineKind.Command, type.Method.Name)!).Members[0].Layout;
+            Types[type.Name] = (type, machine.Checked(data, type.Name));
+        }
+    }
+
+    public OrderedDictionary<string, (EventContract Contract, Layout Data)> Types { get; } = [];
+
+    protected override Task AnswerAsync(HttpContext http)
+    {
+        UrlArguments.Read(http.Request, null, [PageRoute.Cursor]);
+        string? cursor = UrlArguments.One(http.Request, PageRoute.Cursor);
+        return new DikeStreamResult().Events(Machine.Feed(ApiMachine.KeyOf(http)), cursor, null, (one, _) => Render(one)).ExecuteAsync(http);
+    }
+
+    private JsonNode? Render(DikeEvent one) =>
+        JsonRenderer.RenderForWeb(Types[one.Type].Data, EncodedArguments.Of(one.Data!, Types[one.Type].Contract.Encode));
+}

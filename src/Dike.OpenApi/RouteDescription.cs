@@ -1,0 +1,165 @@
+using System.Text.Json;
+using System.Xml.Linq;
+using Dike.AspNetCore.Api;
+using Dike.AspNetCore.Streams;
+using Dike.Json;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.OpenApi;
+using Microsoft.AspNetCore.Routing.Patterns;
+using Microsoft.OpenApi;
+using static Dike.OpenApi.Schemas;
+
+namespace Dike.OpenApi;
+
+/// <summary>Fills in the operation of one route.</summary>
+internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operation, OpenApiOperationTransformerContext context)
+{
+    private const string Json = "application/json";
+
+    private readonly LayoutSchemas _input = new(route.Machine, context.Document!, isInput: true);
+    private readonly LayoutSchemas _output = new(route.Machine, context.Document!, isInput: false);
+    private readonly XmlComments _comments = new(route.Machine);
+    private readonly OpenApiResponses _responses = operation.Responses ??= [];
+
+    public void Write()
+    {
+        RoutePattern path = RoutePatternFactory.Parse(context.Description.RelativePath!);
+        IEnumerable<string> words = path.PathSegments.SelectMany(one => one.Parts).Select(WordOf).Append(route is PageRoute ? "page" : "")
+            .SelectMany(one => one.Split(['-', '.'], StringSplitOptions.RemoveEmptyEntries)).Select(one => char.ToUpperInvariant(one[0]) + one[1..]);
+        operation.OperationId ??= JsonNamingPolicy.CamelCase.ConvertName(string.Concat(words));
+        foreach (RoutePatternParameterPart parameter in path.Parameters)
+        {
+            Add(parameter.Name, Text(), parameter.Name == RouteKey.Name ? "1 to 512 bytes of UTF-8." : null, ParameterLocation.Path).Required = true;
+        }
+
+        _responses.Remove("200");
+        int[] errors = route switch
+        {
+            CallRoute call => WriteCall(call.Method),
+            PageRoute page => WritePage(page),
+            _ => WriteEvents((EventsRoute)route),
+        };
+        ProblemResponses.Add(operation, context, errors);
+        if (!context.Description.ActionDescriptor.EndpointMetadata.OfType<IAllowAnonymous>().Any())
+        {
+            _responses.TryAdd("401", new OpenApiResponse { Description = "The caller is not signed in." });
+            _responses.TryAdd("403", new OpenApiResponse { Description = "The policy refuses the caller." });
+        }
+    }
+
+    private static string WordOf(RoutePatternPart part) => part switch
+    {
+        RoutePatternLiteralPart literal => literal.Content,
+        RoutePatternParameterPart { Name: not RouteKey.Name } parameter => parameter.Name,
+        _ => "",
+    };
+
+    private int[] WriteCall(ApiMethod method)
+    {
+        XElement? comment = _comments.Of(method);
+        operation.Summary ??= XmlComments.TextOf(comment?.Element("summary"));
+        operation.Description ??= XmlComments.TextOf(comment?.Element("remarks"));
+        var success = new OpenApiResponse
+        {
+            Description = XmlComments.TextOf(comment?.Element("returns")) ?? "OK",
+            Content = method.Result is null ? null : Content(Json, ResultOf(method)),
+        };
+        _responses[method.Result is null ? "204" : "200"] = success;
+        if (method.Contract.IsQuery)
+        {
+            AddArguments(method);
+            Add("Last-Event-ID", Text(), "Resumes a watch, which a caller gets by accepting only text/event-stream.", ParameterLocation.Header);
+            success.Content?.Add(StreamPump.ContentType, new() { Schema = ResultOf(method) });
+            return [404];
+        }
+
+        Add("Idempotency-Key", Text(), "A unique value, such as a UUID. A repeat with it gets the first result.", ParameterLocation.Header);
+        operation.RequestBody = new OpenApiRequestBody { Required = true, Content = Content(Json, _input.Members(method.Arguments, comment)) };
+        return [404, 409, 413, 415];
+    }
+
+    private int[] WritePage(PageRoute page)
+    {
+        operation.Summary ??= page.Index is null ? "Lists keys in order." : "Looks up keys in the order of an index.";
+        Add(PageRoute.Limit, Scalar("Int32"), $"1 to {PageRoute.MaxLimit}. Default: {PageRoute.DefaultLimit}.");
+        Add(PageRoute.Cursor, Text(), "The nextCursor of the previous page.");
+        if (page.Index is null)
+        {
+            Add(PageRoute.Prefix, Text(), "What the keys begin with.");
+        }
+        else
+        {
+            AddFilter(page.Index);
+        }
+
+        OpenApiSchema item = Text();
+        if (page.Query is { } query)
+        {
+            AddArguments(query);
+            item = ObjectOf(("key", Text()), ("value", ResultOf(query)));
+        }
+
+        OpenApiSchema body = ObjectOf(("items", ListOf(item)), ("nextCursor", OrNull(Text())));
+        _responses["200"] = new OpenApiResponse { Description = "A page. The last one has null as its nextCursor.", Content = Content(Json, body) };
+        return [];
+    }
+
+    private int[] WriteEvents(EventsRoute events)
+    {
+        operation.Summary ??= "Follows the events of a key.";
+        Add(PageRoute.Cursor, Text(), "The last id of an earlier stream. Default: from the oldest retained event.");
+        Add("Last-Event-ID", Text(), "Replaces the cursor.", ParameterLocation.Header);
+        IEnumerable<IOpenApiSchema> types = events.Types.Select(type => ObjectOf(
+            ("type", Choice(type.Key)), ("key", Text()), ("id", Scalar("Guid")), ("sequence", Scalar("Int64")), ("time", Scalar("DateTimeOffset")),
+            ("data", _output.Of(type.Value.Data))));
+        var data = new OpenApiSchema { OneOf = [.. types] };
+        _responses["200"] = new OpenApiResponse { Description = "The data of each event.", Content = Content(StreamPump.ContentType, data) };
+        return [410];
+    }
+
+    private void AddFilter(IndexFilter index)
+    {
+        Add(IndexFilter.Descending, Scalar("Boolean"), "Reads the index from its end.");
+        foreach ((string name, IndexMember member) in index.Members)
+        {
+            OpenApiSchema value = member.Values is { } names ? Choice(names.Select(one => one.Split('=')[0])) : Scalar(member.Scalar);
+            Add(name, value, "Equal to this. Each filter needs values for all earlier members of the index.");
+            Add(name + IndexFilter.IsNull, new OpenApiSchema { Type = JsonSchemaType.Boolean, Enum = [true] }, "Equal to null.");
+            foreach ((string suffix, bool isUpper, bool isIncluded) in IndexFilter.Bounds)
+            {
+                Add(name + suffix, value, $"{(isUpper ? "Less" : "Greater")} than this{(isIncluded ? ", or equal" : "")}.");
+            }
+        }
+    }
+
+    private void AddArguments(ApiMethod query)
+    {
+        foreach (WebMember parameter in query.Parameters)
+        {
+            bool isRepeated = UrlArguments.IsRepeated(parameter.Layout);
+            string? text = XmlComments.OfParameter(_comments.Of(query), parameter.Member.Name);
+            IOpenApiSchema schema = Text("json");
+            if (UrlArguments.PlainOf(isRepeated ? parameter.Layout.Item : parameter.Layout) is { } plain)
+            {
+                schema = isRepeated ? ListOf(_input.Of(plain)) : _input.Of(plain);
+            }
+            else
+            {
+                // Generated clients ignore a parameter's content type, and would spread an object over several parameters.
+                text = $"{text} JSON of `{(_input.Of(parameter.Layout) as OpenApiSchemaReference)?.Reference.Id ?? parameter.Layout.Type}`.".Trim();
+            }
+
+            Add(parameter.Name, schema, text).Required = parameter is { Default: null, TakesNull: false } && !isRepeated;
+        }
+    }
+
+    private IOpenApiSchema ResultOf(ApiMethod method) =>
+        _output.Of(method.Result!, route.Machine.Json.TakesNull(method.Result!, method.Contract.Name + "()"));
+
+    private OpenApiParameter Add(string name, IOpenApiSchema schema, string? text, ParameterLocation place = ParameterLocation.Query)
+    {
+        var parameter = new OpenApiParameter { Name = name, In = place, Schema = schema, Description = text };
+        operation.Parameters = [.. operation.Parameters?.Where(one => one.Name != name || one.In != place) ?? [], parameter];
+        return parameter;
+    }
+}

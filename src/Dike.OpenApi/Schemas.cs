@@ -1,0 +1,57 @@
+using System.Text.Json.Nodes;
+using Dike.Json;
+using Microsoft.OpenApi;
+
+namespace Dike.OpenApi;
+
+/// <summary>Makes the schemas that need no layout.</summary>
+internal static class Schemas
+{
+    public static OpenApiSchema Text(string? format = null) => new() { Type = JsonSchemaType.String, Format = format };
+
+    public static OpenApiSchema Choice(params IEnumerable<string> names) =>
+        new() { Type = JsonSchemaType.String, Enum = [.. names.Select(name => (JsonNode)name)] };
+
+    public static OpenApiSchema ListOf(IOpenApiSchema item) => new() { Type = JsonSchemaType.Array, Items = item };
+
+    public static OpenApiSchema ObjectOf(params (string Name, IOpenApiSchema Schema)[] required) => new()
+    {
+        Type = JsonSchemaType.Object,
+        Properties = required.ToDictionary(),
+        Required = required.Select(one => one.Name).ToHashSet(),
+    };
+
+    public static OpenApiSchema OrNull(IOpenApiSchema schema)
+    {
+        if (schema is not OpenApiSchema { Enum: null } inline)
+        {
+            return new() { OneOf = [schema, new OpenApiSchema { Type = JsonSchemaType.Null }] };
+        }
+
+        inline.Type |= JsonSchemaType.Null;
+        return inline;
+    }
+
+    public static OpenApiSchema Scalar(string scalar) => scalar switch
+    {
+        "JsonElement" => new(),
+        "Boolean" => new() { Type = JsonSchemaType.Boolean },
+        "Guid" => Text("uuid"),
+        "Uri" => Text("uri-reference"),
+        "DateTime" or "DateTimeOffset" => Text("date-time"),
+        "DateOnly" => Text("date"),
+        "TimeSpan" or "TimeOnly" => new() { Type = JsonSchemaType.String, Examples = ["01:30:00"] },
+        "Decimal" => new() { Type = JsonSchemaType.String, Format = "decimal", Examples = ["1.50"] },
+        _ when WebJson.IsWide(scalar) => new() { Type = JsonSchemaType.String, Pattern = "^-?[0-9]+$", Examples = ["1"] },
+        _ when WebJson.IsReal(scalar) => new() { Type = JsonSchemaType.Number, Format = scalar == "Double" ? "double" : "float" },
+        _ when WebJson.IsNumber(scalar) => new()
+        {
+            Type = JsonSchemaType.Integer,
+            Format = scalar == "UInt32" ? "int64" : "int32",
+            Minimum = JsonScalars.IsUnsigned(scalar) ? "0" : null,
+        },
+        _ => Text(),
+    };
+
+    public static Dictionary<string, OpenApiMediaType> Content(string type, IOpenApiSchema schema) => new() { [type] = new() { Schema = schema } };
+}

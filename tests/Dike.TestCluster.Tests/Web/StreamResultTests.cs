@@ -1,0 +1,114 @@
+using HttpApi;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dike.TestCluster.Tests.Web;
+
+public sealed class StreamResultTests
+{
+    private static readonly (string, string) Live = ("Accept", "text/event-stream");
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public async Task Watch_SendsJson_AndSkipsTheValueThatTheCallerHas()
+    {
+        await using PurseApp app = await PurseApp.StartAsync();
+        Assert.Matches("^404 .*not-found", await app.SendAsync("/purses/a/city", null, Live));
+        await app.Cluster.Client.Purse("a").OpenAsync();
+
+        using StreamReader first = await OpenAsync(app, "/purses/a/city");
+        Assert.Equal("null", await NextAsync(first));
+        using StreamReader resumed = await OpenAsync(app, "/purses/a/city", ("Last-Event-ID", await NextAsync(first, "id")));
+        await app.Cluster.Client.Purse("a").OpenAsync("two\nlines");
+
+        Assert.Equal(@"'two\nlines'", await NextAsync(first));
+        Assert.Equal(@"'two\nlines'", await NextAsync(resumed));
+        app.App.Lifetime.StopApplication();
+        Assert.DoesNotContain("problem", await first.ReadToEndAsync().WaitAsync(Patience), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Events_ResumeAfterTheLastId_AcrossAFailover()
+    {
+        await using PurseApp app = await PurseApp.StartAsync();
+        IPurse purse = app.Cluster.Client.Purse("a");
+        using StreamReader first = await OpenAsync(app, "/purses/a/events");
+        await purse.OpenAsync();
+        await purse.DepositAsync(1);
+        await purse.DepositAsync(2);
+        Assert.Matches(@"^{'type':'Deposited','key':'a',.*'sequence':'\d+',.*'data':{'cents':'1'}}$", await NextAsync(first));
+        string id = await NextAsync(first, "id");
+
+        using StreamReader second = await OpenAsync(app, "/purses/a/events?cursor=" + id);
+        Assert.Matches("'cents':'2'", await NextAsync(second));
+        using StreamReader third = await OpenAsync(app, "/purses/a/events?cursor=" + id, ("Last-Event-ID", await NextAsync(second, "id")));
+        await app.Cluster.LeaderOf<Purse>("a").KillAsync();
+        await purse.DepositAsync(3);
+
+        Assert.Matches("'cents':'3'", await NextAsync(third));
+        Assert.Matches("^400 .*'place':'Last-Event-ID'", await app.SendAsync("/purses/b/events", null, ("Last-Event-ID", id)));
+        await Assert.ThrowsAsync<DikeCursorException>(
+            async () => await app.Cluster.Client.PurseEvents("a").ReadAsync(new string('A', 8 << 20)).AnyAsync());
+    }
+
+    [Fact]
+    public async Task OwnRoute_MergesSources_KeepsAlive_AndEndsWithTheSignIn()
+    {
+        var time = new FakeTimeProvider();
+        await using PurseApp app = await PurseApp.StartAsync(
+            web => web.MapGet("/live/{key}", (string key, IDikeClient dike) => new DikeStreamResult()
+                .Watch(dike.Purse(key).WatchCityAsync(), "city").Events(dike.PurseEvents(key), name: "paid")).RequireAuthorization("owner"),
+            services =>
+            {
+                HeaderSignIn.Register(services);
+                services.AddSingleton<TimeProvider>(time).ConfigureHttpJsonOptions(json => json.SerializerOptions.WriteIndented = true);
+            });
+        await app.Cluster.Client.Purse("a").OpenAsync();
+
+        using StreamReader stream = await OpenAsync(app, "/live/a", ("User", "a"));
+        Assert.Equal(("city", "null"), (await NextAsync(stream, "event"), await NextAsync(stream)));
+        await app.Cluster.Client.Purse("a").DepositAsync(1);
+        Assert.Equal("paid", await NextAsync(stream, "event"));
+        Assert.Matches("'data':{'cents':1}}$", await NextAsync(stream));
+
+        // The event and its batch each have an id. After those the stream is quiet.
+        await NextAsync(stream, "id");
+        await NextAsync(stream, "id");
+        time.Advance(TimeSpan.FromSeconds(15));
+        await NextAsync(stream, "");
+        time.Advance(TimeSpan.FromHours(1));
+        await stream.ReadToEndAsync().WaitAsync(Patience);
+    }
+
+    [Fact]
+    public async Task Outage_GetsNoErrorStatus_SoThatBrowsersReconnect()
+    {
+        await using PurseApp app = await PurseApp.StartAsync(web => web.MapDike<Purse>(
+            "/quick", api => api.Expose("City").CallOptions = new() { Timeout = TimeSpan.FromMilliseconds(100) }).AllowAnonymous());
+        await Task.WhenAll(app.Cluster.Nodes.Select(node => node.KillAsync()));
+
+        Assert.Matches("(?s)^200 retry: 1000\n.*event: problem\ndata: .*'status':50[34]", await app.SendAsync("/quick/a/city", null, Live));
+    }
+
+    private static async Task<StreamReader> OpenAsync(PurseApp app, string url, params (string, string)[] headers)
+    {
+        HttpResponseMessage response = (await app.OpenAsync(url, null, [Live, .. headers])).EnsureSuccessStatusCode();
+        Assert.Equal(["no"], response.Headers.GetValues("X-Accel-Buffering"));
+        return new StreamReader(await response.Content.ReadAsStreamAsync());
+    }
+
+    private static async Task<string> NextAsync(StreamReader stream, string field = "data")
+    {
+        using var deadline = new CancellationTokenSource(Patience);
+        while (await stream.ReadLineAsync(deadline.Token) is { } line)
+        {
+            if (line.Split(':', 2) is [string name, string value] && name == field)
+            {
+                return value.Trim().Replace('"', '\'');
+            }
+        }
+
+        throw new EndOfStreamException();
+    }
+}

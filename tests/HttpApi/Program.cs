@@ -1,0 +1,26 @@
+using System.Text.Json.Serialization;
+using Dike;
+using HttpApi;
+
+WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+builder.Logging.SetMinimumLevel(LogLevel.Warning);
+builder.AddDike(dike => dike.AddStateMachine<Purse>(machine => machine.Partitions = 4).AddStateMachine<Loan>(machine => machine.Partitions = 1));
+builder.Services.AddDikeProblemDetails().AddOpenApi().AddDikeOpenApi();
+builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Insert(0, AppJson.Default));
+
+WebApplication app = builder.Build();
+app.MapOpenApi();
+app.MapDike<Purse>("/purses", api => api.Expose("Open", "Deposit", "Echo", "Balance", "Spell").ExposeEvents()).AllowAnonymous();
+app.MapDike<Purse>("/purses", api => api.ExposePages().ExposeIndex("ByCity", "Balance")).AllowAnonymous();
+app.MapDike<Loan>("/loans", api => api.Expose("StartApply", "Signal", "Cancel", "Retry", "Status", "Steps", "Result")).AllowAnonymous();
+
+// What the benchmark compares MapDike with. The return types are for Native AOT, whose generator cannot see the generated client.
+RouteGroupBuilder byHand = app.MapGroup("/by-hand/{key}").ProducesDikeProblems();
+byHand.MapPost("/deposit", Task<long> (string key, Deposited body, IDikeClient dike, CancellationToken token) =>
+    dike.Purse(key).DepositAsync(body.Cents, token));
+byHand.MapGet("/balance", Task<long> (string key, IDikeClient dike, CancellationToken token) => dike.Purse(key).BalanceAsync(token));
+app.Run();
+
+[JsonSerializable(typeof(Deposited))]
+[JsonSerializable(typeof(string))]
+internal sealed partial class AppJson : JsonSerializerContext;
