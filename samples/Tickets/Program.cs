@@ -20,10 +20,9 @@ app.MapDikeDashboard("/dike");
 app.MapGet("/sales", (Sales sales) => sales.Report());
 
 RouteGroupBuilder shows = app.MapGroup("/shows/{show:maxlength(64)}");
-shows.MapGet("/seats", (string show, IDikeClient dike, HttpContext http) =>
-    StreamAsync(dike.Show(show).WatchSeatsAsync(http.RequestAborted), http));
-shows.MapGet("/orders", (string show, int? from, IDikeClient dike, HttpContext http) =>
-    StreamAsync(dike.Show(show).WatchOrdersAsync(from, http.RequestAborted), http));
+shows.MapGet("/live", (string show, int? from, IDikeClient dike) => new DikeStreamResult()
+    .Watch(dike.Show(show).WatchSeatsAsync(), "seats")
+    .Watch(dike.Show(show).WatchOrdersAsync(from), "orders"));
 
 var holdTime = TimeSpan.FromSeconds(app.Configuration.GetValue("HoldSeconds", 20));
 RouteGroupBuilder buyers = shows.MapGroup("/buyers/{buyer:maxlength(32)}");
@@ -32,17 +31,3 @@ buyers.MapPost("/pay/{order}", (string show, string buyer, int order, string car
 buyers.MapPost("/cancel/{order}", (string show, string buyer, int order, IDikeClient dike) => dike.Show(show).CancelAsync(order, buyer));
 
 app.Run();
-
-async Task StreamAsync<T>(IAsyncEnumerable<T> watch, HttpContext http)
-{
-    // The watch ends with its request. Without this, a stopping web server would wait for the browser to leave.
-    using CancellationTokenRegistration stop = app.Lifetime.ApplicationStopping.Register(http.Abort);
-    try
-    {
-        await TypedResults.ServerSentEvents(watch).ExecuteAsync(http);
-    }
-    catch (DikeException error) when (error.IsTransient)
-    {
-        // A watch cannot start without a quorum. Browsers reconnect after an empty stream, but never after an error status.
-    }
-}

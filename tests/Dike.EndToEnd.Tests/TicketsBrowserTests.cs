@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using Dike.TestCluster.Tests.Web;
 using Dike.Tests;
 using PuppeteerSharp;
@@ -27,7 +28,8 @@ public sealed class TicketsBrowserTests
         await Task.WhenAll(Nodes.Select(node => dev.ServesAsync(http, UrlOf(node))));
         int leader = await FindLeaderAsync().WaitAsync(TimeSpan.FromMinutes(2), Token);
         (int first, int second) = ((leader + 1) % 3, (leader + 2) % 3);
-        (IPage alice, IPage bob) = (await OpenAsync(browser, first, "alice"), await OpenAsync(browser, second, "bob"));
+        IPage alice = await OpenAsync(await browser.CreateBrowserContextAsync(), first, "alice");
+        IPage bob = await OpenAsync(await browser.CreateBrowserContextAsync(), second, "bob");
 
         await ClickAsync(alice, Seat(1));
         await ShowsAsync(bob, Seat(1) + ".Held:disabled");
@@ -63,6 +65,43 @@ public sealed class TicketsBrowserTests
         Assert.DoesNotContain("unhandled exception", dev.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task SevenTabs_BehindNginx_StayLiveThroughARestart()
+    {
+        const int Proxy = 9;
+        Tier.FullOnly();
+        await using IBrowser browser = await Chromium.LaunchAsync(_host);
+        using var nginx = new Nginx(listen: new Uri(UrlOf(Proxy)), target: new Uri(UrlOf(0)));
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var dev = new WatchedProcess([
+            "Dike.Cli.dll", "dev", "--project", WatchedProcess.Sample("Tickets"), "--host", _host, "--port", "17500", "--http-port", "15200",
+            "--nodes", "1", "--", "--HoldSeconds=600", "--Dike:Client:Timeout=60s",
+        ]);
+        await dev.ServesAsync(http, UrlOf(Proxy));
+        List<IPage> tabs = [];
+        while (tabs.Count < 7)
+        {
+            tabs.Add(await OpenAsync(browser.DefaultContext, Proxy, "alice"));
+        }
+
+        await ClickAsync(tabs[^1], Seat(1));
+        await ShowsAsync(tabs[^1], Seat(1) + ".mine");
+        Task refused = tabs[^1].WaitForResponseAsync(response => response.Status == HttpStatusCode.BadGateway);
+        await dev.Input.WriteLineAsync("kill 0");
+        await refused;
+        await ShowsAsync(tabs[^1], "#link", "Offline");
+
+        await dev.Input.WriteLineAsync("start 0");
+        await ShowsAsync(tabs[^1], "#link", "Live");
+        await ClickAsync(tabs[^1], Seat(2));
+        await ShowsAsync(tabs[^1], "#orders", "#2A2aliceHeld");
+        await tabs[0].BringToFrontAsync();
+        await ShowsAsync(tabs[0], Seat(2) + ".mine");
+        Assert.Empty(_errors);
+        await dev.Input.WriteLineAsync("quit");
+        Assert.Equal(0, await dev.ExitAsync());
+    }
+
     private static string Seat(int number) => $"#seats :nth-child({number})";
 
     private static Task<int> DropsOf(IPage page) => page.EvaluateExpressionAsync<int>("drops");
@@ -82,9 +121,9 @@ public sealed class TicketsBrowserTests
 
     private string UrlOf(int node) => $"http://{_host}:{15200 + node}/";
 
-    private async Task<IPage> OpenAsync(IBrowser browser, int node, string buyer)
+    private async Task<IPage> OpenAsync(IBrowserContext window, int node, string buyer)
     {
-        IPage page = await browser.NewPageAsync();
+        IPage page = await window.NewPageAsync();
         page.DefaultTimeout = Chromium.TimeoutMs;
         page.PageError += (_, error) => _errors.Enqueue(error.Message);
         await page.GoToAsync($"{UrlOf(node)}?buyer={buyer}");

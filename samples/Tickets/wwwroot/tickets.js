@@ -27,8 +27,6 @@ async function send(path, method) {
 // Commands draw nothing. Their results arrive through the watches, as they do for every other visitor.
 const post = path => send(`${api}/buyers/${encodeURIComponent(buyer)}/${path}`, "POST");
 
-// The browser reconnects by itself, and a watch starts with the current value.
-const watch = (path, draw) => Object.assign(new EventSource(`${api}/${path}`), { onmessage: event => draw(JSON.parse(event.data)) });
 const showLink = state => Object.assign($("link"), { textContent: state, className: `tag ${state}` });
 
 function drawSeats(seats) {
@@ -48,14 +46,28 @@ function drawSeats(seats) {
   ]));
 }
 
-let orders;
-function watchOrders(from) {
-  orders?.close();
-  orders = watch(from ? `orders?from=${from}` : "orders", page => {
-    fill("orders", page.orders.map(order => [`#${order.id}`, seatName(order.seat), order.buyer, tag(order.status)]));
-    Object.assign($("older"), { disabled: !page.next, onclick: () => watchOrders(page.next) });
-    Object.assign($("newest"), { disabled: !from, onclick: () => watchOrders() });
-  });
+function drawOrders(page, from) {
+  fill("orders", page.orders.map(order => [`#${order.id}`, seatName(order.seat), order.buyer, tag(order.status)]));
+  Object.assign($("older"), { disabled: !page.next, onclick: () => watch(page.next) });
+  Object.assign($("newest"), { disabled: !from, onclick: () => watch() });
+}
+
+// All tabs share six HTTP/1.1 connections to a host, so a page has one stream, and none while it is hidden.
+let stream, retry;
+function watch(from) {
+  stream?.close();
+  clearTimeout(retry);
+  document.onvisibilitychange = () => watch(from);
+  if (document.hidden) return showLink("Paused");
+
+  stream = new EventSource(`${api}/live${from ? `?from=${from}` : ""}`);
+  stream.addEventListener("seats", event => drawSeats(JSON.parse(event.data)));
+  stream.addEventListener("orders", event => drawOrders(JSON.parse(event.data), from));
+  stream.onerror = () => {
+    showLink("Offline");
+    // The browser reconnects by itself, but not after an error status, such as a proxy's 502.
+    if (stream.readyState === EventSource.CLOSED) retry = setTimeout(watch, 1000, from);
+  };
 }
 
 $("report").onclick = async () => {
@@ -63,5 +75,4 @@ $("report").onclick = async () => {
   fill("sales", lines.map(line => [tag(line.status), line.orders, money(line.cents)]));
 };
 
-watch("seats", drawSeats).onerror = () => showLink("Offline");
-watchOrders();
+watch();
