@@ -10,6 +10,7 @@ public sealed class PublicApiTests
     [InlineData("Dike")]
     [InlineData("Dike.AspNetCore")]
     [InlineData("Dike.Node")]
+    [InlineData("Dike.OpenApi")]
     [InlineData("Dike.Paxos")]
     [InlineData("Dike.Storage")]
     [InlineData("Dike.Storage.Lmdb")]

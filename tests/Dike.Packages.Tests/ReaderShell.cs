@@ -126,7 +126,7 @@ internal sealed partial class ReaderShell : IDisposable
         }
     }
 
-    [GeneratedRegex(@"^(?<command>.*)# (?:status (?<status>\d+), (?<part>.+)|(?<body>\d+)(?<stop>; now stop node 1)?)$")]
+    [GeneratedRegex(@"^(?<command>.*)# (?:status (?<status>\d+), (?<part>.+)|(?<body>""?\d+""?)(?<stop>; now stop node 1)?)$")]
     private static partial Regex Request();
 
     /// <summary>A hundred ports that no other reader has, below those that the system hands out.</summary>

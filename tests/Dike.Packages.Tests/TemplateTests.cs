@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
 
@@ -21,20 +22,20 @@ public sealed class TemplateTests(LocalFeed feed)
         try
         {
             using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = await AddressAsync(app, token) };
-            using HttpResponseMessage added = await http.PostAsync("/counters/home/add/15", null, token);
-            using HttpResponseMessage rejected = await http.PostAsync("/counters/home/add/-1", null, token);
+            using HttpResponseMessage added = await http.PostAsJsonAsync("/counters/home/add", new { n = 15 }, token);
+            using HttpResponseMessage rejected = await http.PostAsJsonAsync("/counters/home/add", new { n = -1 }, token);
 
-            Assert.Equal("15", await added.Content.ReadAsStringAsync(token));
+            Assert.Equal("15", await added.Content.ReadFromJsonAsync<string>(token));
             Assert.Equal(HttpStatusCode.UnprocessableEntity, rejected.StatusCode);
             Assert.DoesNotContain("commandId", await rejected.Content.ReadAsStringAsync(token), StringComparison.Ordinal);
-            Assert.Equal("15", await http.GetStringAsync("/counters/home", token));
+            Assert.Equal("15", await http.GetFromJsonAsync<string>("/counters/home/read", token));
             Assert.Contains("uPlot", await http.GetStringAsync("/dike", token), StringComparison.Ordinal);
             Assert.Contains(feed.Packages, File.ReadAllText(Path.Combine(solution, "Directory.Build.props")), StringComparison.Ordinal);
 
             JsonObject paths = JsonNode.Parse(await http.GetStringAsync("/openapi/v1.json", token))!["paths"]!.AsObject();
-            Assert.Equal(["/", "/counters/{key}", "/counters/{key}/add/{n}"], paths.Select(path => path.Key).Order(StringComparer.Ordinal));
-            JsonObject responses = paths["/counters/{key}/add/{n}"]!["post"]!["responses"]!.AsObject();
-            Assert.Equal(["200", "422"], responses.Select(response => response.Key).Order(StringComparer.Ordinal));
+            Assert.Equal(["/", "/counters/{key}/add", "/counters/{key}/read"], paths.Select(path => path.Key).Order(StringComparer.Ordinal));
+            Assert.Equal("Returns the value.", (string?)paths["/counters/{key}/read"]!["get"]!["summary"]);
+            Assert.Contains("openapi/v1.json", await http.GetStringAsync("/scalar", token), StringComparison.Ordinal);
         }
         finally
         {

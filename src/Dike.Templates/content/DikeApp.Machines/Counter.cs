@@ -8,6 +8,8 @@ public sealed partial class Counter
 {
     private long _value;
 
+    /// <summary>Counts up, and returns the new value.</summary>
+    /// <param name="n">Zero or more.</param>
     [Command]
     public Reply<long> Add(long n)
     {
@@ -20,6 +22,7 @@ public sealed partial class Counter
         return _value;
     }
 
+    /// <summary>Returns the value.</summary>
     [Query]
     public long Read() => _value;
 }

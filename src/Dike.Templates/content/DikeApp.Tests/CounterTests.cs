@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Json;
 using Dike.Testing;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
@@ -40,11 +41,11 @@ public sealed class CounterTests
             .WithWebHostBuilder(host => host.ConfigureTestServices(services => services.UseDikeTestCluster(cluster)));
         using HttpClient http = app.CreateClient();
 
-        using HttpResponseMessage added = await http.PostAsync("/counters/home/add/3", null);
-        using HttpResponseMessage rejected = await http.PostAsync("/counters/home/add/-1", null);
+        using HttpResponseMessage added = await http.PostAsJsonAsync("/counters/home/add", new { n = 3 });
+        using HttpResponseMessage rejected = await http.PostAsJsonAsync("/counters/home/add", new { n = -1 });
 
         Assert.Equal(HttpStatusCode.OK, added.StatusCode);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, rejected.StatusCode);
-        Assert.Equal("3", await http.GetStringAsync("/counters/home"));
+        Assert.Equal("3", await http.GetFromJsonAsync<string>("/counters/home/read"));
     }
 }

@@ -1,6 +1,7 @@
 using Dike;
 using DikeNamespace;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Scalar.AspNetCore;
 
 // A failed node makes Run throw. .NET would then abort, which can crash or hang the first process of a container.
 AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
@@ -14,24 +15,23 @@ var builder = WebApplication.CreateBuilder(args);
 // Keys are spread over the partitions. Their number cannot change later.
 builder.AddDike(dike => dike.AddStateMachine<DikeNamespace.Counter>(machine => machine.Partitions = 16));
 builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
-builder.Services.AddOpenApi();
+builder.Services.AddOpenApi().AddDikeOpenApi();
 
 var app = builder.Build();
 if (app.Environment.IsDevelopment())
 {
     app.MapOpenApi();
+    app.MapScalarApiReference(scalar => scalar.DisableTelemetry().DisableAgent().DisableDefaultFonts());
 }
 else
 {
     app.UseExceptionHandler();
 }
 
-var counter = app.MapGroup("/counters/{key:maxlength(128)}");
-counter.MapGet("/", (string key, IDikeClient dike) => dike.Counter(key).ReadAsync());
-counter.MapPost("/add/{n:long}", (string key, long n, IDikeClient dike) => dike.Counter(key).AddAsync(n));
-counter.ProducesProblem(StatusCodes.Status422UnprocessableEntity);
+// Every caller may use every counter. Before you deploy, replace AllowAnonymous with RequireAuthorization.
+app.MapDike<DikeNamespace.Counter>("/counters", api => api.Expose("Add", "Read")).AllowAnonymous();
 
-app.MapGet("/", () => "Try POST /counters/home/add/1 and GET /counters/home. The dashboard is at /dike.");
+app.MapGet("/", () => "Try GET /counters/home/read. In Development, the API is at /scalar and the dashboard at /dike.");
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
 app.MapHealthChecks("/health/caught-up", new()
