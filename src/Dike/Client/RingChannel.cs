@@ -81,7 +81,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
     {
         ArgumentNullException.ThrowIfNull(prefix);
         return prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
-            ? throw Fail.BadKey(wrong, nameof(prefix))
+            ? throw PageErrors.Mark(Fail.BadKey(wrong, nameof(prefix)))
             : List(ListingRequest(), new Scan(ScanKind.Keys, prefix), (key, _) => key, cancellationToken);
     }
 
@@ -141,7 +141,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
         });
 
     /// <summary>One failed partition fails all of it, because a cursor would pass that partition's keys for good.</summary>
-    private async Task<List<T>> ReadRangeAsync<T>(
+    private async Task<PageMerge<T>> ReadRangeAsync<T>(
         KeyedRequest request, ScanKind kind, KeyRange range, Func<string, byte[], T> itemOf, CancellationToken cancellationToken)
     {
         RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
@@ -158,7 +158,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
             Add(await AskPartitionAsync(request, aim, ReadPage, cancellationToken).ConfigureAwait(false));
         }
 
-        return merge.Items;
+        return merge;
 
         ScanPage<T> ReadPage(ReadOnlyMemory<byte> bytes) => new(bytes.Span, kind, itemOf);
 

@@ -161,6 +161,7 @@ public sealed class MapDikeTests
         Assert.Equal("200 {'items':[{'key':'f','value':'6'}],'nextCursor':null}", await app.SendAsync("/purses/by-city?city.isNull=true"));
         Assert.Equal("abcd ef", await PagesAsync("/fill?length=2000000"));
         Assert.Equal("fabc de", await PagesAsync("/fill/by-city?length=2000000"));
+        Assert.Equal(6, await app.Cluster.Client.PursePartitions().ByCity().FillerAsync(2_000_000).CountAsync());
         Assert.Matches("^400 .*'place':'limit'", await app.SendAsync("/own?limit=0"));
         Assert.Matches("^400 .*'place':'cursor'", await app.SendAsync("/own?limit=1&cursor=x"));
 

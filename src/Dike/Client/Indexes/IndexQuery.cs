@@ -75,9 +75,9 @@ internal sealed record IndexQuery
         byte[] bytes = new byte[Math.Clamp(cursor.Length, CursorHeadBytes, IndexEncoding.MaxEntryBytes)];
         Base64Url.DecodeFromChars(cursor, bytes, out _, out int length);
         byte[] entry = bytes[CursorHeadBytes..Math.Max(length, CursorHeadBytes)];
-        return CursorOf(entry) == cursor ? Range.Past(entry) : throw new ArgumentException(
+        return CursorOf(entry) == cursor ? Range.Past(entry) : throw PageErrors.Mark(new ArgumentException(
             $"The cursor is damaged, belongs to another look-up, or is from before a change of the index {_index.Name}. "
             + "Start again with the first page. Nothing was sent.",
-            nameof(cursor));
+            nameof(cursor)));
     }
 }

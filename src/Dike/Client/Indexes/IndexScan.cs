@@ -22,8 +22,9 @@ internal sealed class IndexScan<T>(
     public async Task<DikeKeyPage<T>> ReadPageAsync(int limit, string? cursor, CancellationToken token)
     {
         // One more than the page tells whether it is the last.
-        List<Match> found = await ReadAsync(query.RangeAfter(cursor), limit + 1, skipsRejected: true, token).ConfigureAwait(false);
-        return new([.. found.Take(limit).Select(match => match.Item)], found.Count > limit ? query.CursorOf(found[limit - 1].Entry) : null);
+        PageMerge<Match> found = await ReadAsync(query.RangeAfter(cursor), limit + 1, skipsRejected: true, token).ConfigureAwait(false);
+        List<Match> page = found.Missing > 0 ? found.Items : found.Items[..^1];
+        return new(page.ConvertAll(match => match.Item), found.Missing > 0 ? null : query.CursorOf(page[^1].Entry));
     }
 
     public async IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default)
@@ -31,9 +32,9 @@ internal sealed class IndexScan<T>(
         int count = FirstPageKeys;
         for (IndexRange? left = query.Range; left is not null; count = Math.Min(4 * count, MostPageKeys))
         {
-            List<Match> found = await ReadAsync(left, count, SkipsRejected, cancellationToken).ConfigureAwait(false);
-            left = found.Count < count ? null : left.Past(found[^1].Entry);
-            foreach (Match match in found)
+            PageMerge<Match> found = await ReadAsync(left, count, SkipsRejected, cancellationToken).ConfigureAwait(false);
+            left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry);
+            foreach (Match match in found.Items)
             {
                 yield return match.Item;
             }
@@ -64,7 +65,7 @@ internal sealed class IndexScan<T>(
     private static TValue ValueOf<TValue>(PartitionResult<TValue> result, RingRoute ring) =>
         result.Error is null ? result.Value : throw Fail.ScanFailed(ring, new() { [result.Partition] = result.Error });
 
-    private async Task<List<Match>> ReadAsync(IndexRange range, int count, bool skipsRejected, CancellationToken token)
+    private async Task<PageMerge<Match>> ReadAsync(IndexRange range, int count, bool skipsRejected, CancellationToken token)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(scanToken, token);
         RingRoute ring = await RingChannel.RingAsync(shell, request, either.Token).ConfigureAwait(false);
@@ -82,7 +83,7 @@ internal sealed class IndexScan<T>(
             merge.Add(partition, ValueOf(await _calls.AskPartitionAsync(request, aim, ReadPage, either.Token).ConfigureAwait(false), ring));
         }
 
-        return merge.Items;
+        return merge;
     }
 
     private ScanPage<Match> ReadPage(ReadOnlyMemory<byte> bytes)
@@ -96,7 +97,10 @@ internal sealed class IndexScan<T>(
             items.Add((Encoding.Latin1.GetString(InOrder(entry)), new Match(entry, item)));
         }
 
-        return new(items, reader.Bytes(IndexEncoding.MaxEntryBytes) is { Length: > 0 } last ? Encoding.Latin1.GetString(InOrder(last)) : null);
+        return new(items, reader.Bytes(IndexEncoding.MaxEntryBytes) is { Length: > 0 } last ? Encoding.Latin1.GetString(InOrder(last)) : null)
+        {
+            Bytes = bytes.Length,
+        };
     }
 
     /// <summary>The merge ascends. No entry begins another, so their complements have the opposite order.</summary>

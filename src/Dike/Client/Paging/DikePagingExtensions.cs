@@ -48,8 +48,11 @@ public static class DikePagingExtensions
         IAsyncEnumerable<T> scan, Func<T, string> keyOf, string prefix, string? cursor, int limit, CancellationToken token)
     {
         ArgumentNullException.ThrowIfNull(prefix);
-        ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(limit, MaxLimit);
+        if (limit is < 1 or > MaxLimit)
+        {
+            throw PageErrors.Mark(new ArgumentOutOfRangeException(nameof(limit), limit, $"The limit must be from 1 to {MaxLimit}."));
+        }
+
         if (scan is IndexScan<T> lookup)
         {
             return prefix.Length == 0 ? lookup.ReadPageAsync(limit, cursor, token) : throw new ArgumentException(
@@ -62,15 +65,15 @@ public static class DikePagingExtensions
     /// <summary>One key more than the page tells whether it is the last.</summary>
     private static KeyRange RangeOf(string prefix, string? cursor, int limit) =>
         prefix.Length > 0 && KeyRing.Invalid(prefix) is string wrong
-            ? throw Fail.BadKey(wrong, nameof(prefix))
+            ? throw PageErrors.Mark(Fail.BadKey(wrong, nameof(prefix)))
             : new KeyRange(prefix, string.IsNullOrEmpty(cursor) ? "" : PageCursor.KeyOf(cursor, prefix), limit + 1);
 
     private static async Task<DikeKeyPage<T>> ReadAsync<T>(IAsyncEnumerable<T> scan, Func<T, string> keyOf, KeyRange range, CancellationToken token)
     {
-        List<T> items = scan is KeyScan<T> ring
-            ? await ring.ReadAsync(range, token).ConfigureAwait(false)
-            : await scan.Where(IsInRange).OrderBy(keyOf, StringComparer.Ordinal).Take(range.Count).ToListAsync(token).ConfigureAwait(false);
-        return items.Count < range.Count ? new(items, null) : new(items[..^1], PageCursor.Of(keyOf(items[^2])));
+        PageMerge<T>? merge = scan is KeyScan<T> ring ? await ring.ReadAsync(range, token).ConfigureAwait(false) : null;
+        List<T> items = merge?.Items
+            ?? await scan.Where(IsInRange).OrderBy(keyOf, StringComparer.Ordinal).Take(range.Count).ToListAsync(token).ConfigureAwait(false);
+        return (merge?.Missing ?? range.Count - items.Count) > 0 ? new(items, null) : new(items[..^1], PageCursor.Of(keyOf(items[^2])));
 
         bool IsInRange(T item) =>
             keyOf(item).StartsWith(range.Prefix, StringComparison.Ordinal) && string.CompareOrdinal(keyOf(item), range.After) > 0;

@@ -24,8 +24,8 @@ internal static class PageCursor
         byte[] bytes = new byte[HeadBytes + KeyRing.MaxKeyBytes];
         Base64Url.DecodeFromChars(cursor, bytes, out _, out int length);
         string key = Encoding.UTF8.GetString(bytes, HeadBytes, Math.Max(0, length - HeadBytes));
-        return Of(key) == cursor && key.StartsWith(prefix, StringComparison.Ordinal) ? key : throw new ArgumentException(
+        return Of(key) == cursor && key.StartsWith(prefix, StringComparison.Ordinal) ? key : throw PageErrors.Mark(new ArgumentException(
             "The cursor is damaged, or belongs to another prefix. Pass a page's NextCursor unchanged, or null for the first page. Nothing was sent.",
-            nameof(cursor));
+            nameof(cursor)));
     }
 }

@@ -3,29 +3,33 @@ namespace Dike.Client;
 /// <summary>Merges the partitions' ordered keys into the first so many of the ring. Pure.</summary>
 internal sealed class PageMerge<T>(int count, int partitions)
 {
+    private const int MaxBytes = 8 << 20;
+
     // An item, or the place from which a partition is unread.
-    private readonly PriorityQueue<(T? Item, (int Partition, string After)? Gap), string> _next = new(StringComparer.Ordinal);
+    private readonly PriorityQueue<(T? Item, int Bytes, (int Partition, string After)? Gap), string> _next = new(StringComparer.Ordinal);
+    private long _bytes;
 
     public List<T> Items { get; } = [];
 
     /// <summary>What to ask of each partition at first. Keys hash evenly, so twice the mean seldom takes a second call.</summary>
     public int Share => Math.Min(count, (2 * count / partitions) + 4);
 
-    public int Missing => count - Items.Count;
+    /// <summary>Zero also once the items are too large. A page needs two, because the last only tells that more follow.</summary>
+    public int Missing => _bytes > MaxBytes && Items.Count > 1 ? 0 : count - Items.Count;
 
     public void Add(int partition, ScanPage<T> page)
     {
-        page.Items.ForEach(one => _next.Enqueue((one.Item, null), one.Key));
+        page.Items.ForEach(one => _next.Enqueue((one.Item, page.Bytes / page.Items.Count, null), one.Key));
         if (page.GoesOnAfter is { } after)
         {
-            _next.Enqueue((default, (partition, after)), after + '\0');
+            _next.Enqueue((default, 0, (partition, after)), after + '\0');
         }
     }
 
     /// <returns>Where a partition must be read further before the merge can go on; null when it is done.</returns>
     public (int Partition, string After)? Advance()
     {
-        while (Missing > 0 && _next.TryDequeue(out (T? Item, (int, string)? Gap) next, out _))
+        while (Missing > 0 && _next.TryDequeue(out (T? Item, int Bytes, (int, string)? Gap) next, out _))
         {
             if (next.Gap is not null)
             {
@@ -33,6 +37,7 @@ internal sealed class PageMerge<T>(int count, int partitions)
             }
 
             Items.Add(next.Item!);
+            _bytes += next.Bytes;
         }
 
         return null;

@@ -7,6 +7,7 @@ internal sealed class ScanPage<T>
 {
     public ScanPage(ReadOnlySpan<byte> bytes, ScanKind kind, Func<string, byte[], T> itemOf)
     {
+        Bytes = bytes.Length;
         var reader = new WireReader(bytes);
         string? key = null;
         while (reader.Bool())
@@ -25,6 +26,9 @@ internal sealed class ScanPage<T>
     }
 
     public List<(string Key, T Item)> Items { get; } = [];
+
+    /// <summary>The size of the answer.</summary>
+    public int Bytes { get; init; }
 
     /// <summary>The last key that the node has looked at, or null if the partition has no more.</summary>
     public string? GoesOnAfter { get; }
