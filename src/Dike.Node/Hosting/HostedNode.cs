@@ -1,3 +1,4 @@
+using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Runtime;
@@ -17,6 +18,8 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 {
     // EX_CONFIG of sysexits.h. A supervisor can tell it from failures that a restart may cure.
     private const int RemovedExitCode = 78;
+
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromSeconds(30);
 
     private readonly IOptions<DikeNodeOptions> _options;
     private readonly IHostApplicationLifetime _lifetime;
@@ -104,6 +107,12 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 
     private DikeClient CreateClient()
     {
+        if (BuildTimeHost.IsCurrent)
+        {
+            // The build machine may lack the certificates. Calls wait, because a background service that fails would stop the host.
+            return OwnClients.CreateUnopened(new DikeNodeOptions { Client = { Timeout = BuildTimeout } }, () => Guid.Empty, maxInFlight: null);
+        }
+
         DikeNodeOptions options = _options.Value;
         OptionsCheck.Validate(options);
 
@@ -116,6 +125,12 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
 
     private async Task StartNodeAsync(CancellationToken cancellationToken)
     {
+        // A build must not take the node's port and directory, or join a cluster.
+        if (BuildTimeHost.IsCurrent)
+        {
+            return;
+        }
+
         DikeClient client = _client.Value;
         CancellationToken started = _lifetime.ApplicationStarted;
         _options.Value.HostPhase = () => _countdown?.Left < _options.Value.MaxStopDelay / 2 ? HostPhase.Stopping

@@ -281,6 +281,8 @@ internal static class Fail
         {
             SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
             SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
+            _ when endpoints.Length == 0 && BuildTimeHost.IsCurrent =>
+                "No node runs while a build generates OpenAPI documents. See docs/guides/hosting.md#openapi-at-build-time.",
             _ when endpoints.Length == 0 => "Call from a hosted service, or after the host's StartAsync.",
             KeyedRequest keyed when call.WaitsForRoutes && LostRing.Find(keyed.Machine, routes.Table, links) is { } obstacle => obstacle,
             _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",

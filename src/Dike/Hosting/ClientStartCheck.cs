@@ -1,3 +1,4 @@
+using Dike.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -8,6 +9,12 @@ internal sealed class ClientStartCheck(IServiceProvider services, IEnumerable<Cl
 {
     public Task StartAsync(CancellationToken cancellationToken)
     {
+        // A build machine need not know the cluster's addresses.
+        if (BuildTimeHost.IsCurrent)
+        {
+            return Task.CompletedTask;
+        }
+
         foreach (ClientRegistration client in clients)
         {
             _ = client.Name is null ? services.GetService<IDikeClient>() : services.GetKeyedService<IDikeClient>(client.Name);
