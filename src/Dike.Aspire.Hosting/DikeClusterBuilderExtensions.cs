@@ -23,7 +23,43 @@ public static class DikeClusterBuilderExtensions
         int port = 7400,
         string? dataDirectory = null,
         string? healthPath = "/ready")
-        where TProject : IProjectMetadata, new()
+        where TProject : IProjectMetadata, new() =>
+        AddCluster(builder, name, nodes, port, dataDirectory, healthPath, node => builder.AddProject<TProject>(node).Resource);
+
+    /// <summary>Builds the project at a path, and runs it as a cluster on this machine. The data is kept between runs.</summary>
+    /// <param name="builder">The AppHost's builder.</param>
+    /// <param name="name">Names the resource, its nodes and its connection string. <c>AddDikeClient()</c> reads the one named <c>dike</c>.</param>
+    /// <param name="projectPath">The file or directory of a project that calls <c>AddDike</c>. Relative to the AppHost project.</param>
+    /// <param name="nodes">The number of nodes, 1 to 32.</param>
+    /// <param name="port">The Dike port of the first node. The others count up from it.</param>
+    /// <param name="dataDirectory">Holds a directory for each node. Relative to the AppHost project, and <c>dike-data</c> by default.</param>
+    /// <param name="healthPath">Where the project serves its readiness check. With null, a node is healthy as soon as it runs.</param>
+    /// <exception cref="DistributedApplicationException">The path has no project, the AppHost is publishing, or the ports are in use.</exception>
+    public static IResourceBuilder<DikeClusterResource> AddDikeCluster(
+        this IDistributedApplicationBuilder builder,
+        [ResourceName] string name,
+        string projectPath,
+        int nodes = 3,
+        int port = 7400,
+        string? dataDirectory = null,
+        string? healthPath = "/ready")
+    {
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentException.ThrowIfNullOrWhiteSpace(projectPath);
+        var project = new NodeProject(builder, projectPath);
+        IResourceBuilder<DikeClusterResource> cluster = AddCluster(builder, name, nodes, port, dataDirectory, healthPath, project.AddNode);
+        builder.Eventing.Subscribe<BeforeStartEvent>((_, token) => project.BuildAsync(token));
+        return cluster;
+    }
+
+    private static IResourceBuilder<DikeClusterResource> AddCluster(
+        IDistributedApplicationBuilder builder,
+        string name,
+        int nodes,
+        int port,
+        string? dataDirectory,
+        string? healthPath,
+        Func<string, ProjectResource> addNode)
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -40,7 +76,7 @@ public static class DikeClusterBuilderExtensions
 
         var layout = new LocalLayout(name, nodes, port, Path.GetFullPath(dataDirectory ?? "dike-data", builder.AppHostDirectory));
         layout.RequireOwnPorts(builder.Resources.OfType<DikeClusterResource>().Select(other => other.Layout));
-        ProjectResource[] projects = [.. Enumerable.Range(0, nodes).Select(number => builder.AddProject<TProject>(layout.NameOf(number)).Resource)];
+        ProjectResource[] projects = [.. Enumerable.Range(0, nodes).Select(layout.NameOf).Select(addNode)];
         var cluster = new DikeClusterResource(layout, projects);
         builder.Eventing.Subscribe<BeforeStartEvent>((_, token) =>
         {

@@ -27,6 +27,7 @@ public sealed class ProjectArrowsTests
             [
                 "src/Dike.Aspire.Hosting/Dike.Aspire.Hosting.csproj",
                 "tests/Aspire/App/CounterApp.csproj",
+                "tests/Aspire/ByPath/Dike.Aspire.ByPath.Tests.csproj",
                 "tests/Aspire/Tests/Dike.Aspire.Hosting.Tests.csproj",
                 "tests/Dike.Benchmarks.Peers/Dike.Benchmarks.Peers.csproj",
             ],
