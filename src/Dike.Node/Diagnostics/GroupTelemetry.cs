@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Globalization;
 using Dike.Client;
 using Dike.Wire;
 
@@ -11,6 +12,9 @@ namespace Dike.Node.Diagnostics;
 /// </summary>
 internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring, int partition)
 {
+    /// <summary>OpenTelemetry's default limit for one span.</summary>
+    private const int MaxLinks = 128;
+
     private static readonly Histogram<double> CommitDuration =
         Instrumentation.Duration("dike.commit.duration", "From a command's arrival at its group's leader until that has applied it.");
 
@@ -57,7 +61,7 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
     public void Gathered(Call call, string operation, CommandId origin)
     {
         ActivityContext parent = call.Extras!.Trace;
-        TagList tags = [node.Tag, _ring, new("dike.partition", partition), Instrumentation.RpcSystem];
+        TagList tags = [node.Tag, _ring, new("dike.partition", partition), Instrumentation.RpcSystem, Instrumentation.RpcSystemName];
         Activity? span = Instrumentation.StartDetached($"commit {ring}/{operation}", ActivityKind.Server, parent, tags);
         _open[call.CommandId] = (node.Time.GetTimestamp(), span);
         node.Remember(group, origin, span is { Recorded: true } ? span.Context : parent);
@@ -69,11 +73,32 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
         // A repeated delivery gets no second span.
         if (node.TraceOf(group, command) is null && _leads)
         {
-            TagList tags = [node.Tag, _ring, new("dike.partition", partition)];
+            TagList tags = MessagingTags("receive");
             Activity? span = Instrumentation.StartDetached($"receive {ring}/{method}", ActivityKind.Consumer, parent, tags);
             node.Remember(group, command, span is { Recorded: true } ? span.Context : parent);
             Instrumentation.StopDetached(span, null);
         }
+    }
+
+    /// <summary>A command has published the event with this sequence.</summary>
+    public void Published(long sequence, CommandId origin)
+    {
+        if (Instrumentation.Source.HasListeners() && node.TraceOf(group, origin) is { } trace)
+        {
+            node.Events.Add(group, sequence, trace);
+        }
+    }
+
+    /// <summary>Starts the current span of a consumer's batch, on any thread. Its events come from many traces, so it links to them.</summary>
+    public Activity? StartBatch(string effect, string consumer, int count, IEnumerable<long> sequences)
+    {
+        TagList tags = MessagingTags("process");
+        tags.Add("dike.effect", effect);
+        tags.Add("messaging.consumer.group.name", consumer);
+        tags.Add("messaging.batch.message_count", count);
+        IEnumerable<ActivityContext> publishers = sequences.Select(sequence => node.Events.Find(group, sequence)).OfType<ActivityContext>();
+        IEnumerable<ActivityLink> links = publishers.Distinct().Take(MaxLinks).Select(trace => new ActivityLink(trace));
+        return Instrumentation.Source.StartActivity($"effect {effect}", ActivityKind.Consumer, default(ActivityContext), tags, links);
     }
 
     /// <summary><paramref name="failure"/> is the type of the exception that the handler threw, or null.</summary>
@@ -111,4 +136,16 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
         Publish(leads: false, hasQuorum: false, lag: 0);
         Array.ForEach([.. _open.Keys], Dropped);
     }
+
+    private TagList MessagingTags(string operation) =>
+    [
+        node.Tag,
+        _ring,
+        new("dike.partition", partition),
+        new("messaging.system", "dike"),
+        new("messaging.operation.name", operation),
+        new("messaging.operation.type", operation),
+        new("messaging.destination.name", ring),
+        new("messaging.destination.partition.id", partition.ToString(CultureInfo.InvariantCulture)),
+    ];
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Dike.Client;
 
 namespace Dike.Node.Diagnostics;
 
@@ -27,6 +28,9 @@ internal static class NodeMetrics
 
     /// <summary>Groups that run here, by durability.</summary>
     public static UpDownCounter<long> Groups { get; } = Meter.CreateUpDownCounter<long>("dike.groups", "{group}", "Groups with a replica here, by the durability of their entries.");
+
+    /// <summary>Tells a process's nodes apart. A meter from a host's factory would hide the counters from listeners to global meters.</summary>
+    public static KeyValuePair<string, object?> Node(string name) => new(Instrumentation.NodeTag, name);
 
     /// <summary>The tag of <see cref="Groups"/>.</summary>
     public static KeyValuePair<string, object?> Of(Durability durability) => new("durability", durability.ToString());

@@ -8,13 +8,12 @@ namespace Dike.Node.Diagnostics;
 /// <summary>What a node's replicas have published, and the spans of its recent commands. Thread-safe.</summary>
 internal sealed class NodeTelemetry(string node, TimeProvider time)
 {
-    /// <summary>A command that waits for a lock while more traced commands than this arrive loses its later spans.</summary>
-    private const int MaxTraces = 16_384;
-
     private readonly ConcurrentDictionary<int, GroupTelemetry> _groups = new();
     private readonly ConcurrentDictionary<string, (int FirstGroup, RingActivity Activity)> _rings = new();
-    private readonly ConcurrentDictionary<(int Group, CommandId Command), ActivityContext> _traces = new();
-    private readonly ConcurrentQueue<(int Group, CommandId Command)> _oldestFirst = new();
+    private readonly RecentTraces<CommandId> _commands = new();
+
+    /// <summary>The spans of the commands that published recent events, by the events' sequences.</summary>
+    public RecentTraces<long> Events { get; } = new();
 
     public KeyValuePair<string, object?> Tag { get; } = new(Instrumentation.NodeTag, node);
 
@@ -36,17 +35,9 @@ internal sealed class NodeTelemetry(string node, TimeProvider time)
     public GroupTelemetry? Find(int group) => _groups.GetValueOrDefault(group);
 
     /// <summary>The log holds no trace context, so work that follows from a command finds its parent here.</summary>
-    public void Remember(int group, CommandId command, ActivityContext trace)
-    {
-        _traces[(group, command)] = trace;
-        _oldestFirst.Enqueue((group, command));
-        if (_oldestFirst.Count > MaxTraces && _oldestFirst.TryDequeue(out (int, CommandId) oldest))
-        {
-            _traces.TryRemove(oldest, out _);
-        }
-    }
+    public void Remember(int group, CommandId command, ActivityContext trace) => _commands.Add(group, command, trace);
 
-    public ActivityContext? TraceOf(int group, CommandId command) => _traces.TryGetValue((group, command), out ActivityContext trace) ? trace : null;
+    public ActivityContext? TraceOf(int group, CommandId command) => _commands.Find(group, command);
 
     /// <summary>For the many items of an outbox, of which few are traced.</summary>
     public StrongBox<ActivityContext>? BoxedTraceOf(int group, CommandId command) => TraceOf(group, command) is { } trace ? new(trace) : null;

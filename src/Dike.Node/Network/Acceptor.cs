@@ -117,7 +117,7 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
         Gate.OnClosed(connection);
         if (connection.IsHostile)
         {
-            NodeMetrics.HostileConnections.Add(1);
+            NodeMetrics.HostileConnections.Add(1, NodeMetrics.Node(local.Identity.Name));
 
             // Load balancers and scanners probe ports with other protocols.
             LogLevel level = hasSentFrame ? LogLevel.Warning : LogLevel.Debug;

@@ -8,7 +8,7 @@ using Dike.Wire;
 namespace Dike.Node.Network;
 
 /// <summary>Takes the frames of clients to where they are answered: calls, comparisons, orders and questions for the status to the shard, routes at once, rings to the directory's group.</summary>
-internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingTable> routes, Func<NodeNotices> notices)
+internal sealed class Router(string node, ShardQueue queue, RingRequests rings, Func<RoutingTable> routes, Func<NodeNotices> notices)
 {
     /// <exception cref="InvalidFrameException">Clients do not send this frame.</exception>
     public void OnFrame(IAnswerSink sink, Frame frame)
@@ -61,11 +61,13 @@ internal sealed class Router(ShardQueue queue, RingRequests rings, Func<RoutingT
 
     private void OnCall(IAnswerSink sink, Call call)
     {
-        NodeMetrics.Calls.Add(1);
-        CallTicket? admitted = call.Poll is null ? new CallTicket(sink, call.Correlation) { Budget = sink.Budget } : queue.Polls.Admit(sink, call);
+        NodeMetrics.Calls.Add(1, NodeMetrics.Node(node));
+        CallTicket? admitted = call.Poll is null
+            ? new CallTicket(sink, call.Correlation) { Budget = sink.Budget }
+            : queue.Polls.Admit(node, sink, call);
         if (admitted is { } ticket && queue.PostCall(new CallReceived(ticket, call)) is { } limit)
         {
-            Dispatch.Answer(ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
+            Dispatch.AnswerAndCount(node, ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
         }
     }
 

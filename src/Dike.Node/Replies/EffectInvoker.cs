@@ -30,7 +30,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
     private readonly ConcurrentDictionary<AttemptPolicy, ImmutableList<string>> _abandoned = new();
 
     /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
-    public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, RingActivity? activity, Task cancelled)
+    public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, GroupTelemetry? group, Task cancelled)
     {
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
@@ -46,8 +46,9 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         // The attempt that made room for this one has left its span behind.
         Activity.Current = null;
         TagList tags = [new(Instrumentation.NodeTag, options.Node.Name), new("dike.effect", attempt.Policy.Name)];
-        using Activity? span =
-            Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
+        using Activity? span = attempt is ConsumerBatch { Page: var page, Policy: var consumer } && Instrumentation.Source.HasListeners()
+            ? group?.StartBatch(consumer.Name, consumer.Consumer, page.Count, page.Events.Select(one => one.Sequence))
+            : Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
         long startMs = _platform.MonotonicMs;
         long start = _platform.Time.GetTimestamp();
         (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
@@ -65,11 +66,11 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         {
             Instrumentation.SetError(span, error.GetType().FullName);
             tags.Add(Instrumentation.ErrorTag, error.GetType().FullName);
-            activity?.Exceptions.Add(attempt.Policy.Method.Name, attempt is EffectAttempt ? attempt.Key : "", error);
+            group?.Activity.Exceptions.Add(attempt.Policy.Method.Name, attempt is EffectAttempt ? attempt.Key : "", error);
         }
 
         HandlerKind kind = attempt is EffectAttempt ? HandlerKind.Effect : HandlerKind.Consumer;
-        activity?.Count(attempt.Policy.Method, kind, null, error is null ? CallStatus.Done : CallStatus.Failed, start);
+        group?.Activity.Count(attempt.Policy.Method, kind, null, error is null ? CallStatus.Done : CallStatus.Failed, start);
         Duration.Record(_platform.Time.GetElapsedTime(start).TotalSeconds, tags);
         if (error is not null)
         {

@@ -114,7 +114,7 @@ internal sealed class EffectRunner(
         AttemptOutcome? outcome = new("the node could not run it", IsFinal: false);
         try
         {
-            outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value)?.Activity, cancelled).ConfigureAwait(false);
+            outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value), cancelled).ConfigureAwait(false);
         }
         finally
         {

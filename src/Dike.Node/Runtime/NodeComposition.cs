@@ -17,8 +17,11 @@ internal static class NodeComposition
     private const long SwitchBytes = 2 << 20;
 
     /// <summary>The entry for clients' frames. It exists before the node is a member.</summary>
-    public static Router MakeRouter(DikeNodeOptions options, LocalNode local, ShardQueue queue, Func<RoutingTable> routes, LostRings? lost = null) =>
-        new(queue, new RingRequests(queue, options.StateMachines, local, lost is null ? null : lost.RefuseAsync), routes, () => local.Diagnose());
+    public static Router MakeRouter(DikeNodeOptions options, LocalNode local, ShardQueue queue, Func<RoutingTable> routes, LostRings? lost = null)
+    {
+        var rings = new RingRequests(queue, options.StateMachines, local, lost is null ? null : lost.RefuseAsync);
+        return new(local.Identity.Name, queue, rings, routes, () => local.Diagnose());
+    }
 
     /// <summary>Wires a member. Nothing runs until the host gives the shard its turns.</summary>
     public static ComposedMember MakeMember(DikeNodeOptions options, ShardTuning tuning, MemberEnvironment host)

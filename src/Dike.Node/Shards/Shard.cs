@@ -48,7 +48,7 @@ internal sealed class Shard
         _groups = groups;
         _control = control;
         _node = control.Liveness;
-        _journal = new TurnJournal(setup.Store, (long)setup.BufferedInterval.TotalMilliseconds);
+        _journal = new TurnJournal(setup.Store, (long)setup.BufferedInterval.TotalMilliseconds, setup.Identity.Name);
         _recent = new RecentEntries(setup, _groups, _journal);
         _comparisons = new Comparisons(control.Places, _node.Core.Self, control.Outboxes);
         _orders = new SlotOrders(setup.Identity.Name, _groups);
@@ -56,7 +56,7 @@ internal sealed class Shard
         _opener = new GroupOpener(setup, control.Places, OnHalted);
         _direct = new DirectCalls(setup, control);
         _errands = new Errands(setup, _direct);
-        _dispatch = new Dispatch(control.Outboxes, _recent, _errands, _comparisons, setup.MaxResultFrameBytes);
+        _dispatch = new Dispatch(setup.Identity.Name, control.Outboxes, _recent, _errands, _comparisons, setup.MaxResultFrameBytes);
         _checkpoints = new Checkpoints(setup, _groups);
         _resting = new RestingSnapshots(setup, groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
@@ -176,7 +176,7 @@ internal sealed class Shard
     {
         foreach (GroupHost host in _groups.All)
         {
-            NodeMetrics.Groups.Add(-1, NodeMetrics.Of(host.Records.Durability));
+            NodeMetrics.Groups.Add(-1, NodeMetrics.Of(host.Records.Durability), NodeMetrics.Node(_setup.Identity.Name));
         }
     }
 
@@ -525,7 +525,7 @@ internal sealed class Shard
     private void Open(GroupHost host, in Moment now)
     {
         _groups.Add(host);
-        NodeMetrics.Groups.Add(1, NodeMetrics.Of(host.Records.Durability));
+        NodeMetrics.Groups.Add(1, NodeMetrics.Of(host.Records.Durability), NodeMetrics.Node(_setup.Identity.Name));
         _control.MarkChanged();
         host.RememberMembers();
         host.StepOnShard(static (core, moment, outputs) => core.Start(moment, outputs), now);

@@ -13,10 +13,13 @@ internal static class Instrumentation
     private static readonly InstrumentAdvice<double> Buckets = new()
     {
         HistogramBucketBoundaries =
-            [0.00001, 0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
+            [0.00001, 0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60],
     };
 
+    /// <summary>OpenTelemetry has deprecated it for <see cref="RpcSystemName"/>, but users' queries may rely on it.</summary>
     public static KeyValuePair<string, object?> RpcSystem { get; } = new("rpc.system", "dike");
+
+    public static KeyValuePair<string, object?> RpcSystemName { get; } = new("rpc.system.name", "dike");
 
     public static Meter Meter { get; } = new("Dike");
 

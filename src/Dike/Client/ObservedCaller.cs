@@ -41,6 +41,7 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
         {
             TagList tags = observed.Tags;
             tags.Add(Instrumentation.RpcSystem);
+            tags.Add(Instrumentation.RpcSystemName);
             observed._span = Instrumentation.StartDetached($"{keyed.Ring}/{operation}", ActivityKind.Client, default, tags);
 
             // The context of an unsampled caller travels too, or spans in its reply delegate would begin traces of their own.

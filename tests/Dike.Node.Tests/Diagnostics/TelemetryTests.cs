@@ -75,6 +75,7 @@ public sealed class TelemetryTests
 
         Assert.Equal(["Tally/Read", "commit Tally/AddSlowly", "Tally/AddSlowly"], spans.Select(span => span.DisplayName));
         Assert.All(spans, span => Assert.Equal(("dike", "node-0"), (span.GetTagItem("rpc.system"), span.GetTagItem("dike.node"))));
+        Assert.All(spans, span => Assert.Equal("dike", span.GetTagItem("rpc.system.name")));
         Assert.Equal(cluster.Addresses[0], $"{spans[0].GetTagItem("server.address")}:{spans[0].GetTagItem("server.port")}");
         Assert.Equal((ActivityStatusCode.Error, "System.ArgumentOutOfRangeException"), (spans[1].Status, spans[1].GetTagItem("error.type")));
     }
@@ -101,6 +102,8 @@ public sealed class TelemetryTests
         Assert.Equal(0, Gauge("dike.idempotency.usage"));
         Assert.NotEmpty(Points("dike.calls"));
         Assert.All(metrics.Where(metric => metric.MetricType == MetricType.Histogram), metric => Assert.Equal("s", metric.Unit));
+        List<HistogramBucket> buckets = [.. Points("dike.commit.duration")[0].GetHistogramBuckets()];
+        Assert.Equal([10, 30, 60, double.PositiveInfinity], buckets[^4..].Select(bucket => bucket.ExplicitBound));
 
         await cluster.StopNodeAsync(2);
         await Eventually.GetAsync(() => tally.AddAsync(1), _ => Gauge("dike.replica.lag", "node-0", "node-1") >= 10, "a lagging follower");
@@ -114,6 +117,25 @@ public sealed class TelemetryTests
         long Count(string name, string tag, string value) => Points(name).Where(point => Has(point, tag, value)).Sum(one => one.GetHistogramCount());
 
         List<MetricPoint> Points(string name) => Collect(meters, metrics, name);
+    }
+
+    [Fact]
+    public async Task Counters_OfTwoClustersInOneProcess_AreSeparate()
+    {
+        List<Metric> metrics = [];
+        using MeterProvider meters = Sdk.CreateMeterProviderBuilder().AddMeter("Dike").AddInMemoryExporter(metrics).Build();
+        await using TestCluster busy = await StartAsync(1);
+        await using TestCluster idle = await TestCluster.StartAsync(1, (_, options) => options.Node.Name = "idle");
+
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => busy.Client.Tally("k").AddAsync(1)));
+
+        await Eventually.TrueAsync(() => (Sum("dike.groups", "node-0"), Sum("dike.groups", "idle")) == (3, 1), "the groups of each");
+        Assert.InRange(Sum("dike.calls", "node-0"), 50, long.MaxValue);
+        Assert.InRange(Sum("dike.calls", "idle"), 0, 49);
+        Assert.All(["appends", "records", "syncs"], name => Assert.NotEqual(0, Sum($"dike.journal.{name}", "node-0")));
+        Assert.Null(NodeMetrics.Calls.Meter.Scope);
+
+        long Sum(string name, string node) => Collect(meters, metrics, name).Where(one => Has(one, "dike.node", node)).Sum(one => one.GetSumLong());
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class ReplicaReaperTests
         ShardSetup setup = PlainSetup.Of(store);
         setup.Recovered[GroupId.Directory] = RecoveredState.Empty with { Configuration = new ConfigurationId(configuration) };
         var opener = new GroupOpener(setup, new(setup.Membership), (_, error) => Assert.Fail(error.Message));
-        var reaper = new ReplicaReaper(setup, new GroupTable(), opener, new TurnJournal(store, 0));
+        var reaper = new ReplicaReaper(setup, new GroupTable(), opener, new TurnJournal(store, 0, "n"));
 
         reaper.Follow(ClusterMap.Of(Layouts.Directory(3, 1)));
 
@@ -32,7 +32,7 @@ public sealed class ReplicaReaperTests
         await using var store = new MemoryLogStore();
         ShardSetup setup = PlainSetup.Of(store) with { Snapshots = new NoSnapshots { Orphans = [GroupId.Directory] } };
         var opener = new GroupOpener(setup, new(setup.Membership), (_, error) => Assert.Fail(error.Message));
-        var reaper = new ReplicaReaper(setup, new GroupTable(), opener, new TurnJournal(store, 0));
+        var reaper = new ReplicaReaper(setup, new GroupTable(), opener, new TurnJournal(store, 0, "n"));
         Assert.False(reaper.Sweep());
 
         reaper.Follow(ClusterMap.Of(Layouts.Directory(3, 1)));

@@ -120,6 +120,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
                 break;
             }
 
+            // A snapshot may have replaced the event log.
+            applier.Events.Telemetry = Telemetry;
             long? start = Telemetry?.BeginApply();
             applier.Apply(Gate.Pass(batch), limit < batch.Last ? limit : batch.Last, applied, outputs);
             Gate.Follow();

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using Dike.Node.Diagnostics;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -22,6 +23,9 @@ internal sealed class EventLog
 
     /// <summary>Only a migration replaces it.</summary>
     public EventQueue Retained { get; set; } = new();
+
+    /// <summary>Is told of each new event. Not replicated.</summary>
+    public GroupTelemetry? Telemetry { get; set; }
 
     /// <summary>The sequence of the last event ever, or 0.</summary>
     public long Last { get; private set; }
@@ -116,6 +120,7 @@ internal sealed class EventLog
         _break.After = Math.Min(_break.After, Last);
         Retained.Add(new StoredEvent(Last, _seed, _logTime, draft.Key, draft.Method, draft.Arguments));
         _publishedBytes += Retained[^1].Bytes;
+        Telemetry?.Published(Last, draft.Origin);
         Trim();
     }
 

@@ -12,7 +12,7 @@ namespace Dike.Node.Shards;
 /// </summary>
 /// <param name="store">The journal.</param>
 /// <param name="holdMs">How long records that nobody waits for may be kept, in milliseconds.</param>
-internal sealed class TurnJournal(ILogStore store, long holdMs)
+internal sealed class TurnJournal(ILogStore store, long holdMs, string node)
 {
     private readonly SyncBarrier _barrier = new();
     private readonly List<(GroupHost Host, long Last)> _writers = [];
@@ -94,7 +94,7 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
     /// <summary>The journal has synced everything up to <paramref name="position"/>: tells the groups that wait for it.</summary>
     public void Synced(LogPosition position, in Moment now)
     {
-        NodeMetrics.Syncs.Add(1);
+        NodeMetrics.Syncs.Add(1, NodeMetrics.Node(node));
         _synced = position;
         TellIfSynced();
         while (_barrier.TryRelease(position, out GroupHost host, out long number))
@@ -142,8 +142,8 @@ internal sealed class TurnJournal(ILogStore store, long holdMs)
     {
         LogPosition position = _appended = store.Append(CollectionsMarshal.AsSpan(Records));
         _awaited ??= position;
-        NodeMetrics.Appends.Add(1);
-        NodeMetrics.Records.Add(Records.Count);
+        NodeMetrics.Appends.Add(1, NodeMetrics.Node(node));
+        NodeMetrics.Records.Add(Records.Count, NodeMetrics.Node(node));
         Records.Clear();
         (_patient, _heldSinceMs) = (0, null);
         foreach ((GroupHost host, long last) in _writers)

@@ -5,16 +5,20 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>Brings what the steps of the groups came to on its way: messages to the members, answers to the callers, errands. Owned by the shard.</summary>
-internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, Errands errands, Comparisons comparisons, int maxResultFrameBytes)
+internal sealed class Dispatch(
+    string node, List<PeerOutbox> outboxes, RecentEntries recent, Errands errands, Comparisons comparisons, int maxResultFrameBytes)
 {
-    public static void Answer(CallTicket ticket, CallResult result)
+    public static void Answer(CallTicket ticket, CallResult result) => ((IAnswerSink)ticket.Owner).Answer(result);
+
+    /// <summary>For a result that may be an overload.</summary>
+    public static void AnswerAndCount(string node, CallTicket ticket, CallResult result)
     {
         if (result.Status == CallStatus.Overloaded)
         {
-            NodeMetrics.Overloads.Add(1);
+            NodeMetrics.Overloads.Add(1, NodeMetrics.Node(node));
         }
 
-        ((IAnswerSink)ticket.Owner).Answer(result);
+        Answer(ticket, result);
     }
 
     /// <summary>What the groups wanted is done, and forgotten: their records are with the journal already.</summary>
@@ -31,7 +35,7 @@ internal sealed class Dispatch(List<PeerOutbox> outboxes, RecentEntries recent, 
 
             foreach ((CallTicket ticket, CallResult result) in host.Outputs.Answers)
             {
-                Answer(ticket, result.Within(maxResultFrameBytes - FrameHeader.Size));
+                AnswerAndCount(node, ticket, result.Within(maxResultFrameBytes - FrameHeader.Size));
                 ticket.Budget?.TurnAnswerBytes = 0;
             }
 

@@ -66,7 +66,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
 
         if (outputs.Paxos.IsLossyRestart)
         {
-            NodeMetrics.LossyRestarts.Add(1);
+            NodeMetrics.LossyRestarts.Add(1, NodeMetrics.Node(setup.Identity.Name));
             NodeLog.LossyRestart(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, host.Core.Decided.Value);
         }
 

@@ -17,7 +17,7 @@ internal sealed class OpenPolls(int limit)
 
     /// <summary>The ticket under which the poll continues. Null if it was answered with a refusal.</summary>
     /// <exception cref="InvalidFrameException">Its correlation is in use.</exception>
-    public CallTicket? Admit(IAnswerSink sink, Call call)
+    public CallTicket? Admit(string node, IAnswerSink sink, Call call)
     {
         var poll = new OpenPoll(this, sink, call);
 
@@ -29,7 +29,7 @@ internal sealed class OpenPolls(int limit)
 
         var ticket = new CallTicket(sink, call.Correlation);
         string reason = $"It has no room for another watch. End some, add nodes, or raise Dike:Limits:MaxWatches, which is {limit}.";
-        Dispatch.Answer(ticket, Answer.Overloaded(ticket, reason) with { Code = CallResult.FullCode, Slot = TimeSpan.TicksPerSecond });
+        Dispatch.AnswerAndCount(node, ticket, Answer.Overloaded(ticket, reason) with { Code = CallResult.FullCode, Slot = TimeSpan.TicksPerSecond });
         return null;
     }
 
