@@ -41,6 +41,20 @@ internal static class DeploymentFiles
         return new($"bank-{ordinal}.{StatefulSet["serviceName"]}.{Namespace}.svc", $"{Container["volumeMounts"]![0]!["mountPath"]}", settings);
     }
 
+    /// <summary>A pod with the TLS patch, whose Secret is a local directory.</summary>
+    public static DeployedNode TlsPod(int ordinal, string secret)
+    {
+        string patch = $"{Yaml("kustomization.yaml").Single()["patches"]![0]!["path"]}";
+        JsonNode container = Yaml(patch).Single()["spec"]!["template"]!["spec"]!["containers"]![0]!;
+        DeployedNode pod = Pod(ordinal);
+        foreach (JsonNode? variable in container["env"]!.AsArray())
+        {
+            pod.Settings[$"{variable!["name"]}"] = Regex.Replace($"{variable["value"]}", $"^{container["volumeMounts"]![0]!["mountPath"]}", secret);
+        }
+
+        return pod;
+    }
+
     public static DeployedNode ComposeService(int index)
     {
         (string name, JsonNode? service) = ComposeServices.GetAt(index);

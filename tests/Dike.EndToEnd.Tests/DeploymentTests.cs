@@ -77,6 +77,26 @@ public sealed class DeploymentTests
     }
 
     [Fact]
+    public async Task Kubernetes_WithTls_PodsShareACertificate_AndTheToolNeedsIt()
+    {
+        using var secret = new TemporaryDirectory();
+        using LoopbackBank bank = Deploy(ordinal => TlsPod(ordinal, secret.Path), 3);
+        using WatchedProcess certs = new(["Dike.Cli.dll", "certs", secret.Path, "--nodes", "bank"]);
+        Assert.Equal(0, await certs.ExitAsync());
+        File.Move(Path.Combine(secret.Path, "bank.crt"), Path.Combine(secret.Path, "tls.crt"));
+        File.Move(Path.Combine(secret.Path, "bank.key"), Path.Combine(secret.Path, "tls.key"));
+        bank.Start(0, 1, 2);
+        await TransferOnceAsync(bank, 0, 1, 2);
+
+        string[] list = ["Dike.Cli.dll", "nodes", "list", "--node", bank.SettingsOf(0)["Dike__Node__Listen"]];
+        using WatchedProcess inPod = new(list, bank.SettingsOf(0)), outside = new(list);
+
+        Assert.True(await inPod.ExitAsync() == 0, inPod.Output);
+        Assert.NotEqual(0, await outside.ExitAsync());
+        Assert.Contains("TLS", outside.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Compose_AllNodesRestart_DataIsKept_AndProbesNeedNoQuorum()
     {
         using LoopbackBank bank = Deploy(ComposeService, 3);
