@@ -34,9 +34,21 @@ jobs:
       - run: dotnet test --no-build
       # A failed test must not hide whether packing works.
       - if: ${{ !cancelled() && steps.build.outcome == 'success' }}
-        run: dotnet pack --output feed
+        run: dotnet pack --output feed -p:ContinuousIntegrationBuild=true
       - uses: actions/upload-artifact@v6
         with:
           name: packages-${{ matrix.os }}
           path: feed
           if-no-files-found: error
+
+  aspire:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: .ci/aspire

@@ -26,6 +26,7 @@ public sealed class PackageTests(LocalFeed feed)
             using ZipArchive content = ZipFile.OpenRead(package);
             Assert.NotNull(content.GetEntry("README.md"));
             Assert.NotNull(content.GetEntry("NOTICE"));
+            Assert.NotNull(content.GetEntry("icon.png"));
             if (content.GetEntry("Dike.Templates.nuspec") is not null)
             {
                 continue;
@@ -60,7 +61,7 @@ public sealed class PackageTests(LocalFeed feed)
         Tier.FullOnly();
         string clone = await feed.MakeCloneAsync(
             "https://github.com/example/dike.git",
-            ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs"]);
+            ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE", "src/icon.png", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs"]);
         string commit = (await feed.RunAsync("git", clone, 0, "rev-parse", "HEAD")).Trim();
 
         await feed.DotnetAsync(clone, 0, "pack", "src/Dike.Paxos", "-p:RunAnalyzers=false", "-o", "out");
@@ -68,6 +69,9 @@ public sealed class PackageTests(LocalFeed feed)
         Assert.Matches($"<repository type=\"git\" url=\"https://github.com/example/dike.git\"[^>]* commit=\"{commit}\"", ContentOf("*.nupkg", "Dike.Paxos.nuspec"));
         Assert.Contains($"*\":\"https://raw.githubusercontent.com/example/dike/{commit}/*\"}}}}", ContentOf("*.snupkg", "lib/net10.0/Dike.Paxos.pdb"), StringComparison.Ordinal);
         Assert.Contains($"](https://github.com/example/dike/blob/{commit}/docs/README.md)", ContentOf("*.nupkg", "README.md"), StringComparison.Ordinal);
+        Assert.Matches(
+            $"(?s)<projectUrl>https://github.com/example/dike<.*/blob/{commit}/CHANGELOG.md</releaseNotes>",
+            ContentOf("*.nupkg", "Dike.Paxos.nuspec"));
 
         string ContentOf(string package, string entry)
         {
