@@ -61,7 +61,10 @@ public sealed class PackageTests(LocalFeed feed)
         Tier.FullOnly();
         string clone = await feed.MakeCloneAsync(
             "https://github.com/example/dike.git",
-            ["Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE", "src/icon.png", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs"]);
+            [
+                "Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "global.json", "README.md", "NOTICE",
+                "src/icon.png", "src/Directory.Build.props", "src/Dike.Paxos/Dike.Paxos.csproj", "src/Dike.Paxos/Values/Slot.cs",
+            ]);
         string commit = (await feed.RunAsync("git", clone, 0, "rev-parse", "HEAD")).Trim();
 
         await feed.DotnetAsync(clone, 0, "pack", "src/Dike.Paxos", "-p:RunAnalyzers=false", "-o", "out");

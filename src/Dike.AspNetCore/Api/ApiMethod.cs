@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dike.Client;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;

@@ -12,6 +12,7 @@ namespace Dike.Node.Shards;
 /// </summary>
 /// <param name="store">The journal.</param>
 /// <param name="holdMs">How long records that nobody waits for may be kept, in milliseconds.</param>
+/// <param name="node">The name of the node, which tags its counters.</param>
 internal sealed class TurnJournal(ILogStore store, long holdMs, string node)
 {
     private readonly SyncBarrier _barrier = new();
