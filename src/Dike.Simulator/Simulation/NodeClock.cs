@@ -50,9 +50,13 @@ internal sealed class NodeClock(VirtualTime time)
             {
                 Settle();
                 _isStanding = value;
+                StoodAtMs = MonotonicMs;
             }
         }
     }
+
+    /// <summary>What the monotonic clock showed during the last suspension.</summary>
+    public long? StoodAtMs { get; private set; }
 
     /// <summary>The wall clock jumps.</summary>
     public void Jump(double seconds)

@@ -165,7 +165,7 @@ internal sealed class RunObserver
                 return;
             }
 
-            Look(node, host.Description.Group.Value, host.Core);
+            Look(node, host.Description.Group.Value, host.Core, host.IsBusy);
         }
 
         _memory.Look(node);
@@ -237,7 +237,7 @@ internal sealed class RunObserver
         }
     }
 
-    private void Look(SimulatedNode node, int group, GroupCore core)
+    private void Look(SimulatedNode node, int group, GroupCore core, bool isOnShard = false)
     {
         RareBranches = RareBranches.Union(core.View.RareBranches);
         if (node.RunsOldCopy)
@@ -265,7 +265,12 @@ internal sealed class RunObserver
         }
 
         seen.FollowState(core);
-        seen.FollowLease(core, node.Clock.MonotonicMs);
+
+        // A group that was on its shard throughout a suspension only seems to have stepped now. It drops its lease before it takes a new read.
+        if (!isOnShard || node.Clock.StoodAtMs != node.Clock.MonotonicMs)
+        {
+            seen.FollowLease(core, node.Clock.MonotonicMs);
+        }
     }
 
     private void Configure(SimulatedNode node, int group, GroupCore core)
