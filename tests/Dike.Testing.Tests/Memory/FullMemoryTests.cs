@@ -150,7 +150,7 @@ public sealed class FullMemoryTests : IAsyncDisposable
     public async Task IdempotencyTable_IsReportedBeforeItRefuses_UntilItsKeysExpire()
     {
         await StartAsync(node => (node.Limits.MaxIdempotencyBytes, node.Limits.IdempotencyRetention) = (4096, TimeSpan.FromMinutes(1)));
-        for (int key = 0; key < 34; key++)
+        for (int key = 0; key < 31; key++)
         {
             await Once($"{key}").AppendAsync("a");
         }

@@ -30,7 +30,7 @@ internal static class ErasureRules
         }
 
         IdempotencyTable results = table.Sessions.Idempotency;
-        foreach (IdempotencyRecord record in tags.SelectMany(results.OwnedBy).Where(record => IsDue(record.Result)).ToArray())
+        foreach (IdempotencyRecord record in tags.Order().SelectMany(results.OwnedBy).Where(record => IsDue(record.Result)).ToArray())
         {
             results.Put(record with { Result = record.Result.Erased() });
         }
