@@ -36,7 +36,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(ReportStrayMigrations);
-        context.RegisterSemanticModelAction(WorkflowRules.OnFile);
+        context.RegisterCompilationStartAction(WorkflowRules.Register);
         context.RegisterCompilationStartAction(DIKE0078_LazyTransactionCommands.Register);
         context.RegisterCompilationStartAction(DIKE0110_ReplyCommandInvalid.Register);
         context.RegisterCompilationStartAction(start =>

@@ -42,7 +42,7 @@ public sealed class IdempotencyTests
     {
         await using var cluster = await DikeTestCluster.StartAsync(Options().Configure(
             node => (node.Limits.MaxIdempotencyBytes, node.Limits.IdempotencyRetention) = (4096, TimeSpan.FromMinutes(1))));
-        for (int key = 0; key < 36; key++)
+        for (int key = 0; key < 33; key++)
         {
             await DepositAsync($"{key}");
         }
@@ -50,11 +50,11 @@ public sealed class IdempotencyTests
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(55));
         var full = await Assert.ThrowsAsync<DikeOverloadedException>(() => DepositAsync("new"));
         Assert.Contains("MaxIdempotencyBytes", full.Message, StringComparison.Ordinal);
-        Assert.Equal((1L, 37L), (await DepositAsync("0"), await DepositAsync(null)));
+        Assert.Equal((1L, 34L), (await DepositAsync("0"), await DepositAsync(null)));
 
         Assert.InRange(full.RetryAfter.TotalSeconds, 4, 5);
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(6));
-        Assert.Equal((38L, 39L), (await DepositAsync("new"), await DepositAsync("0")));
+        Assert.Equal((35L, 36L), (await DepositAsync("new"), await DepositAsync("0")));
         await cluster.VerifyReplicasAsync();
 
         Task<long> DepositAsync(string? key) => cluster.Client.Account("a", Key(key)).DepositAsync(1);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -10,11 +11,24 @@ namespace Dike.Analyzers.Rules;
 /// <summary>Runs the rules about how a workflow is declared and what it awaits. It binds only files that name a type of workflows.</summary>
 internal static class WorkflowRules
 {
-    public static void OnFile(SemanticModelAnalysisContext context)
+    // An edit keeps the other files' trees, so only its own text is searched again.
+    private static readonly ConditionalWeakTable<SyntaxTree, StrongBox<bool>> Files = new();
+
+    public static void Register(CompilationStartAnalysisContext start)
+    {
+        if (start.Compilation.SyntaxTrees.Any(MayApplyTo))
+        {
+            start.RegisterSemanticModelAction(OnFile);
+        }
+    }
+
+    private static bool MayApplyTo(SyntaxTree file) => Files.GetValue(file, static tree => new(tree.ToString().Contains(WorkflowShape.Prefix))).Value;
+
+    private static void OnFile(SemanticModelAnalysisContext context)
     {
         SemanticModel model = context.SemanticModel;
         SyntaxNode root = model.SyntaxTree.GetRoot(context.CancellationToken);
-        if (!model.SyntaxTree.GetText(context.CancellationToken).ToString().Contains(WorkflowShape.Prefix))
+        if (!MayApplyTo(model.SyntaxTree))
         {
             return;
         }

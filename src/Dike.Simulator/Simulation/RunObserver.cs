@@ -237,7 +237,7 @@ internal sealed class RunObserver
         }
     }
 
-    private void Look(SimulatedNode node, int group, GroupCore core, bool isOnShard = false)
+    private void Look(SimulatedNode node, int group, GroupCore core, bool isOnShard)
     {
         RareBranches = RareBranches.Union(core.View.RareBranches);
         if (node.RunsOldCopy)
