@@ -55,6 +55,8 @@ internal static class AnswerJudge
     /// <summary>How often a command may start over under a new session before the caller is told.</summary>
     private const int MaxSessionRestarts = 3;
 
+    private static readonly TimeSpan RetryMargin = TimeSpan.FromMilliseconds(500);
+
     public static Verdict Judge(PendingCall call, Frame answer, NodeLink link) => answer switch
     {
         CallResult { Status: CallStatus.Done } => Done(call),
@@ -69,6 +71,14 @@ internal static class AnswerJudge
         SlotOrdered ordered => JudgeStatus(call, link, ordered.Status, Outcome.NotApplied, ordered.Code, ordered.Message, 0),
         _ => new Verdict(VerdictKind.End),
     };
+
+    /// <summary>
+    /// Whether a transaction that was aborted runs again under a new id. An abort with a code has a cause that lasts. The time left must suffice
+    /// for another try, because an abort tells the caller more than a timeout does.
+    /// </summary>
+    public static bool RetriesAbort(PendingCall call, Frame answer, TimeSpan now) => answer is CallResult { Status: CallStatus.Aborted, Code: "" }
+        && call is { Session: not null, Request: KeyedRequest { Layout: not null } }
+        && call.Deadline - now > now - call.FirstSentAt + RetryMargin;
 
     private static Verdict Done(PendingCall call) => new(VerdictKind.End) { IsFromLeader = !IsStale(call) };
 

@@ -135,6 +135,10 @@ internal sealed class CallFlow(
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
         {
+            case VerdictKind.End when AnswerJudge.RetriesAbort(call, answer, now):
+                call.StartOver();
+                Pause(call, now);
+                break;
             case VerdictKind.End:
                 if (verdict.IsFromLeader)
                 {

@@ -64,6 +64,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
 
     public int Group { get; private set; } = -1;
 
+    /// <summary>When it was first sent under its present id.</summary>
+    public TimeSpan FirstSentAt { get; private set; }
+
     /// <summary>Not placed before this time.</summary>
     public TimeSpan NotBefore { get => _retries?.NotBefore ?? TimeSpan.Zero; set => Retry.NotBefore = value; }
 
@@ -111,6 +114,16 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         SessionRestarts++;
     }
 
+    /// <summary>Drops the identity of an aborted transaction. The abort is the result of all its attempts, so none can take effect.</summary>
+    public void StartOver()
+    {
+        Session!.MarkAnswered(CommandId);
+        CommandId = CommandId.None;
+        Session = null;
+        Attempts = 0;
+        MayBeApplied = false;
+    }
+
     public void RestartTimeout(TimeSpan now)
     {
         Retry.Start = Start;
@@ -152,6 +165,11 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         Link = link;
         Correlation = correlation;
         Group = group;
+        if (Attempts == 0)
+        {
+            FirstSentAt = now;
+        }
+
         Attempts++;
         link.Await(now);
     }

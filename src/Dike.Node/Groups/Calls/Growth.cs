@@ -20,5 +20,5 @@ internal static class Growth
     /// <summary>A participant votes against its transaction, because a coordinator passes on the reason of a vote only.</summary>
     public static CallResult Refuse(CallTicket ticket, Call call, string reason) => call.Purpose is CallPurpose.Application or CallPurpose.Transaction
         ? Answer.Overloaded(ticket, reason) with { Code = CallResult.FullCode, Slot = RetryTicks }
-        : Answer.Of(ticket, StoredResult.Aborted(Slot.None, reason));
+        : Answer.Of(ticket, StoredResult.Aborted(Slot.None, reason) with { Code = CallResult.FullCode });
 }

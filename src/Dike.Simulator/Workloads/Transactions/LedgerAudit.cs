@@ -83,8 +83,8 @@ internal sealed class LedgerAudit(bool isCalm) : IServiceProvider
 
     private string? CheckDelegates(LedgerWrite write, Receipt[] stored)
     {
-        // A fault can turn a rejection into an abort, after which an idempotency key runs again.
-        bool mayRunAgain = write.IdempotencyKey is not null && !isCalm;
+        // A fault can turn a rejection into an abort, after which the client runs the transaction again.
+        bool mayRunAgain = (write.IdempotencyKey is not null || !write.IsPlain) && !isCalm;
         bool isCommitted = stored[0].Place >= 0;
         List<DelegateRun> runs = write.Delegates;
         IEnumerable<Receipt> due = isCommitted
