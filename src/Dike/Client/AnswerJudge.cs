@@ -60,6 +60,7 @@ internal static class AnswerJudge
     public static Verdict Judge(PendingCall call, Frame answer, NodeLink link) => answer switch
     {
         CallResult { Status: CallStatus.Done } => Done(call),
+        CallResult { IsUnclaimed: true } => new Verdict(VerdictKind.End),
         CallResult { Outcome: Outcome.Refused } when call.Request is KeyedRequest { TakesRefusals: true } => new Verdict(VerdictKind.End),
         CallResult { Status: CallStatus.ContractMismatch or CallStatus.Overloaded, Message: not CallResult.NodeStops }
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),

@@ -408,6 +408,12 @@ internal sealed class CallFlow(
             return false;
         }
 
+        if (link.Protocol < Protocols.Claims && call.Request is KeyedRequest { Extras: { HomePart: not null } or { IsLookup: true } })
+        {
+            End(call, CallResult.Unclaimed, null);
+            return true;
+        }
+
         if (LackOf(link, call.Request) is { } lack)
         {
             call.Tried(link.NodeName!, $"its release {lack}, so upgrade it");

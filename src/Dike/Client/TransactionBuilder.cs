@@ -19,6 +19,9 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     /// <summary>Whether a command was begun after the delegate had returned.</summary>
     public bool HasLateCommand { get; private set; }
 
+    /// <summary>The first command and its ring, once the transaction is being sent.</summary>
+    public (KeyedRequest Command, RingRoute Ring) First => (_commands[0], _layout[0]);
+
     public void Close() => _isClosed = true;
 
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, string? ring = null)
@@ -88,7 +91,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
 
         (Frame answer, Part[] sent) = _commands[0].Extras is { } extras
-            ? await SendOnceAsync([.. byGroup], extras, cancellationToken).ConfigureAwait(false)
+            ? await new IdempotentTransaction(shell, this, extras, cancellationToken).SendAsync([.. byGroup]).ConfigureAwait(false)
             : (await shell.CallAsync(RequestOf([.. byGroup]), cancellationToken).ConfigureAwait(false), [.. byGroup]);
         if (_results is not null)
         {
@@ -96,75 +99,39 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
     }
 
-    /// <summary>
-    /// An idempotency key is bound to the parts in their order, and a restore may number the rings differently. So a refused call tries the other
-    /// orders. The claim lets only the first call's order through, which leads to the coordinator that has its result.
-    /// </summary>
-    private async Task<(Frame Answer, Part[] Sent)> SendOnceAsync(Part[] parts, CallExtras extras, CancellationToken cancellationToken)
+    /// <summary>Each distinct way in which this ring's commands were divided, if a restore has raised its partition count. Today's is first.</summary>
+    public Part[][] DivisionsOf(string ring)
     {
-        long start = shell.Platform.Time.GetTimestamp();
-        IEnumerable<Part>[] rings = [.. parts.GroupBy(part => part.Value[0].Ring)];
-        CommandRejectedException? refusal = null;
-        ContractMismatchException? mismatch = null;
-        foreach (IEnumerable<Part>[] order in rings.Length <= RingOrders.MaxRings ? RingOrders.Of(rings) : [rings])
-        {
-            Part[] sent = [.. order.SelectMany(ring => ring)];
-            KeyedRequest request = RequestOf(sent);
-            try
-            {
-                await ClaimAsync(WithTimeLeft(request, start), extras, sent[0].Key, cancellationToken).ConfigureAwait(false);
-                return (await shell.CallAsync(WithTimeLeft(request, start), cancellationToken).ConfigureAwait(false), sent);
-            }
-            catch (CommandRejectedException error) when (error.RejectionCode == CallExtras.ReusedCode)
-            {
-                refusal ??= error;
-            }
-            catch (ContractMismatchException error) when (error.IsIncomparable)
-            {
-                mismatch ??= error;
-            }
-        }
+        int count = _layout.Find(route => route.Name == ring)!.Partitions.Length;
+        return
+        [
+            .. Enumerable.Range(1, count).Reverse().Where(earlier => count % earlier == 0).Select(Divide)
+                .DistinctBy(parts => string.Join(' ', parts.Select(part => part.Value.Count))),
+        ];
 
-        if (mismatch is not null)
+        Part[] Divide(int partitions)
         {
-            throw mismatch;
-        }
+            List<Part> parts = [];
+            foreach (KeyedRequest command in _commands.Where(command => command.Ring == ring))
+            {
+                AddInOrder(parts, KeyRing.PartitionOf(command.Key, partitions), command);
+            }
 
-        throw rings.Length <= RingOrders.MaxRings ? refusal! : new CommandRejectedException(
-            CallExtras.ReusedCode,
-            $"The idempotency key was used before. This call was not applied. It spans more than {RingOrders.MaxRings} rings, so after a restore "
-            + "it may be a repeat that Dike cannot recognize. Check whether the first call took effect before you send it with another key.",
-            refusal!.CommandId);
+            return [.. parts];
+        }
     }
 
-    private KeyedRequest WithTimeLeft(KeyedRequest request, long start)
+    public KeyedRequest RequestOf(Part[] parts)
     {
-        TimeSpan left = request.Timeout - shell.Platform.Time.GetElapsedTime(start);
-        return request with { Timeout = left > TimeSpan.Zero ? left : TimeSpan.Zero };
-    }
-
-    /// <summary>
-    /// The coordinator keeps the result, but other arguments may have another coordinator. So the key is first bound to the arguments in
-    /// a partition that depends on the key alone.
-    /// </summary>
-    private async Task ClaimAsync(KeyedRequest request, CallExtras extras, int coordinator, CancellationToken cancellationToken)
-    {
-        RingRoute ring = _layout[0];
-        int home = ring.PartitionOf(extras.IdempotencyKey!);
-        if (ring.Partitions[home].Group == coordinator)
+        KeyedRequest first = parts[0].Value[0];
+        CommandId? id = options is { IdempotencyKey: null } ? options.CommandId : null;
+        ReadOnlyMemory<byte> message = Encode(parts, command => command.ToStep());
+        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, message, id)
         {
-            return;
-        }
-
-        KeyedRequest claim = request with
-        {
-            Ring = ring.Name,
-            Machine = ring.Machine,
-            Key = _commands[0].Key,
-            Aim = new Aim(null, home, null),
-            Extras = extras with { IsClaim = true },
+            Timeout = _commands[0].Timeout,
+            Extras = _commands[0].Extras,
+            Plan = new TransactionPlan([.. parts.SelectMany(part => part.Value)], _layout, stepOf => Encode(parts, stepOf)),
         };
-        await shell.CallAsync(claim, cancellationToken).ConfigureAwait(false);
     }
 
     private void SetResults(IEnumerable<KeyedRequest> sent, ReadOnlySpan<byte> values)
@@ -210,18 +177,5 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
 
         return output.WrittenMemory;
-    }
-
-    private KeyedRequest RequestOf(Part[] parts)
-    {
-        KeyedRequest first = parts[0].Value[0];
-        CommandId? id = options is { IdempotencyKey: null } ? options.CommandId : null;
-        ReadOnlyMemory<byte> message = Encode(parts, command => command.ToStep());
-        return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, message, id)
-        {
-            Timeout = _commands[0].Timeout,
-            Extras = _commands[0].Extras,
-            Plan = new TransactionPlan([.. parts.SelectMany(part => part.Value)], _layout, stepOf => Encode(parts, stepOf)),
-        };
     }
 }

@@ -14,6 +14,8 @@ internal sealed record CallExtras
     private const byte TraceFlag = 4;
     private const byte PollFlag = 8;
     private const byte SchemaFlag = 16;
+    private const byte HomeFlag = 32;
+    private const byte LookupFlag = 64;
     private const int TraceIdBytes = 16;
     private const int IdBytes = TraceIdBytes + 8;
     private const int MaxTraceStateBytes = 512;
@@ -28,6 +30,14 @@ internal sealed record CallExtras
     /// <summary>Whether the group only binds the key to this transaction's arguments, and runs nothing.</summary>
     public bool IsClaim { get; init; }
 
+    /// <summary>
+    /// The part of a transaction in whose ring the coordinator must claim the key, or null if the client has. Needs <see cref="Protocols.Claims"/>.
+    /// </summary>
+    public byte? HomePart { get; init; }
+
+    /// <summary>Whether the group only answers with the key's stored result, and logs nothing. Needs <see cref="Protocols.Claims"/>.</summary>
+    public bool IsLookup { get; init; }
+
     /// <summary>The caller's span, or default. Needs <see cref="Protocols.Extras"/>.</summary>
     public ActivityContext Trace { get; init; }
 
@@ -41,7 +51,7 @@ internal sealed record CallExtras
     public string? CallerSchema { get; init; }
 
     /// <summary>The most that it adds to a call.</summary>
-    public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes)
+    public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes) + (HomePart is null ? 0 : sizeof(byte))
         + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
         + (CallerSchema is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(CallerSchema))
         + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
@@ -58,7 +68,7 @@ internal sealed record CallExtras
         }
 
         byte flags = reader.Byte();
-        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag | PollFlag | SchemaFlag))
+        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag | PollFlag | SchemaFlag | HomeFlag | LookupFlag))
         {
             throw new InvalidFrameException($"the flags {flags} at its end are unknown");
         }
@@ -71,13 +81,16 @@ internal sealed record CallExtras
             Trace = (flags & TraceFlag) == 0 ? default : ReadTrace(ref reader),
             Poll = (flags & PollFlag) == 0 ? null : Poll.Read(ref reader),
             CallerSchema = (flags & SchemaFlag) == 0 ? null : reader.String(int.MaxValue),
+            HomePart = (flags & HomeFlag) == 0 ? null : reader.Byte(),
+            IsLookup = (flags & LookupFlag) != 0,
         };
     }
 
     public void WriteAfterScan(WireWriter writer)
     {
         int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag)
-            | (Poll is null ? 0 : PollFlag) | (CallerSchema is null ? 0 : SchemaFlag);
+            | (Poll is null ? 0 : PollFlag) | (CallerSchema is null ? 0 : SchemaFlag)
+            | (HomePart is null ? 0 : HomeFlag) | (IsLookup ? LookupFlag : 0);
         if (flags != 0)
         {
             writer.Byte((byte)flags);
@@ -98,6 +111,11 @@ internal sealed record CallExtras
         {
             writer.String(CallerSchema);
         }
+
+        if (HomePart is byte part)
+        {
+            writer.Byte(part);
+        }
     }
 
     public void WriteTrace(WireWriter writer)
@@ -113,7 +131,7 @@ internal sealed record CallExtras
     public string? Invalid(Call call)
     {
         bool isTransaction = call.Method == TransactionPart.Tag;
-        if (IsClaim && (IdempotencyKey is null || !isTransaction))
+        if ((IsClaim || IsLookup || HomePart is not null) && (IdempotencyKey is null || !isTransaction))
         {
             return "a claim needs a transaction and an idempotency key";
         }

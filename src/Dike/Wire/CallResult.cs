@@ -76,6 +76,11 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the call may repeat one that was made in another layout.</summary>
     public const string IncomparableCode = "incomparable";
 
+    /// <summary>The answer if a look-up finds no match, or a coordinator leaves the claim of an idempotency key to the client.</summary>
+    public static CallResult Unclaimed { get; } = new(0, CallStatus.Aborted, Outcome.Refused, 0, "unclaimed", "", default);
+
+    public bool IsUnclaimed => Status == CallStatus.Aborted && Code == Unclaimed.Code;
+
     /// <summary>The message of a node that is shutting down. Nodes of 0.1 send it with <see cref="CallStatus.Overloaded"/>.</summary>
     public const string NodeStops = "This node stops.";
 

@@ -35,6 +35,9 @@ internal static class Protocols
     /// <summary>Backups and listings may have what <see cref="FeatureLevels.Background"/> adds.</summary>
     public const ushort Background = 5;
 
+    /// <summary>A coordinator claims a transaction's idempotency key, and a group looks one up without claiming it.</summary>
+    public const ushort Claims = 5;
+
     public const ushort Newest = CallerSchema;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -113,7 +113,8 @@ internal static class CallCheck
             }
         }
 
-        return call.IsQuery || (call.CommandId.Sequence > 0 && call.CommandId == Sessionless.IdOf(message)) ? null : InvalidId(call);
+        bool needsNoSession = call.Extras is { IsClaim: true } ? Sessionless.Is(call.CommandId) : call.CommandId == Sessionless.IdOf(message);
+        return call.IsQuery || (call.CommandId.Sequence > 0 && needsNoSession) ? null : InvalidId(call);
     }
 
     private static bool HasPartOf(SystemCommand command, string machine) =>

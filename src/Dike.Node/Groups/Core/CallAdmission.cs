@@ -29,6 +29,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (group, ref call) => group.Deploy.IsPaused ? call.RetryLater("the group is handing its state over to another build") : null,
         static (group, ref call) => group.Revisions.RefuseAtBarrier(call),
         static (group, ref call) => group.Revisions.RefuseUnknownToPeers(call),
+        static (group, ref call) => call.Call.Extras is { IsLookup: true } ? group.LookUp(call) : null,
         static (_, ref call) => call.Node?.RefuseWithoutSpace(call),
         static (_, ref call) => call.Node?.RefuseDuringBackup(call),
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
@@ -147,6 +148,24 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         }
 
         responder.AnswerOrJoin(incoming.Ticket, call, result, incoming.DeadlineMs, incoming.Outputs);
+        return Taken;
+    }
+
+    private CallResult? LookUp(in IncomingCall call)
+    {
+        if (!leadership.HasCaughtUp(call.Applier.Applied))
+        {
+            return call.RetryLater("it is still applying its log");
+        }
+
+        UInt128 id = IdempotencyStamp.Of(call.Call, call.Options.IdempotencyRetention)!.Id;
+        if (call.Applier.Sessions.Idempotency.Find(id)?.Result is not { IsDeferred: false } first
+            || !CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first))
+        {
+            return Answer.Unclaimed(call.Ticket);
+        }
+
+        responder.AnswerOrJoin(call.Ticket, call.Call, first, call.DeadlineMs, call.Outputs);
         return Taken;
     }
 

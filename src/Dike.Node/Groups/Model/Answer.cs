@@ -103,6 +103,8 @@ internal static class Answer
         Code = CallResult.IncomparableCode,
     };
 
+    public static CallResult Unclaimed(CallTicket ticket) => CallResult.Unclaimed with { Correlation = ticket.Correlation };
+
     public static CallResult Unconvertible(CallTicket ticket, string reason) =>
         Refusal(ticket, CallStatus.ContractMismatch, Outcome.Applied, $"Its result is from an earlier build, and cannot be converted. {reason}");
 

@@ -31,7 +31,19 @@ internal sealed class FastCommit(Applier applier, PendingCommands commands, Busy
     public void Begin(PendingCommand command, BeginTransaction begin, in Moment now, GroupOutputs outputs)
     {
         commands.Hold(command);
-        Ask(new Attempt(command, begin, new StoredResult?[begin.Parts.Length - 1], now.MonotonicMs), now, outputs);
+        int claims = command.Call.Extras?.HomePart is null ? 0 : 1;
+        Ask(new Attempt(command, begin, new StoredResult?[begin.Parts.Length - 1 + claims], now.MonotonicMs), now, outputs);
+    }
+
+    /// <summary>Ends a transaction that must not reach the log, because its idempotency key is not known to be claimed.</summary>
+    public void LeaveClaimToClient(PendingCommand command, GroupOutputs outputs)
+    {
+        Invariant.Require(!command.HasSlot, $"transaction {command.Call.CommandId} has a slot without its claim");
+        if (!command.HasEnded)
+        {
+            outputs.Answers.AddRange(command.Tickets.All.Select(ticket => (ticket, Answer.Unclaimed(ticket))));
+            commands.TryRemove(command.Call.CommandId, out _);
+        }
     }
 
     /// <summary>Continues the transactions whose pause is over.</summary>
@@ -73,6 +85,16 @@ internal sealed class FastCommit(Applier applier, PendingCommands commands, Busy
         }
 
         _open.Remove(call.Id);
+        if (votes.Length == begin.Parts.Length)
+        {
+            if (votes[^1]!.Status != CallStatus.Done)
+            {
+                LeaveClaimToClient(command, outputs);
+            }
+
+            votes = votes[..^1];
+        }
+
         CommitPlan? plan = canPropose && !command.HasEnded ? PlanOf(call.Id, votes!) : null;
         for (int part = 0; plan is not GatheredVotes { Result.Status: CallStatus.Done } && part < votes.Length; part++)
         {
@@ -140,6 +162,16 @@ internal sealed class FastCommit(Applier applier, PendingCommands commands, Busy
                 Kind = attempt.Begin.WantsValues ? SystemCommandKind.PrepareWithValues : SystemCommandKind.Prepare,
             };
             outputs.Calls.Add(new TransactionCall(id, part - 1, parts[part].Address, prepare) { DirectTimeoutMs = attempt.TimeoutMs });
+        }
+
+        // The claim of an idempotency key is one more vote, so it takes no round of its own.
+        if (attempt.Command.Call.Extras is { HomePart: byte home } extras)
+        {
+            outputs.Calls.Add(new TransactionCall(id, parts.Length - 1, parts[home].Address, attempt.Begin with { Layout = "" })
+            {
+                DirectTimeoutMs = attempt.TimeoutMs,
+                Claim = new() { IdempotencyKey = extras.IdempotencyKey, IsClaim = true, Trace = extras.Trace },
+            });
         }
     }
 

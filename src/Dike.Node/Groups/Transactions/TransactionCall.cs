@@ -24,6 +24,9 @@ internal sealed record TransactionCall(TransactionId Id, int Part, GroupAddress 
     /// </summary>
     public int DirectTimeoutMs { get; init; }
 
+    /// <summary>Null unless the call claims an idempotency key. It then goes to that key's partition, and must be direct.</summary>
+    public CallExtras? Claim { get; init; }
+
     public override CommandId Origin => (Message as PreparePart)?.CommandId ?? CommandId.None;
 
     public override ReadOnlyMemory<byte> Encode() => Message.Encode();

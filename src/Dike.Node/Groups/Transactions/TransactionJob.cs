@@ -36,6 +36,8 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
 
     private bool IsFast => options.ClusterLevel() >= FeatureLevels.FastTransactions;
 
+    private bool CanClaim => options.ClusterLevel() >= FeatureLevels.Background;
+
     /// <summary>Before a leader has applied the first slot of its term, it could give out an id of an earlier leader.</summary>
     private bool CanAttempt => IsFast && replica.IsLeader && applier.Applied >= _inherited;
 
@@ -73,6 +75,11 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
             return needsLevel ? Answer.Of(call.Ticket, StoredResult.TooEarly(default)) : null;
         }
 
+        if (call.Call.Extras is { IsClaim: true } && Sessionless.Is(call.Call.CommandId) && !CanClaim)
+        {
+            return Answer.Unclaimed(call.Ticket);
+        }
+
         if (message is not (BeginTransaction or PreparePart) || call.Call.Extras is { IsClaim: true })
         {
             return null;
@@ -96,14 +103,21 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
             && !call.IsRepeatAt(call.Now.UtcTicks))
         {
             FollowTerm();
-            if (call.Call.Arguments.Length <= FastCommit.MaxBytes && FastCommit.Count < TransactionTable.MostPrepared && CanAttempt)
+            if (call.Call.Arguments.Length <= FastCommit.MaxBytes && FastCommit.Count < TransactionTable.MostPrepared && CanAttempt
+                && (call.Call.Extras?.HomePart is not byte home || (CanClaim && home < begin.Parts.Length)))
             {
                 FastCommit.Begin(pending, begin, call.Now, call.Outputs);
+                return;
             }
         }
         else if (call.Command is FinishPart finish && CanLinger(finish, call.Now.MonotonicMs))
         {
             commands.Linger();
+        }
+
+        if (call.Call.Extras?.HomePart is not null)
+        {
+            FastCommit.LeaveClaimToClient(pending, call.Outputs);
         }
     }
 
@@ -162,7 +176,7 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
         Invariant.Require(
             result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status),
             $"{call.Message.Kind} of the transaction {call.Id} ends with {result.Status}");
-        if (call is { Id.IsAttempt: true, Message: PreparePart })
+        if (call is { Id.IsAttempt: true, Message: PreparePart or BeginTransaction })
         {
             FastCommit.Answered(call, result, replica.IsLeader && !replica.IsTransferring, nowMs, outputs);
         }

@@ -384,6 +384,12 @@ internal sealed class Applier
 
     private void ApplyCommand(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
+        if (Sessionless.Is(entry.CommandId) && entry.Stamp is { IsClaim: true } claim && !IsClosed)
+        {
+            ApplyOnce(entry, claim, at, applied, outputs);
+            return;
+        }
+
         if (Sessionless.Is(entry.CommandId))
         {
             StoredResult answer = Execute(entry, held: null, at, applied, outputs);
@@ -439,7 +445,7 @@ internal sealed class Applier
             applied.Add(new AppliedCommand(entry.CommandId, admission, result));
         }
 
-        if (result is not null)
+        if (result is not null && !Sessionless.Is(entry.CommandId))
         {
             Sessions.Store(entry.CommandId, result);
         }

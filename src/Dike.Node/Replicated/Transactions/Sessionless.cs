@@ -18,6 +18,9 @@ internal static class Sessionless
 
     public static CommandId IdOfFinish(TransactionId id) => IdOf(id, 2);
 
+    /// <summary>Needs <see cref="Wire.FeatureLevels.Background"/>.</summary>
+    public static CommandId IdOfClaim(TransactionId id) => IdOf(id, 3);
+
     private static CommandId IdOf(TransactionId id, long kind) =>
         unchecked(new CommandId(0, (ulong)id.Time, (ulong)(((long)id.Group << 44) ^ (id.Slot << 2) ^ kind)));
 }

@@ -38,13 +38,14 @@ internal sealed class DirectCalls(ShardSetup setup, NodeControl control) : IAnsw
 
     public void Send(GroupId from, TransactionCall said)
     {
-        int group = GroupOf(said.To);
+        int group = GroupOf(said.To.Ring, said.Claim?.IdempotencyKey ?? said.To.Key);
+        CommandId id = said.Claim is null ? Sessionless.IdOf(said.Message) : Sessionless.IdOfClaim(said.Id);
         string? leader = group > 0 ? control.LeaderOf(group) : null;
         var call = new Call(
             ++_correlation, group, said.To.Machine, TransactionPart.Tag, IsQuery: false, Consistency.Linearizable,
-            Sessionless.IdOf(said.Message), AnsweredUpTo: 0, Attempt: 1, said.DirectTimeoutMs, said.To.Key, said.Encode())
+            id, AnsweredUpTo: 0, Attempt: 1, said.DirectTimeoutMs, said.To.Key, said.Encode())
         {
-            Extras = setup.GroupOptions.Telemetry?.TraceOf(from.Value, said.Origin) is { } trace ? new() { Trace = trace } : null,
+            Extras = setup.GroupOptions.Telemetry?.TraceOf(from.Value, said.Origin) is { } trace ? new() { Trace = trace } : said.Claim,
         };
         _sent.Add(call.Correlation, new Sent(from, said, group, leader, _nowMs + said.DirectTimeoutMs));
         if (leader == setup.Identity.Name)
@@ -96,13 +97,13 @@ internal sealed class DirectCalls(ShardSetup setup, NodeControl control) : IAnsw
     }
 
     /// <summary>0 if this node knows no such ring.</summary>
-    private int GroupOf(GroupAddress address)
+    private int GroupOf(string name, string key)
     {
         foreach (RingRoute ring in control.Routes.Rings)
         {
-            if (ring.Name == address.Ring)
+            if (ring.Name == name)
             {
-                return ring.Partitions[ring.PartitionOf(address.Key)].Group;
+                return ring.Partitions[ring.PartitionOf(key)].Group;
             }
         }
 

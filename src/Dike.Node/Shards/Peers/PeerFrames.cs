@@ -27,7 +27,8 @@ internal static class PeerFrames
     };
 
     private static bool IsDirect(Frame frame) =>
-        frame is CallResult or Call { IsQuery: false, Purpose: CallPurpose.GroupWork or CallPurpose.GroupDecision };
+        frame is CallResult or Call { IsQuery: false, Purpose: CallPurpose.GroupWork or CallPurpose.GroupDecision }
+            or Call { Extras.IsClaim: true };
 
     private static ClusterMap? ReadMap(ReadOnlySpan<byte> body)
     {

@@ -31,6 +31,11 @@ internal sealed class LedgerCallers(SimulationContext run, LedgerMix mix, Ledger
         }
 
         Open.Remove(write);
+        if (write is { IsPlain: false, IdempotencyKey: not null, Acknowledgement: not null } && run.Random.Next(2) == 0)
+        {
+            await ReuseKeyAsync(write).ConfigureAwait(true);
+        }
+
         if (write.Acknowledgement is not null && run.Random.Next(3) == 0)
         {
             await Task.WhenAll(write.Keys.Select(ReadAsync)).ConfigureAwait(true);
@@ -104,6 +109,28 @@ internal sealed class LedgerCallers(SimulationContext run, LedgerMix mix, Ledger
             };
             run.Require(isExpected, $"{write} got an unexpected error: {error.Message}");
             return error;
+        }
+    }
+
+    /// <summary>Other keys have another coordinator, so only the claim keeps this transaction from running.</summary>
+    private async Task ReuseKeyAsync(LedgerWrite first)
+    {
+        LedgerWrite other = mix.Draw(++_lastNumber, Now);
+        if (other.IsPlain || other.Steps[0].Key.IsLarge != first.Steps[0].Key.IsLarge)
+        {
+            return;
+        }
+
+        other.Answers.Add(new LedgerAnswer(Now, Outcome.Refused));
+        audit.Writes.Add(other.Entry, other with { IdempotencyKey = null });
+        try
+        {
+            await other.SendAsync(run.Client, _patient with { IdempotencyKey = first.IdempotencyKey }).ConfigureAwait(true);
+            run.Require(false, $"{other} was applied under the idempotency key of entry {first.Entry}.");
+        }
+        catch (DikeException error) when (RefusalOf(error) is null)
+        {
+            run.Cluster.Note($"Entry {other.Entry} reuses the key of entry {first.Entry}: {error.Code}.");
         }
     }
 
