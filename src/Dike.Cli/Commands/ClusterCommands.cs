@@ -73,7 +73,7 @@ internal sealed class ClusterCommands(Terminal terminal)
         Argument<string> name = Name("RING", "The ring's name. By default the machine's.");
         name.Arity = ArgumentArity.ZeroOrOne;
         Argument<int> count = Checked<int>("COUNT", "1, 3 or 5.", text => text is "1" or "3" or "5", "1, 3 or 5");
-        var partitions = new Option<int>("--partitions") { HelpName = "COUNT", Description = "Cannot be changed later.", Required = true };
+        var partitions = new Option<int>("--partitions") { HelpName = "COUNT", Description = "Only a restore raises it.", Required = true };
         var replicas = new Option<int>("--replicas") { Description = "Replicas of each partition.", DefaultValueFactory = _ => 3 };
         var force = new Option<bool>("--force") { Description = "Drops pending messages, effects and events. Transactions may apply in part." };
         OptionNumbers.Require(partitions, 1, FrameLimits.MaxPartitions);

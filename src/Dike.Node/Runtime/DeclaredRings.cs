@@ -136,7 +136,8 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
                 when ((error.RejectionCode, existing) is ("bad-ring", _) or ("ring-exists", not null) && ring == Adapt(declared, parts))
             {
                 throw Refusal.Configuration(
-                    $"Dike:StateMachines:{ring.Name} does not fit the cluster. {error.RejectionMessage} Correct or remove Partitions and Replicas.");
+                    $"Dike:StateMachines:{ring.Name} does not fit the cluster. {error.RejectionMessage} Correct or remove Partitions and Replicas. "
+                    + "To get more partitions, restore a backup into a new cluster with 'dike backup restore --partitions'.");
             }
             catch (CommandRejectedException error) when (error.RejectionCode == LostRings.Code)
             {

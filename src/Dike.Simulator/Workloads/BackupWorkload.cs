@@ -15,11 +15,14 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
         await base.RunAsync().ConfigureAwait(false);
         foreach ((int index, (byte[] file, int writesBefore)) in _backups.Index())
         {
+            PartitionFactor = 1 + (int)((uint)(Seed + index) % 3);
+            var options = new RestoreOptions { Partitions = { [Machine] = Partitions } };
+
             // One node is enough to see what a backup holds, and costs far less.
             Faults.AddRange(await SeededRun.RunAsync(
                 DrawOptions(index == 0 ? 3 : 1),
                 Seed,
-                run => RetryAsync(run, _ => DikeBackup.RestoreAsync(run.Client, new MemoryStream(file))),
+                run => RetryAsync(run, _ => DikeBackup.RestoreAsync(run.Client, new MemoryStream(file), options)),
                 run => CheckRestoredAsync(run, writesBefore)).ConfigureAwait(false));
             Faults.Add("restore");
         }

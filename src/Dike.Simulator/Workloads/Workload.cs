@@ -99,6 +99,11 @@ internal abstract class Workload
     /// <summary>Called when the cluster has healed, and last after all replicas were restored from snapshots.</summary>
     protected virtual Task CheckAsync(SimulationContext run, bool isLast) => History.CheckAsync(run);
 
+    /// <summary>Multiplies the partition count of the clusters that start from now on.</summary>
+    protected int PartitionFactor { get; set; } = 1;
+
+    protected int Partitions => _partitions * PartitionFactor;
+
     protected virtual DikeTestClusterOptions DrawOptions(int nodes)
     {
         (int moves, int snapshotEvery) = (_random.Next(1, 4), _random.Next(2) == 0 ? 12 : 1000);
@@ -127,7 +132,7 @@ internal abstract class Workload
     {
         AddMachine(node.StateMachines);
         StateMachineOptions ring = node.StateMachines.OptionsOf(Machine);
-        (ring.Partitions, ring.Replicas) = (_partitions, 3);
+        (ring.Partitions, ring.Replicas) = (Partitions, 3);
     }
 
     private void DrawStart(DikeNodeOptions node)

@@ -57,9 +57,13 @@ internal static class RestoreCheck
     {
         if (existing.Machine != ring.Machine || existing.Partitions.Length != ring.Partitions.Length)
         {
+            string raise = existing.Machine == ring.Machine && existing.Partitions.Length % ring.Partitions.Length == 0
+                ? $" To raise the count, restore with --partitions {ring.Name}={existing.Partitions.Length} (in code: RestoreOptions.Partitions)."
+                : "";
             throw Refusal(
-                $"Ring '{ring.Name}' has {existing.Partitions.Length} partitions of {existing.Machine}, and the backup has {ring.Partitions.Length} "
-                + $"of {ring.Machine}. Start a new cluster that lacks the ring, or declares it with Partitions = {ring.Partitions.Length}.");
+                $"Ring '{ring.Name}' has {existing.Partitions.Length} partitions of {existing.Machine}, and the restore needs "
+                + $"{ring.Partitions.Length} of {ring.Machine}. "
+                + $"Start a new cluster that lacks the ring, or declares it with Partitions = {ring.Partitions.Length}.{raise}");
         }
     }
 

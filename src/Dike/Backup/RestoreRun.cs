@@ -8,14 +8,14 @@ namespace Dike.Backup;
 /// Restores one backup through the groups' logs: checks, closes all partitions, loads all, then opens all. Each group knows how far it has come,
 /// so a second run continues where the first ended.
 /// </summary>
-internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupManifest manifest)
+internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupManifest manifest, RestorePlan plan)
 {
     private const int WindowBytes = 8 << 20;
 
     private static readonly TimeSpan RecheckTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Target[] _targets =
-        [.. manifest.Rings.SelectMany(ring => ring.Partitions.Select((summary, index) => new Target(new RingPartition(ring.Name, index), summary)))];
+        [.. plan.Rings.SelectMany(ring => ring.Partitions.Select((summary, index) => new Target(new RingPartition(ring.Name, index), summary)))];
 
     private int _payloadBytes;
     private NodeBuild[] _builds = [];
@@ -26,11 +26,15 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     {
         var tools = ToolChannel.Of(admin);
         long start = source.Position;
-        await BackupReader.VerifyAsync(source, options.Progress, cancellationToken).ConfigureAwait(false);
-        source.Position = start;
         BackupReader reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
-        var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", reader.Manifest.Id, cancellationToken), reader.Manifest);
-        RoutingTable table = await run.CheckAsync(reader.Level).ConfigureAwait(false);
+        var plan = new RestorePlan(reader.Manifest, options.Partitions);
+        await reader.ReadPagesAsync(plan.CountAsync, BackupStage.Verifying, options.Progress).ConfigureAwait(false);
+        source.Position = start;
+        reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
+        var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", reader.Manifest.Id, cancellationToken), reader.Manifest, plan);
+
+        // Earlier nodes cannot look up the idempotency key of a transaction that had fewer parts.
+        RoutingTable table = await run.CheckAsync(plan.SplitsAny ? FeatureLevels.Background : reader.Level).ConfigureAwait(false);
         if (run.Converts)
         {
             await run.ConvertAsync(reader, take: null, options.Progress).ConfigureAwait(false);
@@ -47,7 +51,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
         BackupInfo info = BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused, .. others]);
         IEnumerable<string> expiring = BackupNotices.OfExpiry(reader.Manifest, run._builds[0]);
-        return info with { Notices = [.. info.Notices, .. RestoreCheck.Guesses(reader.Manifest, run._builds[0]), .. expiring] };
+        return info with { Notices = [.. info.Notices, .. RestoreCheck.Guesses(reader.Manifest, run._builds[0]), .. expiring, .. plan.Notices] };
     }
 
     private async Task<RoutingTable> CheckAsync(int level)
@@ -58,7 +62,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         RoutingTable table = await calls.ReadRingsAsync().ConfigureAwait(false);
         await CheckBuildsAsync(await NodesToCheckAsync(table).ConfigureAwait(false), level).ConfigureAwait(false);
         Dictionary<string, RingRoute> existing = table.Rings.ToDictionary(ring => ring.Name);
-        foreach (ManifestRing ring in manifest.Rings.Where(ring => existing.ContainsKey(ring.Name)))
+        foreach (ManifestRing ring in plan.Rings.Where(ring => existing.ContainsKey(ring.Name)))
         {
             RestoreCheck.RequireLayout(ring, existing[ring.Name]);
         }
@@ -153,7 +157,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     private async Task CreateRingsAsync(RoutingTable table, int? replicas)
     {
         // In their first order, so that a repeated transaction finds its coordinator at once, also from a client of release 0.2.
-        IEnumerable<ManifestRing> missing = manifest.Rings.ExceptBy(table.Rings.Select(ring => ring.Name), ring => ring.Name);
+        IEnumerable<ManifestRing> missing = plan.Rings.ExceptBy(table.Rings.Select(ring => ring.Name), ring => ring.Name);
         foreach (ManifestRing ring in missing.OrderBy(ring => ring.Partitions[0].Group))
         {
             int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
@@ -195,21 +199,37 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private async Task LoadAsync(BackupReader reader, IProgress<BackupProgress>? progress)
     {
-        Dictionary<int, Target> byGroup = _targets.ToDictionary(target => target.Summary.Group);
+        Dictionary<int, Target> byGroup = _targets.DistinctBy(target => target.Summary.Group).ToDictionary(target => target.Summary.Group);
+        Dictionary<RingPartition, Target> children = _targets.ToDictionary(target => target.At);
         int buffered = 0;
         Task read = Converts ? ConvertAsync(reader, TakeAsync, progress) : reader.ReadPagesAsync(TakeAsync, BackupStage.Restoring, progress);
         await read.ConfigureAwait(false);
         await FlushAsync().ConfigureAwait(false);
 
-        Task TakeAsync(ReadOnlyMemory<byte> page)
+        async Task TakeAsync(ReadOnlyMemory<byte> page)
         {
             foreach (BackupChunk chunk in BackupChunk.AllOf(page))
             {
-                (byGroup[chunk.Group].Unsent ??= new()).Write(chunk.Bytes.Span);
-            }
+                if (plan.SplitOf(chunk.Group) is { } split)
+                {
+                    split.Add(chunk, (child, _, item) => Add(children[child], item));
+                }
+                else
+                {
+                    Add(byGroup[chunk.Group], chunk.Bytes.Span);
+                }
 
-            buffered += page.Length;
-            return buffered < WindowBytes ? Task.CompletedTask : FlushAsync();
+                if (buffered >= WindowBytes)
+                {
+                    await FlushAsync().ConfigureAwait(false);
+                }
+            }
+        }
+
+        void Add(Target target, ReadOnlySpan<byte> bytes)
+        {
+            (target.Unsent ??= new()).Write(bytes);
+            buffered += bytes.Length;
         }
 
         Task FlushAsync()

@@ -33,21 +33,50 @@ public sealed class RepeatAfterRestoreTests
             Task.WhenAll(Enumerable.Range(0, 8).Select(number => StampAsync(cluster, created, $"k{number}", $"once{number}")));
     }
 
-    [Fact]
-    public async Task FirstCallOnlyClaimedItsKey_ConcurrentRepeatsRunOnce()
+    [Theory]
+    [InlineData("a", "a")]
+    [InlineData("ab", "ab")]
+    [InlineData("abc", "cab")]
+    public async Task Repeat_AfterTwoRaisesOfThePartitionCount_GetsTheFirstResult(string rings, string declared)
     {
-        await using DikeTestCluster source = await StartWithAsync("b", nodes: 3), target = await StartWithAsync("ab");
+        await using DikeTestCluster first = await StartWithAsync(rings), second = await StartWithAsync(declared, partitions: 4);
+        await using DikeTestCluster third = await StartWithAsync(rings, partitions: 12);
+        long[][] early = await StampAllAsync(first, 20);
+        await RaiseAsync(first, second, rings, 4);
+        long[][] all = await StampAllAsync(second, 40);
+
+        await RaiseAsync(second, third, rings, 12);
+
+        Assert.Equal(early, all[..20]);
+        Assert.Equal(all, await StampAllAsync(third, 40));
+        var error = await Assert.ThrowsAsync<CommandRejectedException>(() => StampAsync(third, rings, "other", "once0"));
+        Assert.Equal("idempotency-key-reused", error.RejectionCode);
+        List<string> notes = await third.Client.NotePartitions(new() { Ring = "a" }).ReadAsync().Select(note => note.Result).ToListAsync();
+        Assert.Equal(Enumerable.Repeat("!", 80), notes);
+
+        Task<long[][]> StampAllAsync(DikeTestCluster cluster, int count) =>
+            Task.WhenAll(Enumerable.Range(0, count).Select(number => StampAsync(cluster, rings, $"k{number}", $"once{number}")));
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(16)]
+    public async Task FirstCallOnlyClaimedItsKey_ConcurrentRepeatsRunOnce(int partitions)
+    {
+        await using DikeTestCluster source = await StartAsync(), target = await StartWithAsync("ab", partitions: partitions);
+        await source.Client.Admin.CreateRingAsync("Note", 2, 3, "b");
         await source.Client.Admin.CreateRingAsync("Note", 2, 3, "a");
-        await source.Client.Note("k", new() { Ring = "b" }).ReadAsync();
-        DikeTestNode holder = source.LeaderOf<Note>("k", "b");
+        await source.Client.Admin.CreateRingAsync("Note", 2, 1, "c");
+        await source.Client.Note("k", new() { Ring = "c" }).ReadAsync();
+        DikeTestNode holder = source.LeaderOf<Note>("k", "c");
         await holder.KillAsync();
-        await Assert.ThrowsAnyAsync<DikeException>(() => StampAsync(source, "ab", "k", "once"));
+        await Assert.ThrowsAnyAsync<DikeException>(() => StampAsync(source, "abc", "k", "once"));
         await holder.RestartAsync();
-        await target.Client.RestoreAsync(await source.Client.BackUpAsync());
-        await Assert.ThrowsAsync<CommandRejectedException>(() => StampAsync(target, "ab", "other", "once"));
+        await RaiseAsync(source, target, "ab", partitions);
+        await Assert.ThrowsAsync<CommandRejectedException>(() => StampAsync(target, "abc", "other", "once"));
         Assert.Empty(await target.Client.Note("k", new() { Ring = "a" }).ReadAsync());
 
-        long[][] results = await Task.WhenAll(StampAsync(target, "ab", "k", "once"), StampAsync(target, "ab", "k", "once"));
+        long[][] results = await Task.WhenAll(StampAsync(target, "abc", "k", "once"), StampAsync(target, "abc", "k", "once"));
 
         Assert.Equal(results[0], results[1]);
         Assert.Equal("!", await target.Client.Note("k", new() { Ring = "a" }).ReadAsync());
@@ -65,12 +94,23 @@ public sealed class RepeatAfterRestoreTests
         Assert.Matches("Check whether the first call took effect", error.Message);
     }
 
-    private static async Task<DikeTestCluster> StartWithAsync(string rings, int nodes = 1)
+    private static async Task RaiseAsync(DikeTestCluster source, DikeTestCluster target, string rings, int partitions)
     {
-        DikeTestCluster cluster = await StartAsync(nodes);
+        var options = new RestoreOptions();
         foreach (char ring in rings)
         {
-            await cluster.Client.Admin.CreateRingAsync("Note", 2, 1, $"{ring}");
+            options.Partitions[$"{ring}"] = partitions;
+        }
+
+        await DikeBackup.RestoreAsync(target.Client, new MemoryStream(await source.Client.BackUpAsync()), options);
+    }
+
+    private static async Task<DikeTestCluster> StartWithAsync(string rings, int partitions = 2)
+    {
+        DikeTestCluster cluster = await StartAsync(nodes: 1);
+        foreach (char ring in rings)
+        {
+            await cluster.Client.Admin.CreateRingAsync("Note", partitions, 1, $"{ring}");
         }
 
         return cluster;

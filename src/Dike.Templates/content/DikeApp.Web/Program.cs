@@ -12,7 +12,7 @@ AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
 
 var builder = WebApplication.CreateBuilder(args);
 
-// Keys are spread over the partitions. Their number cannot change later.
+// Keys are spread over the partitions. Only a backup and restore can raise their number.
 builder.AddDike(dike => dike.AddStateMachine<DikeNamespace.Counter>(machine => machine.Partitions = 16));
 builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
 builder.Services.AddOpenApi().AddDikeOpenApi();

@@ -1,4 +1,4 @@
-namespace Dike.Node.Replicated;
+namespace Dike.Wire;
 
 /// <summary>The first byte of an item, after its length. Ordinals of backup files and of the log: never reused.</summary>
 internal enum BackupItemKind : byte
@@ -15,15 +15,15 @@ internal enum BackupItemKind : byte
     /// <summary>An empty key, then the text of a layout that idempotency records name.</summary>
     Layout = 4,
 
-    /// <summary>An empty key, then an <see cref="Replicated.OutboxHead"/>.</summary>
+    /// <summary>An empty key, then an <c>OutboxHead</c>.</summary>
     OutboxHead = 5,
 
-    /// <summary>An empty key, then an <see cref="OutboxItem"/>.</summary>
+    /// <summary>An empty key, then an <c>OutboxItem</c>.</summary>
     Outbox = 6,
 
-    /// <summary>An empty key, then a <see cref="Replicated.FeedHead"/>.</summary>
+    /// <summary>An empty key, then a <c>FeedHead</c>.</summary>
     FeedHead = 7,
 
-    /// <summary>An empty key, then a <see cref="Dike.Wire.StoredEvent"/>.</summary>
+    /// <summary>An empty key, then a <see cref="StoredEvent"/>.</summary>
     Event = 8,
 }
