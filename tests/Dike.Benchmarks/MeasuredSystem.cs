@@ -109,6 +109,8 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
             measures["handoffs_op"] = (double)used.Sum(process => process.Sleeps) / result.Operations;
         }
 
+        measures["turns_op"] = (double)used.Sum(process => process.Turns) / result.Operations;
+        measures["frames_op"] = (double)used.Sum(process => process.Frames) / result.Operations;
         measures["syncs_op"] = (double)used.Sum(process => process.Syncs) / result.Operations;
         measures["syncs_s"] = used.Sum(process => process.Syncs) / result.Seconds;
         measures["errors"] = result.Errors;
@@ -118,6 +120,8 @@ internal sealed class MeasuredSystem(string name, ChildProcess client, Immutable
     private static Answer Difference(Answer after, Answer before) => new()
     {
         Syncs = after.Syncs - before.Syncs,
+        Turns = after.Turns - before.Turns,
+        Frames = after.Frames - before.Frames,
         AllocatedBytes = after.AllocatedBytes - before.AllocatedBytes,
         CpuSeconds = after.CpuSeconds - before.CpuSeconds,
         CompileSeconds = after.CompileSeconds - before.CompileSeconds,

@@ -26,6 +26,11 @@ internal static class NodeMetrics
     /// <summary>Syncs that the journal reported.</summary>
     public static Counter<long> Syncs { get; } = Meter.CreateCounter<long>("dike.journal.syncs", "{sync}", "Syncs that the journal reported.");
 
+    public static Counter<long> Turns { get; } = Meter.CreateCounter<long>("dike.loop.turns", "{turn}", "Turns of the node's event loop.");
+
+    public static Counter<long> PeerFrames { get; } =
+        Meter.CreateCounter<long>("dike.peer.frames", "{frame}", "Frames that arrived from other nodes.");
+
     /// <summary>Groups that run here, by durability.</summary>
     public static UpDownCounter<long> Groups { get; } = Meter.CreateUpDownCounter<long>("dike.groups", "{group}", "Groups with a replica here, by the durability of their entries.");
 

@@ -1,3 +1,4 @@
+using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Node.Security;
@@ -101,6 +102,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
                 break;
             case ConnectionRole.Peer when _link != 0:
+                NodeMetrics.PeerFrames.Add(1, NodeMetrics.Node(acceptor.Local.Identity.Name));
                 acceptor.Queue.PostQuietly(ReadPeerFrame(kind, body));
                 break;
             case ConnectionRole.Founding when kind == FrameKind.MapExchange:

@@ -123,6 +123,7 @@ internal sealed class Shard
     /// <param name="now">The clocks.</param>
     public void Turn(IReadOnlyList<ShardInput> inputs, bool isTick, in Moment now)
     {
+        NodeMetrics.Turns.Add(1, NodeMetrics.Node(_setup.Identity.Name));
         _isWhole = false;
         _groups.IsInTurn = true;
         if (isTick && _cluster?.Reaper.Sweep() == true)

@@ -43,6 +43,10 @@ internal static class BankTables
             columns.Add(("CPU, µs", runs => Number(runs.FigureOf("cpu_us_op").Median)));
             columns.Add(("Allocated, B", runs => Whole(runs.FigureOf("alloc_bytes_op").Median)));
             columns.Add(("Compiling, %", runs => Number(runs.FigureOf("jit_percent").Median)));
+            foreach ((string title, string metric) in Counts)
+            {
+                columns.Add((title, runs => Number(runs.FigureOf(metric).Median)));
+            }
         }
 
         if (other is not null)

@@ -30,7 +30,7 @@ internal static class BankVerb
                 return ExitCode.WrongUsage;
             }
 
-            await Console.Out.WriteAsync(Tables.BuildWarning);
+            await Console.Out.WriteAsync(Tables.BuildWarning + Compilation.Apply(parsed));
             var comparison = new BankComparison(parsed.GetValue(seconds), parsed.GetValue(runs), parsed.GetValue(warmUp));
             IEnumerable<Workload> chosen = Workload.All.Where(one => Has(only, one.Name)).Select(one => one.Within(parsed.GetValue(accounts)));
             await Console.Out.WriteAsync(BankTables.Of(await comparison.RunAsync([.. chosen], hasDike, binaries, token)));

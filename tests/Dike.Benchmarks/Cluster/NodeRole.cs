@@ -14,7 +14,9 @@ namespace Dike.Benchmarks.Cluster;
 /// <param name="watch">Puts an eye on its journal; null for none.</param>
 internal sealed class NodeRole(string name, string directory, Func<ILogStore, WatchedJournal>? watch = null)
 {
-    private readonly SyncCounter _syncs = new();
+    private readonly NodeCounter _syncs = new("dike.journal.syncs");
+    private readonly NodeCounter _turns = new("dike.loop.turns");
+    private readonly NodeCounter _frames = new("dike.peer.frames");
 
     private DikeListener? _listener;
     private DikeNode? _node;
@@ -38,7 +40,14 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
                 await _node.Completion;
                 return new Answer();
             case OrderKind.Report:
-                return new Answer { Syncs = _syncs.Count, Snapshots = _journal?.Snapshots ?? [], RecoveredEntries = _journal?.RecoveredEntries ?? 0 };
+                return new Answer
+                {
+                    Syncs = _syncs.Count,
+                    Turns = _turns.Count,
+                    Frames = _frames.Count,
+                    Snapshots = _journal?.Snapshots ?? [],
+                    RecoveredEntries = _journal?.RecoveredEntries ?? 0,
+                };
             case OrderKind.Stop:
                 await _node!.DisposeAsync();
                 return new Answer();

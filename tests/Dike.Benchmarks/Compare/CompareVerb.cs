@@ -20,7 +20,7 @@ internal static class CompareVerb
         Option<FileInfo> chart = new("--chart") { Description = "Where to write an SVG chart of the write throughput with the most callers." };
         var command = new Command("compare", "Runs Dike and other systems in turns, and prints Markdown tables.")
         {
-            only, peers, callers, seconds, runs, chart, Banking.BankVerb.Make(),
+            only, peers, callers, seconds, runs, chart, Compilation.Option, Banking.BankVerb.Make(),
         };
         command.SetAction(async (parsed, cancellationToken) =>
         {
@@ -34,7 +34,7 @@ internal static class CompareVerb
                 return ExitCode.WrongUsage;
             }
 
-            await Console.Out.WriteAsync(Tables.BuildWarning);
+            await Console.Out.WriteAsync(Tables.BuildWarning + Compilation.Apply(parsed));
             var comparison = new Comparison([.. parsed.GetRequiredValue(callers).Distinct()], parsed.GetValue(seconds), parsed.GetValue(runs));
             List<Row> rows = await comparison.RunAsync(chosen, library, cancellationToken);
             await Console.Out.WriteAsync(Tables.Of(rows));

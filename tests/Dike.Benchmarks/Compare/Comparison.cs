@@ -21,7 +21,7 @@ internal sealed class Comparison(ImmutableArray<int> callers, double seconds, in
     public async Task<List<Row>> RunAsync(Scenario[] scenarios, string? peers, CancellationToken cancellationToken)
     {
         List<Row> rows = [];
-        TimeSpan limit = TimeSpan.FromMinutes(10)
+        TimeSpan limit = TimeSpan.FromMinutes(10) + TimeSpan.FromSeconds(2 * Deployments.FreshSeconds * callers.Length * runs)
             + TimeSpan.FromSeconds(scenarios.Length * callers.Length * (runs + MaxWarmUpRuns) * seconds);
         DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-benchmark-");
         try
@@ -64,7 +64,7 @@ internal sealed class Comparison(ImmutableArray<int> callers, double seconds, in
 
     private async Task MeasureAsync(Row[] rows, Deployments deployments, CancellationToken cancellationToken)
     {
-        foreach (Row row in rows)
+        foreach (Row row in rows.Where(row => row.Scenario.Deployment != Deployment.FreshDike))
         {
             MeasuredSystem system = await deployments.GetAsync(row.Scenario, cancellationToken);
             await Console.Error.WriteLineAsync($"Warming up {row.Scenario.Name} with {row.Callers} callers.");
@@ -77,8 +77,7 @@ internal sealed class Comparison(ImmutableArray<int> callers, double seconds, in
             await Console.Error.WriteLineAsync($"Run {run} of {runs}.");
             foreach (Row row in rows)
             {
-                MeasuredSystem system = await deployments.GetAsync(row.Scenario, cancellationToken);
-                row.Runs.Add(await system.RunAsync(LoadOf(row), cancellationToken));
+                row.Runs.Add(await deployments.RunAsync(row.Scenario, LoadOf(row), cancellationToken));
             }
         }
     }

@@ -9,6 +9,8 @@ namespace Dike.Benchmarks.Compare;
 /// <param name="peers">The library that runs Orleans, .NEXT and etcd.</param>
 internal sealed class Deployments(ProcessSet processes, DirectoryInfo directory, string? peers)
 {
+    public const int FreshSeconds = 10;
+
     private static readonly RunOptions ThreeNodes = new()
     {
         Nodes = 3,
@@ -35,9 +37,22 @@ internal sealed class Deployments(ProcessSet processes, DirectoryInfo directory,
         return scenario.IsInside ? system.FromInside() : system;
     }
 
+    /// <summary>One run of a scenario. A fresh deployment lives only for that run.</summary>
+    public async Task<OrderedDictionary<string, double>> RunAsync(Scenario scenario, Load load, CancellationToken token)
+    {
+        if (scenario.Deployment != Deployment.FreshDike)
+        {
+            return await (await GetAsync(scenario, token)).RunAsync(load, token);
+        }
+
+        await using var own = new ProcessSet(TimeSpan.FromMinutes(5));
+        var fresh = new Deployments(own, directory.CreateSubdirectory(Path.GetRandomFileName()), peers: null);
+        return await (await fresh.GetAsync(scenario, token)).RunAsync(load with { Seconds = FreshSeconds }, token);
+    }
+
     private Task<MeasuredSystem> StartAsync(Deployment deployment, string path, CancellationToken token) => deployment switch
     {
-        Deployment.Dike or Deployment.LargeDike => StartDikeAsync(ThreeNodes, path, token),
+        Deployment.Dike or Deployment.LargeDike or Deployment.FreshDike => StartDikeAsync(ThreeNodes, path, token),
         Deployment.NoShards => StartDikeAsync(ThreeNodes with { Shards = 0 }, path, token),
         Deployment.OneShard => StartDikeAsync(ThreeNodes with { Nodes = 1, Shards = 1 }, path, token),
         Deployment.TwoShards => StartDikeAsync(ThreeNodes with { Nodes = 1, Shards = 2 }, path, token),

@@ -10,6 +10,9 @@ internal enum Deployment
 
     /// <summary>A separate cluster, or its idle groups would slow the other scenarios with their checkpoints.</summary>
     LargeDike,
+
+    /// <summary>New processes for each run, which get no warm-up.</summary>
+    FreshDike,
     NoShards,
     Skeleton,
     Orleans,
@@ -34,6 +37,7 @@ internal sealed record Scenario(string Name, string Label, Deployment Deployment
         new("skeleton", "Skeleton, no protocol", Deployment.Skeleton, Writes),
         new("dike-1", "Dike, 1 group", Deployment.Dike, Writes with { Groups = 1 }),
         new("dike-16", "Dike, 16 groups", Deployment.Dike, Writes),
+        new("dike-fresh", "Dike, 16 groups, first 10 s", Deployment.FreshDike, Writes),
         new("dike-256", "Dike, 256 groups", Deployment.LargeDike, Writes with { Groups = 256 }),
         new("dike-inside", "Dike, 16 groups, callers in a node", Deployment.Dike, Writes, IsInside: true),
         new("dike-inline", "Dike, 16 groups, Shards = 0", Deployment.NoShards, Writes),

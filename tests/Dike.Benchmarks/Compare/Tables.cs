@@ -11,7 +11,12 @@ internal static class Tables
     [
         ("dike-16", "orleans"), ("dike-16", "dotnext"), ("dike-16", "etcd"), ("dike-16", "skeleton"), ("dike-1", "skeleton"),
         ("dike-256", "dike-16"), ("dike-reads", "etcd-reads"), ("dike-transactions", "etcd-transactions"), ("shards-2", "shards-1"),
+        ("dike-16", "dike-1"), ("dike-fresh", "dike-16"),
     ];
+
+    /// <summary>The work for each call, which depends far less on the machine's speed than times do.</summary>
+    public static IReadOnlyList<(string Title, string Metric)> Counts { get; } =
+        [("Turns", "turns_op"), ("Frames", "frames_op"), ("Syncs", "syncs_op")];
 
     /// <summary>Empty in a Release build.</summary>
     public static string BuildWarning => typeof(DikeClient).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration == "Release"
@@ -24,7 +29,8 @@ internal static class Tables
         List<string> lines = [];
         foreach (IGrouping<int, Row> one in series)
         {
-            lines.AddRange(Header([Callers(one.Key), "Calls/s", "p50, ms", "p99, ms", "CPU, µs", "Allocated, B"]));
+            string[] titles = ["Calls/s", "p50, ms", "p99, ms", "CPU, µs", "Allocated, B", .. Counts.Select(count => count.Title)];
+            lines.AddRange(Header([Callers(one.Key), .. titles]));
             lines.AddRange(one.Select(LineOf));
             lines.Add("");
         }
@@ -57,6 +63,7 @@ internal static class Tables
 
         // etcd's servers do not run on .NET.
         row.Scenario.Deployment == Deployment.Etcd ? "" : row.Runs.FigureOf("alloc_bytes_op").Median.ToString("N0", CultureInfo.InvariantCulture),
+        .. Counts.Select(count => row.Runs.FigureOf(count.Metric).Median is > 0 and double value ? Number(value) : ""),
     ]);
 
     private static string RatioOf(IGrouping<int, Row> rows, string of, string to) =>

@@ -21,6 +21,12 @@ internal sealed record Answer
     /// <summary>Synced writes since the start of the process.</summary>
     public long Syncs { get; init; }
 
+    /// <summary>Turns of a node's loop, likewise.</summary>
+    public long Turns { get; init; }
+
+    /// <summary>Frames from other nodes, likewise.</summary>
+    public long Frames { get; init; }
+
     /// <summary>For a node whose journal is watched: the snapshots since the start of the process.</summary>
     public ImmutableArray<SnapshotSeen> Snapshots { get; init; } = [];
 
