@@ -28,7 +28,8 @@ public sealed class AbortRetryTests
     [InlineData(30, true)]
     public async Task SilentParticipant_CommitsIfItReturnsInTime_AndOtherwiseAborts(int seconds, bool returns)
     {
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Account>();
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions().AddStateMachine<Account>().Configure(node => node.Client.Timeout = TimeSpan.FromSeconds(10)));
         await cluster.Client.Admin.CreateRingAsync("Account", 1, 1, "narrow");
         await PayAsync(cluster, "k", new());
         DikeTestNode participant = cluster.LeaderOf<Account>("k", "narrow");

@@ -80,7 +80,8 @@ public sealed class MorePartitionsTests
     public async Task Events_KeepTheirIds_AndAConsumerGetsOnlyTheRest()
     {
         using Books before = new(), after = new();
-        await using DikeTestCluster source = await before.StartAsync<Till>(), target = await after.StartAsync<Till>(seed: 2);
+        await using DikeTestCluster source = await before.StartAsync<Operations.Till>();
+        await using DikeTestCluster target = await after.StartAsync<Operations.Till>(seed: 2);
         await source.Client.Admin.CreateRingAsync("Till", 2, 3, "far");
         await Task.WhenAll(Keys.Select(key => source.Client.Till(key, Far).SellAsync(1)));
         await SettleAsync(source);
@@ -94,8 +95,8 @@ public sealed class MorePartitionsTests
 
         foreach (string key in Keys)
         {
-            Guid[] ids = [.. (await Books.HistoryAsync(source.Client.TillEvents(key, Far))).Select(one => one.Id)];
-            Assert.Equal(ids, (await Books.HistoryAsync(target.Client.TillEvents(key, Far))).Select(one => one.Id));
+            Guid[] ids = [.. (await EventBackupTests.HistoryAsync(source.Client.TillEvents(key, Far))).Select(one => one.Id)];
+            Assert.Equal(ids, (await EventBackupTests.HistoryAsync(target.Client.TillEvents(key, Far))).Select(one => one.Id));
             Assert.Equal(ids[1], after.Events.Single(one => one.Key == key).Id);
         }
     }

@@ -117,7 +117,7 @@ public sealed class EventBackupTests : IDisposable
         }
     }
 
-    private static async Task<List<DikeEvent>> HistoryAsync(IDikeEventFeed<object> feed, string? cursor = null) =>
+    internal static async Task<List<DikeEvent>> HistoryAsync(IDikeEventFeed<object> feed, string? cursor = null) =>
         await feed.ReadHistoryAsync(cursor).OrderBy(one => one.Key).ToListAsync();
 
     private static async Task AssertReplacedAsync(IDikeEventFeed<object> feed, string cursor) =>
