@@ -26,6 +26,9 @@ public readonly struct Schedule<T>
 
     internal Schedule(CommandContext context, RequestKind kind, (string? Ring, string Key) to) => (_context, _kind, _to) = (context, kind, to);
 
+    /// <summary>Whether other arguments make another schedule; null if the caller has not said.</summary>
+    internal bool? PerArguments { get; init; }
+
     /// <summary>Who gets the outcome of a message, if anybody.</summary>
     internal (string? Command, TimeSpan? Timeout) Reply { get; init; }
 
@@ -49,7 +52,7 @@ public readonly struct Schedule<T>
 
         if (_kind == RequestKind.Timer)
         {
-            _context.SetTimer(machine, method, arguments, encode, _delay, _every);
+            _context.SetTimer(machine, method, arguments, encode, _delay, arguments is ValueTuple ? _every : EveryWithArguments(method));
         }
         else if (Reply.Command is { } reply)
         {
@@ -60,5 +63,18 @@ public readonly struct Schedule<T>
         {
             _context.Request(_kind, machine, method, arguments, encode, _to);
         }
+    }
+
+    /// <summary>A change of plan and a second reminder are the same calls, so either default would silently break one of them.</summary>
+    private Recurrence? EveryWithArguments(MethodContract method)
+    {
+        if (_every is not null && PerArguments is null)
+        {
+            throw new InvalidOperationException(
+                $"'{method.Name}' cannot be scheduled: it has arguments, so Every needs perArguments. "
+                + "Pass 'perArguments: false' if other arguments replace this schedule, or 'perArguments: true' if they add another.");
+        }
+
+        return PerArguments == false ? _every! with { IgnoresArguments = true } : _every;
     }
 }

@@ -26,12 +26,12 @@ public sealed partial class Plan
     [Command]
     public DateTimeOffset Every(TimeSpan period, CommandContext context)
     {
-        context.Every(this, period).Bill(1);
+        context.Every(this, period, perArguments: true).Bill(1);
         return context.Time;
     }
 
     [Command]
-    public void Cron(string cron, string zone, CommandContext context) => context.Every(this, cron, zone).Bill(1);
+    public void Cron(string cron, string zone, CommandContext context) => context.Every(this, cron, zone, perArguments: false).Bill(1);
 
     [Command]
     public void End(bool forgets, CommandContext context)

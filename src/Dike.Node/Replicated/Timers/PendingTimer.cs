@@ -24,6 +24,9 @@ internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnl
             PlansAfter = wanted.Every is { IsCron: true } ? at.LogTime : 0,
         };
 
+    /// <summary>Whether a cancellation of this call means it.</summary>
+    public bool IsNamedBy(HeldCommand call) => Every is { IgnoresArguments: true } ? Key == call.Key && Method == call.Method : IsSameCallAs(call);
+
     /// <summary>The schedule after a run at a log time. It passes all times that were missed, and a period keeps its phase.</summary>
     public PendingTimer Repeated(long logTime)
     {

@@ -22,7 +22,7 @@ internal static class TimerCodec
     {
         if (timer.Every is { } every)
         {
-            writer.Int64(every.Period);
+            writer.Int64(every.IgnoresArguments ? ~every.Period : every.Period);
             writer.String(every.Cron);
             writer.String(every.Zone);
             writer.Int64(timer.PlansAfter);
@@ -33,8 +33,13 @@ internal static class TimerCodec
     public static PendingTimer ReadSchedule(ref WireReader reader, PendingTimer timer)
     {
         var every = new Recurrence(reader.Int64(), reader.String(Recurrence.MaxLength), reader.String(Recurrence.MaxLength));
+        if (every.Period < 0)
+        {
+            every = every with { Period = ~every.Period, IgnoresArguments = true };
+        }
+
         long plansAfter = reader.Int64();
-        return every.Period >= 0 && every.IsCron == (every.Cron.Length > 0) && plansAfter >= 0 && (every.IsCron || plansAfter == 0)
+        return every.IsCron == (every.Cron.Length > 0) && plansAfter >= 0 && (every.IsCron || plansAfter == 0)
             ? timer with { Every = every, PlansAfter = plansAfter }
             : throw new InvalidFrameException("a schedule has no valid times");
     }

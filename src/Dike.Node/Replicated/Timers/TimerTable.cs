@@ -71,15 +71,19 @@ internal sealed class TimerTable
     }
 
     /// <summary>
-    /// Adds a schedule in the place of the one with the same call. One with the same times stays, or a command that sets it at every call
-    /// would keep it from ever running.
+    /// Adds a schedule in the place of the one with the same name. With the same times its next run stays, or a command that sets it at
+    /// every call would keep it from ever running.
     /// </summary>
     public void Set(PendingTimer schedule)
     {
-        PendingTimer[] known =
-            FindAll(IndexKey(schedule.Key, schedule, default)[..HashBytes], one => one.Every is not null && one.IsSameCallAs(schedule));
-        if (known is [var same] && same.Every == schedule.Every)
+        // An earlier build may have set the schedule with another perArguments.
+        PendingTimer[] known = schedule.Every!.IgnoresArguments
+            ? FindAll(IndexKey(schedule.Key, null, default)[..sizeof(uint)], one => one.Every is not null && schedule.IsNamedBy(one))
+            : Array.FindAll(FindNamedBy(schedule), one => one.Every is not null && one.IsSameCallAs(schedule));
+        if (known is [var same] && same.Every!.Text == schedule.Every.Text)
         {
+            Take(same.Id, same.Id.Due);
+            Add(schedule with { Id = same.Id, PlansAfter = same.PlansAfter });
             return;
         }
 
@@ -107,8 +111,15 @@ internal sealed class TimerTable
     /// <summary>Drops all timers of a key.</summary>
     public void Forget(string key) => Drop(IndexKey(key, null, default)[..sizeof(uint)], timer => timer.Key == key);
 
-    /// <summary>Drops the timers that have this key, method and arguments.</summary>
-    public void Cancel(HeldCommand call) => Drop(IndexKey(call.Key, call, default)[..HashBytes], call.IsSameCallAs);
+    /// <summary>Drops the timers and the schedule that a call names.</summary>
+    public void Cancel(HeldCommand call) => Array.ForEach(FindNamedBy(call), timer => Take(timer.Id, timer.Id.Due));
+
+    private PendingTimer[] FindNamedBy(HeldCommand call)
+    {
+        return Schedules == 0 || call.Arguments.IsEmpty ? FindUnder(call) : [.. FindUnder(call), .. FindUnder(call with { Arguments = default })];
+
+        PendingTimer[] FindUnder(HeldCommand name) => FindAll(IndexKey(name.Key, name, default)[..HashBytes], timer => timer.IsNamedBy(call));
+    }
 
     private void Drop(byte[] hash, Func<PendingTimer, bool> matches) => Array.ForEach(FindAll(hash, matches), timer => Take(timer.Id, timer.Id.Due));
 
@@ -125,7 +136,8 @@ internal sealed class TimerTable
     {
         byte[] index = new byte[HashBytes + IdBytes];
         XxHash32.Hash(MemoryMarshal.AsBytes(key.AsSpan()), index);
-        XxHash32.Hash(call is null ? [] : call.Arguments.Span, index.AsSpan(sizeof(uint)), unchecked((int)(call?.Method ?? 0)));
+        ReadOnlySpan<byte> arguments = call is null or PendingTimer { Every.IgnoresArguments: true } ? [] : call.Arguments.Span;
+        XxHash32.Hash(arguments, index.AsSpan(sizeof(uint)), unchecked((int)(call?.Method ?? 0)));
         BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes), id.Due);
         BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes + sizeof(long)), id.Slot.Value);
         BinaryPrimitives.WriteInt32BigEndian(index.AsSpan(^sizeof(int)), id.Ordinal);

@@ -133,8 +133,9 @@ internal sealed partial class Purse : PurseBase
     [Command]
     public Reply Subscribe(int entry, CommandContext context)
     {
-        context.Every(this, TimeSpan.FromMilliseconds(50)).Renew(entry);
-        (entry % 2 == 0 ? context.Every(this, PeriodOf(entry)) : context.Every(this, "@every_second", "UTC")).Renew(entry);
+        context.Every(this, TimeSpan.FromMilliseconds(50), perArguments: true).Renew(entry);
+        (entry % 2 == 0 ? context.Every(this, PeriodOf(entry), perArguments: true) : context.Every(this, "@every_second", "UTC", perArguments: true))
+            .Renew(entry);
         PostTime(PostingKind.Subscribed, entry, context);
         return End(entry);
     }
@@ -212,8 +213,9 @@ internal sealed partial class WidePurse : PurseBase
     [Command]
     public Reply Subscribe(int entry, CommandContext context)
     {
-        context.Every(this, TimeSpan.FromMilliseconds(50)).Renew(entry);
-        (entry % 2 == 0 ? context.Every(this, PeriodOf(entry)) : context.Every(this, "@every_second", "UTC")).Renew(entry);
+        context.Every(this, TimeSpan.FromMilliseconds(50), perArguments: true).Renew(entry);
+        (entry % 2 == 0 ? context.Every(this, PeriodOf(entry), perArguments: true) : context.Every(this, "@every_second", "UTC", perArguments: true))
+            .Renew(entry);
         PostTime(PostingKind.Subscribed, entry, context);
         return End(entry);
     }

@@ -79,7 +79,7 @@ public sealed partial class CommandContext
 
     /// <summary>
     /// Cancels this key's timers and its schedule with the same command and arguments, if this command succeeds:
-    /// <c>context.Cancel(this).Expire(lease)</c>.
+    /// <c>context.Cancel(this).Expire(lease)</c>. A schedule with <c>perArguments: false</c> ends whatever its arguments are.
     /// </summary>
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
@@ -160,8 +160,8 @@ public sealed partial class CommandContext
 
     private IEnumerable<CommandRequest> RequestsOf(RequestKind kind) => Requests.Where(request => request.Kind == kind);
 
-    private void DropTimers(CommandRequest like) =>
-        _timers?.RemoveAll(timer => timer.Method == like.Method.Tag && timer.Arguments.AsSpan().SequenceEqual(like.Arguments));
+    private void DropTimers(CommandRequest like) => _timers?.RemoveAll(timer =>
+        timer.Method == like.Method.Tag && (timer.Every is { IgnoresArguments: true } || timer.Arguments.AsSpan().SequenceEqual(like.Arguments)));
 
     private void Check(RequestKind kind, MachineContract machine, MethodContract method, byte[] arguments)
     {

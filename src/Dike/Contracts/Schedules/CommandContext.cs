@@ -20,30 +20,35 @@ public sealed partial class CommandContext
     /// Runs a command on this key after each period, until it is cancelled: <c>context.Every(this, TimeSpan.FromHours(1)).Sweep()</c>.
     /// It does not drift, runs once for all times that an outage has missed, and goes on after a run that fails.
     /// </summary>
-    /// <remarks>It replaces the key's schedule with the same command and arguments. If that has the same times, it stays as it is.</remarks>
+    /// <remarks>Setting a schedule again replaces it. If the times are the same, its next run stays where it is.</remarks>
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
     /// <param name="period">1 ms to <see cref="LongestDelay"/>.</param>
+    /// <param name="perArguments">
+    /// Required if the command has arguments. With false the key has one schedule of the command, which is replaced or cancelled whatever its
+    /// arguments are. With true it has one for each set of arguments.
+    /// </param>
     /// <returns>What has the machine's commands as methods. By itself it schedules nothing.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="period"/> lies outside its range.</exception>
-    public Schedule<T> Every<T>(T machine, TimeSpan period)
+    public Schedule<T> Every<T>(T machine, TimeSpan period, bool? perArguments = null)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(machine);
         ArgumentOutOfRangeException.ThrowIfLessThan(period, TimeSpan.FromMilliseconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(period, LongestDelay);
-        return new Schedule<T>(this, period, new Recurrence(period.Ticks, "", ""));
+        return new Schedule<T>(this, period, new Recurrence(period.Ticks, "", "")) { PerArguments = perArguments };
     }
 
-    /// <summary>Like <see cref="Every{T}(T, TimeSpan)"/>, by a calendar: <c>context.Every(this, "0 9 1 * *", "Europe/Berlin").Bill()</c>.</summary>
+    /// <summary>Like <see cref="Every{T}(T, TimeSpan, bool?)"/>, by a calendar: <c>context.Every(this, "0 9 1 * *", "UTC").Bill()</c>.</summary>
     /// <remarks>A time of day that a change of the clocks skips or repeats runs once.</remarks>
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
     /// <param name="cron">Minute, hour, day of the month, month and day of the week.</param>
     /// <param name="timeZone">An IANA name, or "UTC". If the leader's host lacks the zone, the schedule waits and <c>dike status</c> warns.</param>
+    /// <param name="perArguments">Required if the command has arguments: whether other arguments add a schedule, or replace this one.</param>
     /// <returns>What has the machine's commands as methods. By itself it schedules nothing.</returns>
     /// <exception cref="ArgumentException">The expression is invalid or never matches, or <paramref name="timeZone"/> is no zone's name.</exception>
-    public Schedule<T> Every<T>(T machine, string cron, string timeZone)
+    public Schedule<T> Every<T>(T machine, string cron, string timeZone, bool? perArguments = null)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(machine);
@@ -55,6 +60,6 @@ public sealed partial class CommandContext
             throw new ArgumentException($"This host has no time zone '{timeZone}'.", nameof(timeZone));
         }
 
-        return new Schedule<T>(this, TimeSpan.Zero, every);
+        return new Schedule<T>(this, TimeSpan.Zero, every) { PerArguments = perArguments };
     }
 }

@@ -8,6 +8,9 @@ internal sealed record Recurrence(long Period, string Cron, string Zone)
 {
     public const int MaxLength = 256;
 
+    /// <summary>Whether key and command alone name the schedule, although the command has arguments.</summary>
+    public bool IgnoresArguments { get; init; }
+
     public bool IsCron => Period == 0;
 
     public string Text => IsCron ? $"{Cron} {Zone}" : new TimeSpan(Period).ToString("c", CultureInfo.InvariantCulture);

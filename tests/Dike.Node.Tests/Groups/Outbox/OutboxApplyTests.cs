@@ -35,8 +35,8 @@ internal sealed partial class Postbox
     public void Subscribe(int number, CommandContext context)
     {
         context.CancelAllEffects();
-        context.Every(this, "0 9 * * *", "Mars/Olympus").Take(number);
-        context.Every(this, TimeSpan.FromDays(7)).Post(number);
+        context.Every(this, "0 9 * * *", "Mars/Olympus", perArguments: true).Take(number);
+        context.Every(this, TimeSpan.FromDays(7), perArguments: true).Post(number);
     }
 
     [Command(Internal = true)]
