@@ -30,20 +30,23 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         {
             before = after;
 
-            // Without barriers, a node only says whether it is able to purge.
-            await PurgeNodesAsync(before, [], hasSharedFiles: false).ConfigureAwait(false);
-            ImmutableArray<(int, long)> barriers = await PurgeGroupsAsync(before).ConfigureAwait(false);
+            // Without barriers, a node only says whether it is able to purge, and which rings were deleted.
+            CallResult[] probes = await PurgeNodesAsync(before, [], hasSharedFiles: false).ConfigureAwait(false);
+            ImmutableArray<(int, long)> barriers = await PurgeGroupsAsync(before, probes.SelectMany(DeletionsIn)).ConfigureAwait(false);
 
             // No node rewrites its shared files while a peer could still send it old records.
             await PurgeNodesAsync(before, barriers, hasSharedFiles: false).ConfigureAwait(false);
-            long[] versions = await PurgeNodesAsync(before, barriers, hasSharedFiles: true).ConfigureAwait(false);
-            after = await SettledAsync(versions.Max()).ConfigureAwait(false);
+            CallResult[] ends = await PurgeNodesAsync(before, barriers, hasSharedFiles: true).ConfigureAwait(false);
+            after = await SettledAsync(ends.Max(end => end.Slot)).ConfigureAwait(false);
         }
         while (!PlacementOf(before).SequenceEqual(PlacementOf(after)));
     }
 
     private static IEnumerable<(int, long)> PlacementOf(ClusterStatus status) =>
         status.Partitions.Select(one => (one.Group, one.Configuration)).Concat(status.Nodes.Select(node => (node.Id, -1L)));
+
+    private static IEnumerable<(ulong Ring, ulong Deletion)> DeletionsIn(CallResult probe) =>
+        Payloads.Decode(probe.Value, static (ref reader) => reader.List(static (ref item) => (item.UInt64(), item.UInt64())));
 
     private static DikeUnavailableException Unavailable(string reason, Exception? inner = null) =>
         new($"{Incomplete} {reason}", CommandId.None, Outcome.Unknown, inner);
@@ -69,7 +72,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
     }
 
     /// <returns>For each group, a slot from which its state holds nothing of the erased keys.</returns>
-    private async Task<ImmutableArray<(int, long)>> PurgeGroupsAsync(ClusterStatus status)
+    private async Task<ImmutableArray<(int, long)>> PurgeGroupsAsync(ClusterStatus status, IEnumerable<(ulong Ring, ulong Deletion)> deleted)
     {
         RoutingTable routes = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
         Dictionary<string, string> machines = routes.Rings.ToDictionary(ring => ring.Name, ring => ring.Machine);
@@ -81,14 +84,20 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         PurgeOrder[] settled = await StepAllAsync(at => started[at] with { Action = PurgeAction.Sweep }).ConfigureAwait(false);
         PurgeOrder[] listed = await _tools.ForEachAsync(all, ListAsync).ConfigureAwait(false);
 
+        // A deleted ring has taken its notes along, so all its keys count as erased. Only once, because a new ring may have its name.
+        ulong[] notes = [.. listed.SelectMany(one => one.Tags)];
+        (ulong Ring, ulong Deletion)[] unswept = [.. deleted.ExceptBy(notes, one => one.Deletion)];
+
         // Twice, because a message can leave its sender after its receiver was swept.
-        ulong[][] chunks = [.. listed.SelectMany(one => one.Tags).Chunk(PurgeOrder.MaxTags)];
+        ulong[][] chunks = [.. notes.Concat(unswept.Select(one => one.Ring)).Chunk(PurgeOrder.MaxTags)];
         foreach (ulong[] tags in chunks.Concat(chunks))
         {
             await StepAllAsync(at => listed[at] with { Action = PurgeAction.Sweep, Tags = [.. tags] }).ConfigureAwait(false);
         }
 
-        PurgeOrder[] released = await StepAllAsync(at => settled[at] with { Action = PurgeAction.Release }).ConfigureAwait(false);
+        ImmutableArray<ulong> swept = [.. unswept.Select(one => one.Deletion).Take(PurgeOrder.MaxTags)];
+        PurgeOrder[] released =
+            await StepAllAsync(at => settled[at] with { Action = PurgeAction.Release, Tags = at == 0 ? swept : [] }).ConfigureAwait(false);
 
         // The directory holds no keys.
         return [(0, 0), .. all.Select(at => (status.Partitions[at].Group, released[at].Slot))];
@@ -135,8 +144,8 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         }
     }
 
-    /// <returns>The version of each node's cluster map.</returns>
-    private Task<long[]> PurgeNodesAsync(ClusterStatus status, ImmutableArray<(int, long)> barriers, bool hasSharedFiles)
+    /// <returns>Each node's last answer, whose slot is the version of its cluster map.</returns>
+    private Task<CallResult[]> PurgeNodesAsync(ClusterStatus status, ImmutableArray<(int, long)> barriers, bool hasSharedFiles)
     {
         var order = new ClusterOrder(ClusterAction.Purge) { Slot = unchecked((long)_tools.NewId()), Barriers = barriers, IsForced = hasSharedFiles };
         return _tools.ForEachAsync(status.Nodes, async node =>
@@ -146,9 +155,9 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
             while (true)
             {
                 CallResult answer = await CallAsync(request, subject).ConfigureAwait(false);
-                if (answer.Value.IsEmpty)
+                if (barriers.IsEmpty || answer.Value.IsEmpty)
                 {
-                    return answer.Slot;
+                    return answer;
                 }
 
                 await PauseAsync($"{subject} {Encoding.UTF8.GetString(answer.Value.Span)}", NodePollMs).ConfigureAwait(false);

@@ -14,5 +14,11 @@ internal static class KeyTag
 
     public static ulong Of(string ring, string key) => Math.Max(None + 1, Hash(key, unchecked((long)Hash(ring, 0))));
 
+    /// <summary>Stands for all keys of a ring. No key is empty.</summary>
+    public static ulong OfRing(string ring) => Of(ring, "");
+
+    /// <summary>Names one deletion of a ring, whose name may be used again.</summary>
+    public static ulong OfDeletion(string ring, long utcTicks) => Math.Max(None + 1, Hash(ring, utcTicks));
+
     private static ulong Hash(string text, long seed) => XxHash3.HashToUInt64(MemoryMarshal.AsBytes(text.AsSpan()), seed);
 }

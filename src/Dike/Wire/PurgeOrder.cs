@@ -11,7 +11,7 @@ internal enum PurgeAction : byte
     /// <summary>Erases the results of the given keys. Rejected while the group holds anything else of them, or an earlier transaction.</summary>
     Sweep = 2,
 
-    /// <summary>Drops the notes of the erasures up to the slot.</summary>
+    /// <summary>Drops the notes of the erasures up to the slot. The tags are deletions of rings, which it notes for good as swept.</summary>
     Release = 3,
 
     /// <summary>Changes nothing, and only gets a slot.</summary>

@@ -154,6 +154,51 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Admin.PurgeAsync();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Purge_RingDeletedAfterTheErasure_ClearsItsTransactions_AndSparesItsSuccessors(bool force)
+    {
+        await StartAsync();
+        foreach (string secret in (string[])["<first>", "<second>"])
+        {
+            await Client.Admin.CreateRingAsync(nameof(Guest), 1, 1, "old");
+            await SayAsync(secret);
+            await Client.Admin.PurgeAsync();
+            Assert.Equal(secret, (await SayAsync(secret)).Value);
+            await Client.Guest("ann", new() { Ring = "old" }).EraseAsync();
+            await DeleteOldRingAsync(force);
+
+            await Client.Admin.PurgeAsync();
+
+            await Cluster.Nodes[0].KillAsync();
+            Assert.Empty(DiskSearch.Find(Cluster.Nodes[0].Node, secret));
+            await Cluster.Nodes[0].RestartAsync();
+        }
+
+        Task<TransactionResult<string>> SayAsync(string text) => Client.TransactAsync(
+            tx =>
+            {
+                tx.Guest("bob").Say("public");
+                return tx.Guest("ann", "old").Say(text);
+            },
+            new() { IdempotencyKey = $"{text.Length}" });
+    }
+
+    [Fact]
+    public async Task Purge_RequestForADeletedRing_IsLeftToTheOperator()
+    {
+        await StartAsync();
+        await Client.Admin.CreateRingAsync(nameof(Guest), 1, 1, "old");
+        await DeleteOldRingAsync(force: false);
+        await Client.Guest("bob").InquireAsync("ann", "old");
+
+        await AssertFailsAsync<DikeUnavailableException>(Client.Admin.PurgeAsync(TimeSpan.FromSeconds(3)), "for a deleted ring");
+
+        await Client.Admin.DiscardAllOutboxEntriesAsync(new(OutboxParts.Messages));
+        await Client.Admin.PurgeAsync();
+    }
+
     [Fact]
     public async Task Purge_NodeIsDown_NamesItAndSucceedsOnceItIsBack()
     {
@@ -231,6 +276,15 @@ public sealed class ErasureTests : IAsyncDisposable
 
     private static async Task AssertFailsAsync<T>(Task call, string text)
         where T : Exception => Assert.Contains(text, (await Assert.ThrowsAnyAsync<T>(() => call)).Message, StringComparison.Ordinal);
+
+    private async Task DeleteOldRingAsync(bool force)
+    {
+        await Client.Admin.Cluster.DeleteRingAsync("old", force);
+        while ((await Client.Admin.GetRoutingTableAsync()).Rings.Any(ring => ring.Name == "old"))
+        {
+            await Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
+        }
+    }
 
     private ValueTask<List<string>> HistoryAsync(string? cursor = null) =>
         Client.GuestEvents().ReadHistoryAsync(cursor).Select(one => ((Said)one.Data!).Text).ToListAsync();

@@ -58,5 +58,6 @@ internal static class ErasureRules
 
     private static IEnumerable<ulong> TagsOf(SystemCommand command, string ring) => command is BeginTransaction begin
         ? begin.Parts.SelectMany(part => part.Steps, (part, step) => KeyTag.Of(part.Address.Ring, step.Key))
+            .Concat(begin.Parts.Where(part => part.Address.Ring != ring).Select(part => KeyTag.OfRing(part.Address.Ring)))
         : command.OwnSteps.Select(step => KeyTag.Of(ring, step.Key));
 }

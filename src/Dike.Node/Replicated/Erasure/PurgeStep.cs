@@ -26,6 +26,7 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
                 return StoredResult.Rejected(context.At.Slot, code, obstacle);
             case PurgeAction.Release:
                 Array.ForEach([.. table.Erasures.Where(note => note.Value <= Order.Slot)], note => table.Erasures.Remove(note.Key));
+                Array.ForEach([.. Order.Tags], deletion => table.Erasures[deletion] = long.MaxValue);
                 table.Sessions.Idempotency.DropOwnerIndex();
                 break;
         }
@@ -53,9 +54,9 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
                 + "Wait until they have expired; see Dike:Limits:IdempotencyRetention.");
         }
 
-        if (outbox.DeadLetters.All.Any(Concerns))
+        if (outbox.DeadLetters.All.Any(item => Concerns(item) || HasDeletedPeer(item)))
         {
-            return (PurgeOrder.RefusedCode, "A dead letter is from or for an erased key. Retry or discard it; see 'dike outbox list'.");
+            return (PurgeOrder.RefusedCode, "A dead letter is from or for an erased key or a deleted ring. Retry or discard it; see 'dike outbox list'.");
         }
 
         if (table.Transactions.Prepared.Any(one => one.Slot.Value <= Order.Slot)
@@ -70,9 +71,16 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
             return (PurgeOrder.WaitCode, "A message or effect of an erased key is pending; see 'dike outbox list'.");
         }
 
+        if (outbox.ToArray().Any(item => item.Since <= Order.Time && HasDeletedPeer(item)))
+        {
+            return (PurgeOrder.WaitCode, "A message or request for a deleted ring is pending. Discard it; see 'dike outbox list'.");
+        }
+
         return table.Events.Consumers.Any(one => one.StatesAfter is { } key && tags.Contains(KeyTag.Of(ring, key)))
             ? (PurgeOrder.WaitCode, "A consumer that reads the current states has stopped at an erased key; see 'dike consumers list'.")
             : null;
+
+        bool HasDeletedPeer(OutboxItem item) => tags.Contains(KeyTag.OfRing(item.PeerRing));
 
         bool Concerns(OutboxItem item) => tags.Contains(KeyTag.Of(ring, item.Key)) || tags.Contains(KeyTag.Of(item.PeerRing, item.PeerKey));
     }

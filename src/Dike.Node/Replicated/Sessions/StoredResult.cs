@@ -57,7 +57,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     /// <summary>The <see cref="KeyTag"/> of the command's key, if it <see cref="MayHoldData"/>.</summary>
     public ulong Owner { get; set; }
 
-    /// <summary>The tags of a transaction's keys, in all its groups.</summary>
+    /// <summary>The tags of a transaction's keys in all its groups, and those of its other rings.</summary>
     public ImmutableArray<ulong> Participants
     {
         get => _details.Participants;

@@ -176,7 +176,7 @@ internal sealed class ClusterSide
             (_, null) when _setup.Features.IsHeldBelow(FeatureLevels.Layout) =>
                 input.Refused("feature-level", _setup.Features.Refuse(FeatureLevels.Layout) ?? ""),
             (_, null) => Answer.NoQuorum(input.Ticket, _setup.Features.Refuse(FeatureLevels.Layout) ?? "This node has no cluster map yet."),
-            ({ Action: ClusterAction.Purge }, { } map) => _purge.Answer(input, map.Version, now),
+            ({ Action: ClusterAction.Purge }, { } map) => _purge.Answer(input, map, now),
             ({ Action: ClusterAction.Status } order, { } map) when isLeader || leader is null || order.IsRepeat => input.Done(
                 map.Version,
                 JsonSerializer.SerializeToUtf8Bytes(

@@ -1,4 +1,5 @@
 using System.Text;
+using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Snapshots;
 using Dike.Paxos;
@@ -20,20 +21,29 @@ internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
 
     private readonly List<Attempt> _attempts = [];
 
-    public CallResult Answer(ClusterOrderReceived input, long mapVersion, in Moment now)
+    public CallResult Answer(ClusterOrderReceived input, ClusterMap map, in Moment now)
     {
         string? refusal = setup.Store is IPurgeableLog
             ? setup.Features.IsHeldBelow(FeatureLevels.Background) ? setup.Features.Refuse(FeatureLevels.Background) : null
             : $"Its log store {setup.Store.GetType().Name} cannot purge. Replace the node by one that uses the built-in journal.";
+        if (refusal is null && input.Order.Barriers.IsEmpty)
+        {
+            return input.Done(map.Version, Payloads.Encode(writer => writer.List(map.Layout.Deleted, ring =>
+            {
+                writer.UInt64(KeyTag.OfRing(ring.Name));
+                writer.UInt64(KeyTag.OfDeletion(ring.Name, ring.UtcTicks));
+            })).ToArray());
+        }
+
         string? wait = null;
-        if (refusal is null && !input.Order.Barriers.IsEmpty)
+        if (refusal is null)
         {
             Attempt attempt = Find(input.Order);
             wait = TakeSnapshots(attempt, input.Order, now, out refusal) ?? attempt.Continue(setup.Snapshots);
             refusal ??= attempt.Failure;
         }
 
-        CallResult answer = input.Done(mapVersion, Encoding.UTF8.GetBytes(refusal ?? wait ?? ""));
+        CallResult answer = input.Done(map.Version, Encoding.UTF8.GetBytes(refusal ?? wait ?? ""));
         return refusal is null ? answer : answer with { Code = PurgeOrder.RefusedCode, Message = refusal };
     }
 
