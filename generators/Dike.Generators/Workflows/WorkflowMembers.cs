@@ -99,6 +99,7 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         Command("Internal = true", "private", "WorkflowTimer", ["int step"], "Wake", "step");
         string[] notice = [$"{Guid} step", $"{Space}.WorkflowCancelMode? cancel", "bool isWaiting"];
         Command("Internal = true", "private", "WorkflowNotify", notice, "FollowParent", "step, cancel, isWaiting");
+        Command("Internal = true", "private", "WorkflowDiscarded", [$"{Guid} step"], "FailDiscarded", "step");
         writer.Code.Line(GeneratedCode).Line("[global::Dike.CommandAttribute(Internal = true)]");
         writer.Method("private void WorkflowFailed(global::Dike.CommandContext context)", $"{Engine}.RaiseAlarm(this, context)");
     }

@@ -40,7 +40,7 @@ public static class DikeOutboxAdmin
         this IDikeAdmin admin, OutboxFilter filter, CancellationToken cancellationToken = default) =>
         Calls(admin, filter, cancellationToken).OrderAsync(OutboxAction.Retry);
 
-    /// <summary><b>Deletes an entry</b> without telling its machine. A message or an attempt that is under way may still take effect.</summary>
+    /// <summary><b>Deletes an entry</b>. Only an asker or a workflow is told. A message or an attempt under way may still take effect.</summary>
     /// <param name="admin">The cluster.</param>
     /// <param name="id">An <see cref="DikeOutboxEntry.Id"/>.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>

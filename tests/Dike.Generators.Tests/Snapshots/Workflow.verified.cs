@@ -69,6 +69,11 @@ partial class M
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::Dike.CommandAttribute(Internal = true)]
+    private global::Dike.Reply WorkflowDiscarded(global::Dike.CommandContext __context, global::System.Guid step) =>
+        DikeWorkflow.Engine.FailDiscarded(this, __context, step);
+
+    [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
+    [global::Dike.CommandAttribute(Internal = true)]
     private void WorkflowFailed(global::Dike.CommandContext context) =>
         DikeWorkflow.Engine.RaiseAlarm(this, context);
 

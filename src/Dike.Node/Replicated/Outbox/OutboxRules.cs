@@ -131,6 +131,7 @@ internal static class OutboxRules
         {
             pending = [.. pending, .. Select(table.Waits, OutboxLists.Messages)];
             Array.ForEach(pending, item => TellAsker(item, applier));
+            WorkflowDiscards.Tell([.. pending, .. dead], applier);
         }
 
         Array.ForEach(order.Action == OutboxAction.Discard ? [.. pending, .. dead] : dead, item => table.Remove(item.Sequence));

@@ -68,6 +68,8 @@ internal abstract class MachineType
     /// <inheritdoc cref="IStateMachine{TSelf}.MigrationSteps"/>
     public virtual MigrationStep[] MigrationSteps => [];
 
+    public virtual bool HasWorkflow => false;
+
     public virtual ImmutableArray<EffectPolicy> Effects => [];
 
     /// <summary>Whether some command is undone by running others again.</summary>
@@ -205,6 +207,8 @@ internal sealed class MachineType<T> : MachineType
     public override bool HasStateCollections { get; } = T.HasStateCollections;
 
     public override MigrationStep[] MigrationSteps => T.MigrationSteps();
+
+    public override bool HasWorkflow => T.FindRefusal is not null;
 
     public override ImmutableArray<EffectPolicy> Effects { get; } = [.. T.Effects().Select(effect => new EffectPolicy(T.Contract, effect))];
 

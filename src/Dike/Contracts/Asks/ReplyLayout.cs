@@ -55,6 +55,18 @@ internal sealed class ReplyLayout
         return [.. output];
     }
 
+    /// <summary>The id in what <see cref="Encode"/> has written. The value comes after it.</summary>
+    public Guid ReadId(ReadOnlySpan<byte> arguments)
+    {
+        foreach (LayoutMember member in _result.Members.TakeWhile(member => member.Name != nameof(AskResult.Id)))
+        {
+            int length = member.Name == nameof(AskResult.Outcome) ? 0 : BinaryPrimitives.ReadInt32LittleEndian(arguments);
+            arguments = arguments[(sizeof(int) + Math.Max(length, 0))..];
+        }
+
+        return new Guid(arguments[..Unsafe.SizeOf<Guid>()]);
+    }
+
     private static ReplyLayout? Read(MethodContract method, MachineContract machine) =>
         machine.Sheet?.Find(LineKind.Command, method.Name) is { } line
         && new LayoutReader(machine.Schema, machine.Schema).Arguments(line).Members is [{ Layout: var result }, .. var others]

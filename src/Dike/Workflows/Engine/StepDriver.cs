@@ -148,7 +148,7 @@ internal sealed class StepDriver<T>(WorkflowCalls<T> calls, T machine, CommandCo
         }
         else if (step.Request is { } request)
         {
-            context.Leave(stored.Kind == StepKind.Effect ? request with { Id = stored.Id } : request, stored.Ring);
+            context.Leave(request with { Id = stored.Id }, stored.Ring);
         }
     }
 

@@ -26,18 +26,18 @@ public sealed class WorkflowCalls<T>(
     internal void NotifyChild(CommandContext context, StoredStep step, WorkflowCancelMode? cancel, bool isWaiting) =>
         Send(context, step.Name.Split(' ')[1], step.Ring, step.Key, to => notify(to, step.Id, cancel, isWaiting));
 
-    internal void AnswerParent(CommandContext context, WorkflowParent parent, AskResult outcome, object? value) =>
-        Send(context, parent.Machine, parent.Address.Ring, parent.Address.Key, to => answer(to, outcome with { Id = parent.Step }, value));
+    internal void AnswerParent(CommandContext context, WorkflowParent parent, AskResult outcome, object? value) => Send(
+        context, parent.Machine, parent.Address.Ring, parent.Address.Key, to => answer(to, outcome with { Id = parent.Step }, value), parent.Step);
 
     /// <summary>
     /// A child does not know its parent's class. But both declare the command, so the child sends its own under the parent's name,
     /// and the parent converts it like any message.
     /// </summary>
-    private void Send(CommandContext context, string machine, string? ring, string key, Action<Schedule<T>> call)
+    private void Send(CommandContext context, string machine, string? ring, string key, Action<Schedule<T>> call, Guid step = default)
     {
         CommandRequest own = CommandContext.Capture(scratch => call(scratch.Send<T>(key)));
         MachineContract target = _aliases.GetOrAdd(machine, AliasOf);
-        context.Leave(own with { Machine = target, Method = target.Find(own.Method.Tag)! }, ring);
+        context.Leave(own with { Machine = target, Method = target.Find(own.Method.Tag)!, Id = step }, ring);
     }
 
     private static MachineContract AliasOf(string name)

@@ -119,6 +119,12 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         return instance.Save();
     }
 
+    /// <summary>Fails a step whose call or outcome an operator has discarded, if it is still under way.</summary>
+    public Reply FailDiscarded(T machine, CommandContext context, Guid id) =>
+        Code.Read(machine) is { HasEnded: false } history && history.Steps.Exists(step => step.Id == id && step.IsUnderWay)
+            ? Receive(machine, context, id, null, "An operator has discarded the call or its outcome. The call may have taken effect.", null)
+            : Reply.Done;
+
     /// <summary>Takes a timer: that of a step, of the next round, or of the expiry.</summary>
     public Reply Wake(T machine, CommandContext context, int step)
     {
