@@ -4,14 +4,21 @@ namespace Dike.Uniqueness;
 public sealed class DikeUniqueCommands
 {
     private readonly ICallChannel _channel;
+    private readonly string _spelling;
 
-    internal DikeUniqueCommands(ICallChannel channel) => _channel = channel;
+    internal DikeUniqueCommands(ICallChannel channel, string spelling)
+    {
+        _channel = channel;
+        _spelling = spelling;
+    }
 
     /// <summary>Gives the value to an owner. Rejects with <see cref="DikeUniqueValue.TakenCode"/> if it has another one.</summary>
-    /// <param name="owner">A key, such as the customer's.</param>
-    public void Claim(string owner) => _channel.Ring.SendOneWay(UniqueContract.Claim, UniqueContract.Checked(owner), UniqueContract.WriteOwner);
+    /// <param name="owner">A key, such as the customer's. Its machine must have no <see cref="StateMachineAttribute.ExpireAfter"/>.</param>
+    public void Claim(string owner) =>
+        _channel.Ring.SendOneWay(UniqueContract.Claim, (UniqueContract.Checked(owner), _spelling), UniqueContract.WriteClaim);
 
     /// <summary>Frees the value, unless it is free. Rejects with <see cref="DikeUniqueValue.NotOwnerCode"/> if it has another owner.</summary>
     /// <param name="owner">The key that has claimed it.</param>
-    public void Release(string owner) => _channel.Ring.SendOneWay(UniqueContract.Release, UniqueContract.Checked(owner), UniqueContract.WriteOwner);
+    public void Release(string owner) =>
+        _channel.Ring.SendOneWay(UniqueContract.Release, (UniqueContract.Checked(owner), _spelling), UniqueContract.WriteClaim);
 }

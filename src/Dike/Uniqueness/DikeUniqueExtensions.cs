@@ -8,26 +8,27 @@ public static class DikeUniqueExtensions
     /// <param name="transaction">The transaction.</param>
     /// <param name="set">Names the values among which it is unique, such as "email". 1 to 128 characters.</param>
     /// <param name="value">Any string.</param>
-    /// <param name="ignoreCase">Whether case is folded. Pass the same in every call for a set.</param>
+    /// <param name="ignoreCase">Whether the call covers every spelling of the value, in upper or lower case.</param>
     /// <returns>What has the commands. By itself it claims nothing.</returns>
     public static DikeUniqueCommands Unique(this IDikeTransaction transaction, string set, string value, bool ignoreCase = false)
     {
         ArgumentNullException.ThrowIfNull(transaction);
 
         // The ring in a transaction's options is meant for the user's machines.
-        return new(transaction.Get(UniqueContract.Client, UniqueContract.KeyOf(set, value, ignoreCase), UniqueContract.Name));
+        ICallChannel channel = transaction.Get(UniqueContract.Client, UniqueContract.KeyOf(set, value), UniqueContract.Name);
+        return new(channel, UniqueContract.SpellingOf(value, ignoreCase));
     }
 
     /// <summary>One value, to look up, or to claim or release by itself.</summary>
     /// <param name="dike">The client.</param>
     /// <param name="set">As in a transaction.</param>
     /// <param name="value">Any string.</param>
-    /// <param name="ignoreCase">Whether case is folded. Pass the same in every call for a set.</param>
+    /// <param name="ignoreCase">Whether the call covers every spelling of the value, in upper or lower case.</param>
     /// <param name="options">The options of its calls.</param>
     /// <returns>What has the calls. By itself it sends nothing.</returns>
     public static DikeUniqueValue Unique(this IDikeClient dike, string set, string value, bool ignoreCase = false, DikeCallOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(dike);
-        return new(dike.Get(UniqueContract.Client, UniqueContract.KeyOf(set, value, ignoreCase), options));
+        return new(dike.Get(UniqueContract.Client, UniqueContract.KeyOf(set, value), options), UniqueContract.SpellingOf(value, ignoreCase));
     }
 }

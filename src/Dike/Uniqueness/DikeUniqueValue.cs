@@ -10,20 +10,25 @@ public sealed class DikeUniqueValue
     public const string NotOwnerCode = "unique-not-owner";
 
     private readonly ICallChannel _channel;
+    private readonly string _spelling;
 
-    internal DikeUniqueValue(ICallChannel channel) => _channel = channel;
+    internal DikeUniqueValue(ICallChannel channel, string spelling)
+    {
+        _channel = channel;
+        _spelling = spelling;
+    }
 
     /// <summary>Looks the value up.</summary>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>Its owner, or null if it is free.</returns>
-    public Task<string?> OwnerAsync(CancellationToken cancellationToken = default) => _channel.CallAsync<ValueTuple, string?>(
-        UniqueContract.Owner, default, static (ref _, _) => { }, UniqueContract.ReadOwner, cancellationToken);
+    public Task<string?> OwnerAsync(CancellationToken cancellationToken = default) =>
+        _channel.CallAsync(UniqueContract.Owner, _spelling, UniqueContract.WriteText, UniqueContract.ReadOwner, cancellationToken);
 
     /// <inheritdoc cref="DikeUniqueCommands.Claim"/>
     public Task ClaimAsync(string owner, CancellationToken cancellationToken = default) =>
-        _channel.CallAsync(UniqueContract.Claim, UniqueContract.Checked(owner), UniqueContract.WriteOwner, cancellationToken);
+        _channel.CallAsync(UniqueContract.Claim, (UniqueContract.Checked(owner), _spelling), UniqueContract.WriteClaim, cancellationToken);
 
     /// <inheritdoc cref="DikeUniqueCommands.Release"/>
     public Task ReleaseAsync(string owner, CancellationToken cancellationToken = default) =>
-        _channel.CallAsync(UniqueContract.Release, UniqueContract.Checked(owner), UniqueContract.WriteOwner, cancellationToken);
+        _channel.CallAsync(UniqueContract.Release, (UniqueContract.Checked(owner), _spelling), UniqueContract.WriteClaim, cancellationToken);
 }

@@ -33,6 +33,55 @@ public sealed class UniqueTests
         Assert.Null(await value.OwnerAsync());
     }
 
+    [Theory]
+    [InlineData("Ann", true, "Ann")]
+    [InlineData("Ann", false, "Ann")]
+    [InlineData("ann", true, "ANN")]
+    [InlineData("ANN", false, "ann")]
+    public async Task MixedIgnoreCase_MeansTheSameValue(string first, bool ignoreCase, string second)
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        DikeUniqueValue one = cluster.Client.Unique("name", first, ignoreCase);
+        DikeUniqueValue other = cluster.Client.Unique("name", second, !ignoreCase);
+        await one.ClaimAsync("1");
+
+        Assert.Equal(DikeUniqueValue.TakenCode, (await Assert.ThrowsAsync<CommandRejectedException>(() => other.ClaimAsync("2"))).RejectionCode);
+        Assert.Equal("1", await other.OwnerAsync());
+        await other.ReleaseAsync("1");
+        Assert.Null(await one.OwnerAsync());
+    }
+
+    [Fact]
+    public async Task Spellings_WithoutIgnoreCase_HaveTheirOwnOwners()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        DikeUniqueValue any = cluster.Client.Unique("name", "ann", ignoreCase: true);
+        await cluster.Client.Unique("name", "Ann").ClaimAsync("1");
+        await cluster.Client.Unique("name", "ann").ClaimAsync("2");
+
+        Assert.Null(await cluster.Client.Unique("name", "ANN").OwnerAsync());
+        Assert.Equal("unique-ambiguous", (await Assert.ThrowsAsync<CommandRejectedException>(() => any.OwnerAsync())).RejectionCode);
+        await any.ReleaseAsync("1");
+        Assert.Equal("2", await any.OwnerAsync());
+    }
+
+    [Fact]
+    public async Task Claim_ForAKeyThatExpires_IsRefused()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+
+        Assert.Matches("'Signup' cannot own", (await Assert.ThrowsAsync<InvalidOperationException>(() => ClaimAsync("bob"))).Message);
+        Assert.Null(await cluster.Client.Unique("email", "a@b").OwnerAsync());
+        await ClaimAsync("ann");
+
+        Task ClaimAsync(string subscriber) => cluster.Client.TransactAsync(tx =>
+        {
+            tx.Unique("email", "a@b").Claim("ann");
+            tx.Signup("ann").Visit();
+            tx.Subscriber(subscriber).SetEmail("a@b");
+        });
+    }
+
     [Fact]
     public async Task Claim_OddValues_StayApart()
     {
@@ -75,8 +124,8 @@ public sealed class UniqueTests
     public void KeyOf_IsFixed()
     {
         Assert.Equal(
-            "email/031a2e0b4499d708589902c6ccec9b04a1c6299f596f9046ac03b287e5e2aac3", UniqueContract.KeyOf("email", "A@b", ignoreCase: true));
-        Assert.NotEqual(UniqueContract.KeyOf("email", "a@b", ignoreCase: false), UniqueContract.KeyOf("email", "A@b", ignoreCase: false));
+            "email/031a2e0b4499d708589902c6ccec9b04a1c6299f596f9046ac03b287e5e2aac3", UniqueContract.KeyOf("email", "A@b"));
+        Assert.Equal(UniqueContract.KeyOf("email", "a@b"), "email/" + UniqueContract.SpellingOf("a@b", ignoreCase: false));
     }
 
     /// <summary>The guide's recipe, run twice, while one key changes its address after the scan has read it.</summary>
@@ -106,7 +155,16 @@ public sealed class UniqueTests
     }
 
     private static Task<DikeTestCluster> StartAsync() =>
-        DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Subscriber>().AddUniqueValues());
+        DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Subscriber>().AddStateMachine<Signup>().AddUniqueValues());
+}
+
+[StateMachine(ExpireAfter = "1h")]
+public sealed partial class Signup
+{
+    private int _visits;
+
+    [Command]
+    public int Visit() => ++_visits;
 }
 
 [StateMachine]
