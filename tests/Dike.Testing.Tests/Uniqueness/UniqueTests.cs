@@ -154,8 +154,8 @@ public sealed class UniqueTests
         Assert.Null(await dike.Unique("email", "old", ignoreCase: true).OwnerAsync());
     }
 
-    private static Task<DikeTestCluster> StartAsync() =>
-        DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Subscriber>().AddStateMachine<Signup>().AddUniqueValues());
+    private static Task<DikeTestCluster> StartAsync() => DikeTestCluster.StartAsync(
+        new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Subscriber>().AddStateMachine<Signup>().AddUniqueValues());
 }
 
 [StateMachine(ExpireAfter = "1h")]

@@ -56,7 +56,8 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
 
         if (outbox.DeadLetters.All.Any(item => Concerns(item) || HasDeletedPeer(item)))
         {
-            return (PurgeOrder.RefusedCode, "A dead letter is from or for an erased key or a deleted ring. Retry or discard it; see 'dike outbox list'.");
+            return (PurgeOrder.RefusedCode, "A dead letter is from or for an erased key or a deleted ring. "
+                + "Retry or discard it; see 'dike outbox list'.");
         }
 
         if (table.Transactions.Prepared.Any(one => one.Slot.Value <= Order.Slot)

@@ -27,7 +27,7 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
     /// <summary>Where a message goes.</summary>
     public (string Ring, string Key) To { get; init; }
 
-    /// <summary>The id of an effect or request, or of the workflow step that depends on a message. In a cancellation, an empty one stands for all.</summary>
+    /// <summary>The id of an effect, a request or a workflow's step. In a cancellation, an empty one stands for all.</summary>
     public Guid Id { get; init; }
 
     /// <summary>The wire name of the command that gets the outcome of a message. Null unless it was asked for.</summary>
