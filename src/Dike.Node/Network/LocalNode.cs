@@ -80,6 +80,8 @@ internal sealed class LocalNode(
     /// <summary>Why links fail again and again, by the address that is dialed.</summary>
     public ConcurrentDictionary<string, string> RefusedLinks { get; } = new(StringComparer.Ordinal);
 
+    public NodeLimits? Limits { get; init; }
+
     /// <summary>Whether some peer has welcomed this node on a connection that is still open.</summary>
     public bool HasPeer => Volatile.Read(ref _links) > 0;
 
@@ -98,7 +100,11 @@ internal sealed class LocalNode(
         Membership?.ClusterId ?? Guid.Empty, identity.Name, identity.Incarnation, identity.Boot, identity.StartId, Platform.UtcTicks, maxFrameBytes)
     {
         EarlierStarts = EarlierStarts,
-        Extensions = HandshakeExtensions.OfThisBuild with { Protocol = protocol },
+        Extensions = HandshakeExtensions.OfThisBuild with
+        {
+            Protocol = protocol,
+            Limits = role == ConnectionRole.Client && protocol >= Protocols.Background ? Limits : null,
+        },
         Contracts = role != ConnectionRole.Client ? ""
             : Schemas is null ? Contracts
             : protocol < Protocols.CallerSchema ? SchemasForOlder

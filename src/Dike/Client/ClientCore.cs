@@ -40,6 +40,9 @@ internal sealed class ClientCore
     /// <summary>A ring as the newest routing table has it, or null.</summary>
     public RingRoute? Ring(string name) => _routes.Ring(name);
 
+    /// <inheritdoc cref="LinkTable.Cluster"/>
+    public (Guid Id, NodeLimits Limits) Cluster => _links.Cluster;
+
     /// <summary>A machine's contract as a connected node has published it, or null.</summary>
     public Migration.MachineSchema? Contract(string machine) =>
         _links.Ready.OrderBy(link => link.Id).FirstOrDefault(link => link.Contracts?.Find(machine) is not null)?.Contracts!.SchemaOf(machine);

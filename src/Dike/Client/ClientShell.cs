@@ -134,6 +134,15 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="LinkTable.Cluster"/>
+    public (Guid Id, NodeLimits Limits) Cluster()
+    {
+        lock (_lock)
+        {
+            return _core.Cluster;
+        }
+    }
+
     /// <inheritdoc cref="ClientCore.Open"/>
     public void Open(IEnumerable<string> endpoints)
     {

@@ -28,6 +28,10 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
     /// <summary>The links that may take calls. In the order in which they were first tried.</summary>
     public IEnumerable<NodeLink> Ready => _byAddress.Values.Where(link => link.State == LinkState.Ready);
 
+    /// <summary>The cluster's id, and the lowest limits among the nodes that this client has met.</summary>
+    public (Guid Id, NodeLimits Limits) Cluster =>
+        (_clusterId, _byAddress.Values.Aggregate((NodeLimits?)null, (least, link) => link.Limits?.Least(least) ?? least) ?? NodeLimits.Unknown);
+
     /// <summary>The configured addresses. A hosted node's client has none until the node listens.</summary>
     public ImmutableArray<string> Endpoints { get; set; } = settings.Endpoints;
 
@@ -151,6 +155,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         link.State = LinkState.Ready;
         link.NodeName = welcome.NodeName;
         link.Protocol = welcome.Extensions.Protocol;
+        link.Limits = welcome.Extensions.Limits ?? NodeLimits.Unknown;
         link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);
         link.Problem = null;

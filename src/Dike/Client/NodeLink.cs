@@ -31,6 +31,9 @@ internal sealed class NodeLink(string address)
     /// <summary>The contracts that it named there.</summary>
     public BuildContracts? Contracts { get; set; }
 
+    /// <summary>From its last handshake, or null before the first.</summary>
+    public Wire.NodeLimits? Limits { get; set; }
+
     /// <summary>The routes that the node has confirmed on the current connection.</summary>
     public LinkRoutes Routes { get; set; } = new();
 

@@ -20,6 +20,8 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
     /// <summary>A client's secret, in a Hello over TLS. Not public, so that the record's <c>ToString</c> leaves it out.</summary>
     internal string? Token { get; init; }
 
+    public NodeLimits? Limits { get; init; }
+
     /// <exception cref="InvalidFrameException">The line has no end, or a known extension has an illegal value.</exception>
     public static HandshakeExtensions Read(ref WireReader reader, out string contracts)
     {
@@ -43,6 +45,7 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
                 ["protocol", string value] => extensions with { Protocol = Number("protocol", value) },
                 ["level", string value] => extensions with { FeatureLevel = Number("level", value) },
                 ["token", string value] => extensions with { Token = value },
+                ["limits", string value] => extensions with { Limits = NodeLimits.Parse(value) },
                 _ => extensions,
             };
         }
@@ -54,7 +57,8 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
     public void Write(WireWriter writer, string contracts)
     {
         string token = Token is null ? "" : $" token={Token}";
-        string line = string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}\n");
+        string limits = Limits is null ? "" : $" limits={Limits}";
+        string line = string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}\n");
         writer.String(this == None ? contracts : line + contracts);
     }
 
