@@ -29,7 +29,7 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
         }
 
         // The keys and values of a call are data: "@alice" names no response file.
-        ParserConfiguration syntax = arguments is ["call" or "watch" or "events" or "workflows", ..]
+        ParserConfiguration syntax = arguments is ["call" or "watch" or "events" or "workflows" or "import" or "export", ..]
             ? new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false }
             : new();
         ParseResult parsed = root.Parse(arguments, syntax);

@@ -17,6 +17,7 @@ internal sealed class Terminal
     public Terminal(TextWriter output, TextWriter error, bool isOutputSeen, bool isErrorSeen)
     {
         Output = new PlainTextWriter(output);
+        Data = isOutputSeen ? Output : output;
         Error = new PlainTextWriter(error);
         IsErrorSeen = isErrorSeen;
         Results = ConsoleOver(output, isOutputSeen);
@@ -28,6 +29,9 @@ internal sealed class Terminal
 
     /// <summary>Results without an end. Outside Windows, a write fails once a pipe's reader has left, which <see cref="Output"/> hides.</summary>
     public TextWriter Lines => field ??= (IsOfProcess ? OpenPipe() : null) ?? Output;
+
+    /// <summary>Results that a file or pipe must get unchanged, with their control characters.</summary>
+    public TextWriter Data { get; }
 
     /// <summary>Diagnostics, as text.</summary>
     public TextWriter Error { get; }

@@ -27,6 +27,7 @@ internal static class CommandLine
         root.Add(ScaleVerb.Make());
         root.Add(ManyKeys.KeysVerb.Make());
         root.Add(Indexes.IndexesVerb.Make());
+        root.Add(Imports.ImportVerb.Make());
         root.Add(Outbox.OutboxVerb.Make());
         root.Add(Workflows.WorkflowsVerb.Make());
         root.Add(Watches.WatchesVerb.Make());

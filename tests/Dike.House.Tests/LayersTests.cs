@@ -11,7 +11,7 @@ public sealed class LayersTests
     [InlineData(
         "src/Dike",
         "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Inspection "
-        + "Outboxes Backup Locks Erasure Uniqueness Hosting")]
+        + "Outboxes Backup Locks Erasure Uniqueness Import Hosting")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Options Identity Directory "

@@ -24,6 +24,7 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(ManyKeys.KeysOptions))]
 [JsonSerializable(typeof(Outbox.OutboxOptions))]
 [JsonSerializable(typeof(Indexes.IndexesOptions))]
+[JsonSerializable(typeof(Imports.ImportOptions))]
 [JsonSerializable(typeof(Workflows.WorkflowsOptions))]
 [JsonSerializable(typeof(Watches.WatchesOptions))]
 internal sealed partial class DocumentJson : JsonSerializerContext;

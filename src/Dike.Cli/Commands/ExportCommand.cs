@@ -1,0 +1,65 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using Dike.Cli.Export;
+
+namespace Dike.Cli.Commands;
+
+/// <summary><c>export</c>: its arguments and help. The work is <see cref="ExportJob"/>.</summary>
+internal sealed class ExportCommand : ICliVerb
+{
+    private readonly Argument<string> _ring = new("RING") { Description = "The ring, which by default has its machine's name." };
+    private readonly Argument<string[]> _query = new("QUERY") { Description = "A query and its values. Without it, the states are exported." };
+    private readonly Option<string> _output = new("--output", "-o") { HelpName = "FILE", Description = "A new file. Default: standard output." };
+    private readonly Option<string> _format = new("--format") { Description = "Default: csv for a .csv file, otherwise jsonl." };
+    private readonly Option<string> _decimal = new("--decimal") { Description = "With comma, CSV has decimal commas, and semicolons between cells." };
+    private readonly Option<string> _backup = new("--backup") { HelpName = "FILE", Description = "Reads the states from a backup." };
+    private readonly Option<bool> _skip = new("--skip-rejected") { Description = "Leaves out the keys for which the query rejects." };
+
+    public ExportCommand(Terminal terminal)
+    {
+        _format.AcceptOnlyFromAmong("jsonl", "csv");
+        _decimal.AcceptOnlyFromAmong("point", "comma");
+        Command = new Command("export", "Writes a ring's states, or a query's values, as JSON lines or CSV.")
+        {
+            _ring, _query, _output, _format, _decimal, _backup, _skip,
+        };
+        var connected = (AsynchronousCommandLineAction)Command
+            .Connected(terminal, ImportCommand.TimeoutSeconds, FromClusterAsync, CallCommand.DevNodes).Action!;
+        Command.SetAction((parsed, token) => parsed.GetValue(_backup) is { } backup
+            ? ClusterVerb.ReportAsync(terminal, () => FromBackupAsync(parsed, backup, token))
+            : connected.InvokeAsync(parsed, token));
+
+        Task<int> FromClusterAsync(ParseResult parsed, IDikeClient client, CancellationToken token) =>
+            parsed.GetValue(_query) is [string query, .. string[] values]
+                ? JobOf(terminal, parsed, token).QueryAsync(client, query, values, parsed.GetValue(_skip))
+                : JobOf(terminal, parsed, token).StatesAsync(client);
+
+        async Task<int> FromBackupAsync(ParseResult parsed, string backup, CancellationToken token)
+        {
+            ExportJob job = JobOf(terminal, parsed, token);
+            if (parsed.GetValue(_query) is [_, ..])
+            {
+                throw new UsageException("A query needs the machine's code, which a backup lacks. Export its states, or restore it first.");
+            }
+
+            await using FileStream file = File.Exists(backup) ? File.OpenRead(backup) : throw new UsageException($"There is no file '{backup}'.");
+            return await job.FromBackupAsync(file);
+        }
+    }
+
+    public Command Command { get; }
+
+    private ExportJob JobOf(Terminal terminal, ParseResult parsed, CancellationToken token)
+    {
+        UnknownOptions.Refuse(parsed);
+        string? path = parsed.GetValue(_output);
+        if (path is not null && (path.Length == 0 || Path.Exists(path) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path)))))
+        {
+            throw new UsageException($"--output '{path}' must be a new file in a directory that exists.");
+        }
+
+        bool isCsv = parsed.GetValue(_format) is { } format ? format == "csv" : path?.EndsWith(".csv", StringComparison.OrdinalIgnoreCase) == true;
+        CsvCells? csv = isCsv ? new CsvCells(parsed.GetValue(_decimal) == "comma") : null;
+        return new ExportJob(terminal, parsed.GetRequiredValue(_ring), path, csv, token);
+    }
+}

@@ -1,0 +1,70 @@
+using Dike.Backup;
+using Dike.Cli.Calls;
+using Dike.Client;
+using Dike.Compatibility;
+using Dike.Import;
+using Dike.Migration;
+
+namespace Dike.Cli.Export;
+
+/// <summary>Exports a ring to a new file, or to standard output. Each method returns an <see cref="ExitCode"/>.</summary>
+internal sealed class ExportJob(Terminal terminal, string ring, string? path, CsvCells? csv, CancellationToken cancellationToken)
+{
+    public Task<int> FromBackupAsync(Stream backup) => WriteAsync(rows => BackupStates.WriteAsync(backup, ring, rows, cancellationToken));
+
+    /// <summary>A backup splits no transaction. In a file, it can start over after a failover, and a slow reader costs the nodes no memory.</summary>
+    public async Task<int> StatesAsync(IDikeClient client)
+    {
+        PublishedMachine machine = await PublishedMachine.FindAsync(client, new() { Ring = ring }, cancellationToken);
+        await using FileStream backup = RowSpool.Scratch(path is null ? Path.GetTempPath() : Path.GetDirectoryName(Path.GetFullPath(path))!);
+        await DikeBackup.CreateAsync(client, backup, new BackupOptions { Rings = { machine.Ring } }, cancellationToken);
+        backup.Position = 0;
+        return await FromBackupAsync(backup);
+    }
+
+    public async Task<int> QueryAsync(IDikeClient client, string name, string[] values, bool skipsRejected)
+    {
+        // The nodes answer this only to an admin, so both kinds of export need the same role.
+        var tools = ToolChannel.Of(client.Admin);
+        await new BackupCalls(tools, "The export", tools.NewId(), cancellationToken).ReadRingsAsync();
+        var options = new DikeCallOptions { Ring = ring, SkipRejectedKeys = skipsRejected };
+        PublishedMachine machine = await PublishedMachine.FindAsync(client, options, cancellationToken);
+        if (machine.Sheet.Head!.Scope != "key")
+        {
+            throw new UsageException($"{machine.Sheet.Machine} has one state per partition, so it has no keys to query. Export its states.");
+        }
+
+        ContractLine query = machine.Find(name, mustBeQuery: true);
+        byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, values);
+        Layout layout = new LayoutReader(machine.Schema, machine.Schema).Result(query);
+        return await WriteAsync(async rows =>
+        {
+            rows.Begin([layout]);
+            await foreach ((string key, byte[] value) in machine.Open("*").Ring
+                .ReadKeysAsync(PublishedMachine.ContractOf(query), arguments, CallJob.WriteRaw, CallJob.ReadRaw, cancellationToken))
+            {
+                rows.Write(key, layout, value);
+            }
+        });
+    }
+
+    private async Task<int> WriteAsync(Func<RowWriter, Task> fill)
+    {
+        long count = 0;
+        await (path is null ? FillAsync(terminal.Data) : NewFile.WriteAsync(path, async file =>
+        {
+            await using var text = new StreamWriter(file, leaveOpen: true);
+            await FillAsync(text);
+        }));
+        await terminal.Error.WriteLineAsync(FormattableString.Invariant($"Rows exported: {count:N0}."));
+        return ExitCode.Done;
+
+        async Task FillAsync(TextWriter output)
+        {
+            var rows = new RowWriter(output, csv);
+            await fill(rows);
+            rows.Flush();
+            count = rows.Rows;
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dike.Compatibility;
+using Dike.Import;
+using Dike.Json;
+using Dike.Migration;
+
+namespace Dike.Cli.Export;
+
+/// <summary>Writes a row per key, as CSV or else as JSON lines. The members of an object are columns; any other value is one column.</summary>
+internal sealed class RowWriter(TextWriter output, CsvCells? csv)
+{
+    public static readonly JsonSerializerOptions Compact = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        MaxDepth = (2 * WireType.MaxDepth) + 128,
+    };
+
+    private const string ValueColumn = "value";
+    private const int FlushChars = 16 << 10;
+
+    private readonly StringBuilder _pending = new();
+    private (string Name, Layout Type)[] _columns = [];
+    private string _key = ColumnMatcher.ExportedKey;
+
+    public long Rows { get; private set; }
+
+    /// <summary>Takes the layouts of all builds that have written values.</summary>
+    public void Begin(Layout[] layouts)
+    {
+        _columns = ColumnsOf(layouts[0]);
+        if (layouts.Any(layout => !ColumnsOf(layout).Select(Describe).SequenceEqual(_columns.Select(Describe))))
+        {
+            throw new InvalidDataException("The partitions have the states of different builds. Export from after the deploy.");
+        }
+
+        foreach (Layout type in layouts.SelectMany(WebJson.Reach).Where(type => type.HasMembers))
+        {
+            if (type.Members.CountBy(member => WebJson.NameOf(member.Name)).FirstOrDefault(one => one.Value > 1).Key is { } name)
+            {
+                throw new InvalidDataException($"Two members of {type.Type} would have the name '{name}'. Export a query that tells them apart.");
+            }
+        }
+
+        if (csv is not null)
+        {
+            _pending.Append('\ufeff').AppendJoin(csv.Separator, _columns.Select(one => one.Name).Prepend(_key)).Append("\r\n");
+        }
+        else if (_columns.All(one => one.Name != "key"))
+        {
+            _key = "key";
+        }
+
+        static string Describe((string Name, Layout Type) column) => $"{column.Name} {column.Type.Type}";
+    }
+
+    public void Write(string key, Layout layout, byte[] bytes)
+    {
+        JsonNode? value = Render(key, layout, bytes);
+        JsonObject row = HasColumns(layout) ? (JsonObject?)value ?? [] : new JsonObject { [ValueColumn] = value };
+        if (csv is null)
+        {
+            row.Insert(0, _key, key);
+            _pending.Append(PlainText.Escape(row.ToJsonString(Compact))).Append('\n');
+        }
+        else
+        {
+            _pending.AppendJoin(csv.Separator, _columns.Select(one => csv.Of(one.Type, row[one.Name])).Prepend(CsvCells.OfText(key))).Append("\r\n");
+        }
+
+        Rows++;
+        if (_pending.Length >= FlushChars)
+        {
+            Flush();
+        }
+    }
+
+    public void Flush()
+    {
+        output.Write(_pending.ToString());
+        output.Flush();
+        _pending.Clear();
+    }
+
+    private static bool HasColumns(Layout layout) => WebJson.IsObject(layout) && layout.Cases is [];
+
+    private static (string Name, Layout Type)[] ColumnsOf(Layout layout) =>
+        HasColumns(layout) ? Array.ConvertAll(layout.Members, one => (WebJson.NameOf(one.Name), one.Layout)) : [(ValueColumn, layout)];
+
+    private static JsonNode? Render(string key, Layout layout, byte[] bytes)
+    {
+        try
+        {
+            JsonNode? value = JsonRenderer.RenderForWeb(layout, bytes);
+            return layout.Measure(bytes) == bytes.Length ? value : throw layout.Malformed();
+        }
+        catch (Exception error) when (error is FormatException or EndOfStreamException or MigrationException or ArgumentException or JsonException)
+        {
+            throw new InvalidDataException($"The key '{key}' cannot be exported: {error.Message} Or export a query that returns other types.", error);
+        }
+    }
+}

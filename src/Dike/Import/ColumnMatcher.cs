@@ -1,0 +1,93 @@
+using Dike.Json;
+using Dike.Migration;
+
+namespace Dike.Import;
+
+/// <summary>The column of the key, and that of each member of <paramref name="Owner"/> or -1. The owner is the arguments, or the only one.</summary>
+internal sealed record ColumnMap(string[] Names, int Key, Layout Owner, int[] OfMembers, bool IgnoresUnnamed)
+{
+    public int Origin { get; } = Array.IndexOf(Names, ColumnMatcher.Origin);
+
+    public int Error { get; } = Array.IndexOf(Names, ColumnMatcher.Error);
+}
+
+/// <summary>Matches columns to a command's parameters, whatever their case, spaces, hyphens and underscores.</summary>
+internal sealed class ColumnMatcher(ImportTarget target, DikeImportOptions options, ImportFaults faults)
+{
+    /// <summary>In CSV, it also says that a leading apostrophe only protects a cell from spreadsheets.</summary>
+    public const string ExportedKey = "$key";
+
+    /// <summary>Where a rejected row first came from. It tells the row from an equal one that was applied.</summary>
+    public const string Origin = "$row";
+
+    /// <summary>Why a row was rejected, and in which import. So even an unchanged file of rejected rows is a new import.</summary>
+    public const string Error = "$error";
+
+    private readonly ILookup<string, string?> _renamed = options.Columns.ToLookup(pair => Fold(pair.Key), pair => pair.Value);
+
+    /// <summary>How much these names look like the header.</summary>
+    public int Score(string[] names) => (KeyOf(names) < 0 ? 0 : 2) + Matches(OwnerOf(names), names) + names.Count(IsIgnored);
+
+    /// <summary>Null after a fault.</summary>
+    public ColumnMap? Match(long line, string[] names)
+    {
+        long before = faults.Count;
+        int key = KeyOf(names);
+        Layout owner = OwnerOf(names);
+        WebMember[] members = target.Json.MembersOf(owner);
+        int[] columns = Array.ConvertAll(members, _ => -1);
+        if (key < 0)
+        {
+            faults.Add(line, null, $"there is no column '{options.KeyColumn ?? "key"}'. Name the column of the keys with --key (KeyColumn).");
+        }
+
+        foreach ((int column, string name) in names.Index().Where(one => one.Item.Length > 0 && !IsIgnored(one.Item)))
+        {
+            int member = MemberOf(owner, name);
+            if (member >= 0 && columns[member] < 0)
+            {
+                columns[member] = column;
+            }
+            else if (member >= 0 || column != key)
+            {
+                faults.Add(line, ImportFaults.Column(column, name), name.Contains(SourceText.Undecodable, StringComparison.Ordinal)
+                    ? SourceText.EncodingAdvice
+                    : $"it is unknown or repeated. {options.Command} takes ({string.Join(", ", members.Select(one => one.Name))}). "
+                        + "Give --column COLUMN=PARAMETER or --ignore COLUMN (Columns).");
+            }
+        }
+
+        foreach (WebMember missing in members.Where((member, index) => columns[index] < 0 && member.Default is null && !member.TakesNull))
+        {
+            faults.Add(line, null, $"the column '{missing.Name}' is missing.");
+        }
+
+        return faults.Count == before ? new ColumnMap(names, key, owner, columns, _renamed.Contains("")) : null;
+    }
+
+    private static string Fold(string name) =>
+        string.Concat(name.Where(one => one is not ('_' or '-') && !char.IsWhiteSpace(one))).ToUpperInvariant();
+
+    private bool IsIgnored(string name) => name is Origin or Error || _renamed[Fold(name)].Contains(null);
+
+    private int KeyOf(string[] names)
+    {
+        string wanted = Fold(options.KeyColumn ?? (names.Contains(ExportedKey) ? ExportedKey : "key"));
+        return Array.FindIndex(names, name => Fold(name) == wanted);
+    }
+
+    private int MemberOf(Layout owner, string column)
+    {
+        string name = Fold(_renamed[Fold(column)].FirstOrDefault() ?? column);
+        int index = Array.FindIndex(owner.Members, one => Fold(one.Name) == name);
+        return index >= 0 ? index : Array.FindIndex(owner.Members, one => one.OldNames.Any(old => Fold(old) == name));
+    }
+
+    private int Matches(Layout owner, string[] names) => names.Select(name => MemberOf(owner, name)).Where(index => index >= 0).Distinct().Count();
+
+    private Layout OwnerOf(string[] names) =>
+        target.Arguments.Members is [{ Layout: { Form: LayoutForm.Class or LayoutForm.Struct, Cases: [] } only }]
+        && Matches(only, names) > Matches(target.Arguments, names)
+            ? only
+            : target.Arguments;
+}

@@ -1,0 +1,52 @@
+using System.Text;
+
+namespace Dike;
+
+/// <summary>Options of <see cref="DikeImport.RunAsync"/>.</summary>
+public sealed record DikeImportOptions
+{
+    /// <summary>The ring, which by default has its machine's name.</summary>
+    public required string Ring { get; init; }
+
+    /// <summary>The wire name of the command. Columns are its parameters, or the members of its only parameter.</summary>
+    public required string Command { get; init; }
+
+    /// <summary>Where imports record what they have sent. It must outlive the process, and needs room for three copies of the source.</summary>
+    public required string JournalDirectory { get; init; }
+
+    /// <summary>Separates this import from those with another id, so that equal rows are applied again. Default: empty.</summary>
+    public string Id { get; init; } = "";
+
+    /// <summary>The column with the keys. Default: <c>$key</c> or <c>key</c>.</summary>
+    public string? KeyColumn { get; init; }
+
+    /// <summary>The parameter of each column that has another name, or null to ignore the column.</summary>
+    public IDictionary<string, string?> Columns { get; } = new Dictionary<string, string?>();
+
+    /// <summary>The encoding of a source without a byte-order mark. Default: UTF-8 or UTF-16.</summary>
+    public Encoding? Encoding { get; init; }
+
+    /// <summary>A point or a comma, for CSV. Default: none, so an ambiguous number is a fault.</summary>
+    public char? DecimalSeparator { get; init; }
+
+    /// <summary>Whether 01/02/2025 is in February. Default: not set, so such a date is a fault.</summary>
+    public bool? DayFirst { get; init; }
+
+    /// <summary>The zone of a <see cref="DateTimeOffset"/> without an offset. Default: none, so that is a fault.</summary>
+    public TimeZoneInfo? TimeZone { get; init; }
+
+    /// <summary>Whether to look for faults only, and send nothing.</summary>
+    public bool CheckOnly { get; init; }
+
+    /// <summary>Whether to count rows as rejected if they were in flight so long ago that the cluster no longer knows their outcome.</summary>
+    public bool RejectUnknown { get; init; }
+
+    /// <summary>At the end, gets the rejected rows of all runs in a form that can be fixed and imported. Stays open.</summary>
+    public Stream? Rejects { get; init; }
+
+    /// <summary>Gets each fault, with its line and column. Default: none, so the exception lists the first 100.</summary>
+    public Action<string>? OnFault { get; init; }
+
+    /// <summary>Told the numbers so far, after each batch of rows.</summary>
+    public IProgress<DikeImportResult>? Progress { get; init; }
+}

@@ -1,0 +1,20 @@
+namespace Dike;
+
+/// <summary>The numbers of an import, over all its runs.</summary>
+public sealed record DikeImportResult
+{
+    /// <summary>The rows in the source.</summary>
+    public long Rows { get; init; }
+
+    /// <summary>The rows whose command succeeded.</summary>
+    public long Applied { get; init; }
+
+    /// <summary>The rows whose command was rejected or threw.</summary>
+    public long Rejected { get; init; }
+
+    /// <summary>How many of the applied and rejected rows the journal had from earlier runs.</summary>
+    public long DoneEarlier { get; init; }
+
+    /// <summary>Names the import in its cluster, and is the same in all its runs.</summary>
+    internal string Name { get; init; } = "";
+}

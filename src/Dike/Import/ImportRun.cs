@@ -1,0 +1,100 @@
+using System.IO.Hashing;
+using System.Text;
+using Dike.Client;
+using Dike.Json;
+
+namespace Dike.Import;
+
+/// <summary>One run of an import: checks the source, finds its journal, sends what is left, and writes the rejected rows.</summary>
+internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool rows, DikeImportOptions options, CancellationToken cancellationToken)
+{
+    /// <summary>An idempotency key with a small result, and a tenth more for the application's own keys.</summary>
+    private const int BytesPerRow = 140;
+
+    private readonly ulong _scope = ImportRow.HashOf($"{ring.Name}\n{target.Request.Method.Name}\n{options.Id}", 0);
+    private readonly long[] _rowsByPartition = new long[ring.Partitions.Length];
+
+    public static async Task<DikeImportResult> RunAsync(IDikeClient client, Stream source, DikeImportOptions options, CancellationToken token)
+    {
+        ImportTarget target = await ImportTarget.FindAsync(client, options, token).ConfigureAwait(false);
+        RingRoute ring = await RingChannel.RingAsync(target.Tools.Shell, target.Request, token).ConfigureAwait(false);
+        Directory.CreateDirectory(options.JournalDirectory);
+        using var rows = new RowSpool(options.JournalDirectory);
+        return await new ImportRun(target, ring, rows, options, token).RunAsync(source).ConfigureAwait(false);
+    }
+
+    private async Task<DikeImportResult> RunAsync(Stream source)
+    {
+        (IRowSource format, ImportIdentity identity) = await CheckAsync(source).ConfigureAwait(false);
+        if (options.CheckOnly || rows.Count == 0)
+        {
+            return new DikeImportResult { Rows = rows.Count };
+        }
+
+        using var folder = new JournalFolder(options.JournalDirectory, $"{_scope:x16}");
+        ImportJournal? journal = await folder.FindAsync(identity, rows, () => target.IsEmptyAsync(cancellationToken)).ConfigureAwait(false);
+        long needed = _rowsByPartition.Max() * BytesPerRow;
+        if (journal is null && needed > target.Limits.IdempotencyBytes)
+        {
+            const string Advice = "Use more partitions, or raise Dike:Limits:MaxIdempotencyBytes on all nodes to";
+            throw ImportFaults.Refuse($"One partition has no room for the idempotency keys of {_rowsByPartition.Max():N0} rows. {Advice} {needed}.");
+        }
+
+        journal ??= folder.Create(identity);
+        DikeImportResult result = await new RowSender(target, journal, options, cancellationToken).RunAsync(rows).ConfigureAwait(false);
+        if (result.Rejected > 0 && options.Rejects is { } rejects)
+        {
+            await WriteRejectsAsync(rejects, format, journal).ConfigureAwait(false);
+        }
+
+        return result;
+    }
+
+    private async Task<(IRowSource Format, ImportIdentity Identity)> CheckAsync(Stream source)
+    {
+        // The source may be a pipe or a request's body, and finding the header takes more than one look.
+        using FileStream copy = RowSpool.Scratch(options.JournalDirectory);
+        await source.CopyToAsync(copy, cancellationToken).ConfigureAwait(false);
+        var bytes = new XxHash128();
+        copy.Position = 0;
+        await bytes.AppendAsync(copy, cancellationToken).ConfigureAwait(false);
+
+        var faults = new ImportFaults(options.OnFault);
+        var text = new SourceText(copy, options.Encoding);
+        var matcher = new ColumnMatcher(target, options, faults);
+        IRowSource format = text.IsJson ? new JsonRows(text, matcher, faults) : new CsvRows(text, matcher, faults);
+        var encoder = new RowEncoder(target, new CellText(options, (format as CsvRows)?.Separator), faults);
+        var values = new XxHash128((long)_scope);
+        foreach (SourceRow read in format.Read())
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            ImportRow row = encoder.Encode(read);
+            if (faults.Count == 0)
+            {
+                rows.Add(row);
+                values.Append(ScalarWriter.Bytes(ImportRow.HashOf(encoder.StringAt(read, read.Columns.Error), row.Hash)));
+                _rowsByPartition[ring.PartitionOf(row.Key)]++;
+            }
+        }
+
+        faults.ThrowIfAny();
+        ulong place = ImportRow.HashOf($"{target.Tools.Shell.Cluster().Id}", (ulong)ring.Partitions[0].Group);
+        return (format, new ImportIdentity(place, values.GetCurrentHashAsUInt128(), bytes.GetCurrentHashAsUInt128()));
+    }
+
+    private async Task WriteRejectsAsync(Stream rejects, IRowSource format, ImportJournal journal)
+    {
+        string name = journal.Identity.Name;
+        IEnumerable<string> lines =
+            from pair in rows.Read().Zip(journal.Marks)
+            where pair.Second.Status == RowStatus.Rejected
+            let origin = pair.First.Origin.Length > 0 ? pair.First.Origin : $"line {pair.First.Line} of {name}"
+            select format.Rejected(pair.First.Text, origin, $"import {name}: {pair.Second.Error}");
+        foreach (string line in lines.Prepend(format.RejectsHeader))
+        {
+            await rejects.WriteAsync(Encoding.UTF8.GetBytes(line), cancellationToken).ConfigureAwait(false);
+        }
+
+        await rejects.FlushAsync(cancellationToken).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,69 @@
+using System.Globalization;
+using Dike.Client;
+using Dike.Compatibility;
+using Dike.Json;
+using Dike.Migration;
+using Dike.Wire;
+
+namespace Dike.Import;
+
+/// <summary>The command that an import calls, by the contract that a node publishes.</summary>
+internal sealed class ImportTarget
+{
+    private readonly KeyChannel _channel;
+
+    private ImportTarget(ToolChannel tools, string ring, MachineSchema schema, ContractLine command)
+    {
+        ContractSheet sheet = schema.Sheet;
+        StateScope scope = sheet.Head!.Scope == "key" ? StateScope.Key : StateScope.Partition;
+        var machine = new MachineContract(sheet.Machine, scope, (int)sheet.Head.Version, (int)sheet.Head.MinVersion, "", "published")
+        {
+            Text = sheet.ToString(),
+            CallNotes = schema.Text,
+        };
+        uint tag = uint.Parse(command.Fields[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+        _channel = new KeyChannel(tools.Shell, machine, "*", new DikeCallOptions { Ring = ring });
+        Request = _channel.RequestOf(new MethodContract(tag, command.Name, IsQuery: false, Consistency.Linearizable, command.Fields[1]), default);
+        Tools = tools;
+        Schema = schema;
+        Json = new WebJson(machine);
+        Arguments = new LayoutReader(schema, schema).Arguments(command);
+        Limits = tools.Shell.Cluster().Limits;
+    }
+
+    public ToolChannel Tools { get; }
+
+    public MachineSchema Schema { get; }
+
+    public WebJson Json { get; }
+
+    public Layout Arguments { get; }
+
+    public NodeLimits Limits { get; }
+
+    /// <summary>A call without its key and arguments.</summary>
+    public KeyedRequest Request { get; }
+
+    public long Now => Tools.Time.GetUtcNow().UtcTicks;
+
+    public static async Task<ImportTarget> FindAsync(IDikeClient client, DikeImportOptions options, CancellationToken cancellationToken)
+    {
+        var tools = ToolChannel.Of(client.Admin);
+        RoutingTable table = await client.Admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+
+        // A declared ring may not exist yet. It has its machine's name.
+        RingRoute? ring = Names.Find(table.Rings, one => one.Name, options.Ring);
+        MachineSchema schema = tools.Contract(ring?.Machine ?? options.Ring)
+            ?? throw Missing($"The node has no machine for a ring '{options.Ring}'. The rings", table.Rings.Select(one => one.Name));
+        ContractLine[] commands = [.. schema.Sheet.Methods.Where(line => line.Kind == LineKind.Command && !SchemaNote.IsEvent(line.Name))];
+        ContractLine command = Names.Find(commands, one => one.Name, options.Command)
+            ?? throw Missing($"{schema.Sheet.Machine} has no command '{options.Command}'. Its commands", commands.Select(one => one.Name));
+        return new ImportTarget(tools, ring?.Name ?? options.Ring, schema, command);
+
+        static DikeConfigurationException Missing(string what, IEnumerable<string> names) =>
+            new($"{what} are: {string.Join(", ", names.DefaultIfEmpty("none"))}.", CommandId.None);
+    }
+
+    public async Task<bool> IsEmptyAsync(CancellationToken cancellationToken) =>
+        _channel.Machine.Scope == StateScope.Key && await _channel.Ring.CountAsync(cancellationToken).ConfigureAwait(false) == 0;
+}

@@ -1,0 +1,115 @@
+using System.Text.Json;
+using Dike.Json;
+using Dike.Migration;
+
+namespace Dike.Import;
+
+/// <summary>Turns the cells of a row into a key and arguments, and reports each cell that does not fit.</summary>
+internal sealed class RowEncoder(ImportTarget target, CellText texts, ImportFaults faults)
+{
+    private readonly WebArgumentWriter _writer = new(target.Schema, target.Json);
+    private readonly List<byte> _bytes = [];
+
+    /// <summary>The result is incomplete after a fault.</summary>
+    public ImportRow Encode(SourceRow row)
+    {
+        ColumnMap map = row.Columns;
+        string key = StringAt(row, map.Key);
+        if (KeyRing.Invalid(key) is { } problem)
+        {
+            Fault(row, map.Key, problem);
+        }
+
+        _bytes.Clear();
+        (int Members, int Bytes) needed = default;
+        foreach ((int index, WebMember member) in target.Json.MembersOf(map.Owner).Index())
+        {
+            int column = map.OfMembers[index];
+            byte[] value = column < 0 ? member.Default ?? Empty(member) : ValueAt(row, column, member);
+            _bytes.AddRange(value);
+
+            // Like a generated client, this leaves out appended members that have their defaults, which older nodes do not know.
+            if (!member.Member.IsAppended || !value.AsSpan().SequenceEqual(member.Default))
+            {
+                needed = (index + 1, _bytes.Count);
+            }
+        }
+
+        _bytes.RemoveRange(needed.Bytes, _bytes.Count - needed.Bytes);
+        byte[] arguments = map.Owner.HasHeader ? [(byte)needed.Members, .. _bytes] : [.. _bytes];
+        if (arguments.Length > target.Limits.CommandBytes)
+        {
+            faults.Add(row.Line, null, $"the row takes {arguments.Length} bytes, which is more than Dike:Limits:MaxCommandBytes.");
+        }
+
+        return new ImportRow(row.Line, key, arguments, StringAt(row, map.Origin), row.Text);
+    }
+
+    public string StringAt(SourceRow row, int column)
+    {
+        try
+        {
+            return column < 0 ? "" : row.Cells[column].AsString() ?? "";
+        }
+        catch (InvalidOperationException error)
+        {
+            Fault(row, column, error.Message);
+            return "?";
+        }
+    }
+
+    private void Fault(SourceRow row, int column, string problem) =>
+        faults.Add(row.Line, ImportFaults.Column(column, row.Columns.Names[column]), problem);
+
+    private byte[] Empty(WebMember member) => member switch
+    {
+        { TakesNull: true } => _writer.Encode(member.Layout, JsonElement.Parse("null"), member.Name),
+        { Layout.Kind: "String" } => member.Layout.Empty()!,
+        _ => member.Default ?? throw new FormatException($"expected {member.Layout.Type}, but it is empty."),
+    };
+
+    private byte[] ValueAt(SourceRow row, int column, WebMember member)
+    {
+        try
+        {
+            return Value(member, row.Cells[column]);
+        }
+        catch (InvalidArgumentException error)
+        {
+            Fault(row, column, (error.Place == member.Name ? "" : $"{error.Place}: ") + error.InnerException!.Message);
+        }
+        catch (Exception error) when (error is FormatException or JsonException or InvalidOperationException or ArgumentException)
+        {
+            Fault(row, column, error is JsonException ? $"expected {member.Layout.Type} as JSON." : error.Message);
+        }
+
+        return [];
+    }
+
+    private byte[] Value(WebMember member, Cell cell)
+    {
+        Layout type = member.Layout.Form == LayoutForm.Nullable ? member.Layout.Item : member.Layout;
+        string? text = cell.Json.ValueKind == JsonValueKind.Number && !WebJson.IsNumber(type.Kind) ? null : cell.AsString();
+        if (!cell.IsJson && (text is null || (string.IsNullOrWhiteSpace(text) && type.Kind is not ("String" or "Char" or "Uri") && !type.IsBytes)))
+        {
+            return Empty(member);
+        }
+
+        if (text is not null && type is { Form: LayoutForm.Scalar, IsSimple: true })
+        {
+            byte[] scalar = ScalarWriter.Encode(type.Kind, WebArgumentWriter.CheckScalar(type.Kind, texts.Normalize(type.Kind, text)));
+            return type == member.Layout ? scalar : [1, .. scalar];
+        }
+
+        JsonElement value = type switch
+        {
+            _ when cell.IsJson => cell.Json,
+            { IsSimple: true } or { IsBytes: true } => ArgumentWriter.Quoted(text!.Trim()),
+            { IsWrapper: true } when text is not ['{', ..] => ArgumentWriter.Quoted(texts.Normalize(type.Members[0].Layout.Kind, text!)),
+            _ => JsonElement.Parse(text!),
+        };
+        return value.ValueKind == JsonValueKind.Null && !member.TakesNull
+            ? throw new FormatException("it must not be null.")
+            : _writer.Encode(member.Layout, value, member.Name);
+    }
+}

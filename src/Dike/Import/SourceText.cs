@@ -1,0 +1,51 @@
+using System.Text;
+
+namespace Dike.Import;
+
+/// <summary>Finds the encoding and the format of a stream that can seek, and reads it from its start.</summary>
+internal sealed class SourceText
+{
+    /// <summary>Stands for bytes that the encoding lacks, so that a fault can name their line. Unicode reserves it for such use.</summary>
+    public const string Undecodable = "\uffff";
+
+    public const string EncodingAdvice =
+        "its bytes do not fit the encoding. Save the file as UTF-8, or give --encoding (Encoding), such as windows-1252.";
+
+    private readonly Stream _stream;
+    private readonly Encoding _encoding;
+
+    public SourceText(Stream stream, Encoding? given)
+    {
+        _stream = stream;
+        stream.Position = 0;
+        byte[] start = new byte[4];
+        Encoding found = start[..stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)] switch
+        {
+            [0x50, 0x4B, 3, 4] or [0xD0, 0xCF, 0x11, 0xE0] or [0x1F, 0x8B, ..] =>
+                throw ImportFaults.Refuse($"The file is a workbook or an archive. Save it as CSV, or unpack it."),
+            [0xEF, 0xBB, 0xBF, ..] => Encoding.UTF8,
+            [0xFF, 0xFE, 0, 0] => Encoding.UTF32,
+            [0xFF, 0xFE, ..] or [> 0, 0, > 0, 0] => Encoding.Unicode,
+            [0xFE, 0xFF, ..] or [0, > 0, 0, > 0] => Encoding.BigEndianUnicode,
+            _ => given ?? Encoding.UTF8,
+        };
+        _encoding = (Encoding)found.Clone();
+        _encoding.DecoderFallback = new DecoderReplacementFallback(Undecodable);
+        using StreamReader reader = Open();
+        char[] first = new char[1024];
+        string text = string.Concat(first[..reader.ReadBlock(first)].Where(one => !char.IsWhiteSpace(one)));
+        IsJson = text is [] or ['{', ..] || (text is ['/' or '#' or '`', ..] && text.Contains("}{\"", StringComparison.Ordinal));
+        if (text is ['[', '{', ..])
+        {
+            throw ImportFaults.Refuse($"The file is a JSON array. Write one object per line, as jq -c '.[]' does.");
+        }
+    }
+
+    public bool IsJson { get; }
+
+    public StreamReader Open()
+    {
+        _stream.Position = 0;
+        return new StreamReader(_stream, _encoding, detectEncodingFromByteOrderMarks: false, bufferSize: 16 << 10, leaveOpen: true);
+    }
+}
