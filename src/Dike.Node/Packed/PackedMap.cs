@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Dike.Paxos;
 
@@ -8,10 +9,14 @@ namespace Dike.Node.Packed;
 /// An ordered map of byte keys and values, in pages without references, so that millions of records cost the garbage collector little.
 /// A change allocates before it writes, so a lack of memory loses nothing. Even reads are for one thread at a time.
 /// </summary>
+/// <remarks>A restart calls some methods millions of times before the runtime would optimize them, so those are optimized at once.</remarks>
 internal sealed class PackedMap : IOrderedMap
 {
     /// <summary>An array's header and its entries in the lists.</summary>
     private const int BytesPerPage = 48;
+
+    /// <summary>After a page of so many records, appended records are likely to fill the next page too.</summary>
+    private const int ManyRecords = 8;
 
     // None is empty.
     private readonly List<PackedPage> _pages = [];
@@ -43,6 +48,33 @@ internal sealed class PackedMap : IOrderedMap
         bool isFound = Seek(key);
         value = isFound ? _pages[_page].RecordAt(_index).Value : default;
         return isFound;
+    }
+
+    /// <summary>The first record from a key on, or after it. A walk in key order needs no search. Valid until the map changes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public bool TryNext(ReadOnlySpan<byte> from, bool isAfter, out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
+    {
+        key = default;
+        value = default;
+        if (Seek(from) && isAfter)
+        {
+            _index++;
+        }
+
+        if (Count == 0 || _index == _pages[_page].Count)
+        {
+            if (_page + 1 >= _pages.Count)
+            {
+                return false;
+            }
+
+            _page++;
+            _index = 0;
+        }
+
+        key = _pages[_page].KeyAt(_index);
+        value = _pages[_page].ValueAt(_index);
+        return true;
     }
 
     /// <summary>The records from a key on. Valid until the map changes.</summary>
@@ -153,6 +185,51 @@ internal sealed class PackedMap : IOrderedMap
         suffix.CopyTo(place[value.Length..]);
     }
 
+    /// <summary>Adds a record after all others. Small records fill whole pages, without a search or a copy of a page.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Append(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ReadOnlySpan<byte> suffix)
+    {
+        int valueBytes = value.Length + suffix.Length;
+        int growth = key.Length + valueBytes + PackedPage.BytesPerRecord;
+        if (Count == 0 || growth > PackedPage.MaxBytes / ManyRecords)
+        {
+            Put(key, value, suffix);
+            return;
+        }
+
+        PackedPage page = _pages[^1];
+        Invariant.Require(page.KeyAt(page.Count - 1).SequenceCompareTo(key) < 0, "an appended key is out of order");
+        if (page.Epoch == _epoch && page.Size + growth <= page.Capacity)
+        {
+            page.Insert(page.Count, key, valueBytes);
+        }
+        else if (page.Count >= ManyRecords && page.Size + growth > PackedPage.MaxBytes)
+        {
+            page = new PackedPage(PackedPage.MaxBytes, _epoch);
+            page.Insert(0, key, valueBytes);
+            InsertPage(_pages.Count, page);
+        }
+        else
+        {
+            Put(key, value, suffix);
+            return;
+        }
+
+        Span<byte> place = page.ValueAt(page.Count - 1);
+        value.CopyTo(place);
+        suffix.CopyTo(place[value.Length..]);
+        Count++;
+        ValueBytes += valueBytes;
+    }
+
+    /// <summary>The value of a key that exists, to be changed in place.</summary>
+    public Span<byte> Edit(ReadOnlySpan<byte> key)
+    {
+        bool isFound = Seek(key);
+        Invariant.Require(isFound, "an edited key is missing");
+        return Writable(0).ValueAt(_index);
+    }
+
     void IOrderedMap.Remove(ReadOnlySpan<byte> key) => Remove(key);
 
     public bool Remove(ReadOnlySpan<byte> key)
@@ -201,6 +278,7 @@ internal sealed class PackedMap : IOrderedMap
     }
 
     /// <summary>Moves to the key, or to where it belongs.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Seek(ReadOnlySpan<byte> key)
     {
         if (Count == 0)
@@ -220,8 +298,10 @@ internal sealed class PackedMap : IOrderedMap
         return found >= 0;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool IsAt(ReadOnlySpan<byte> key, int index) => index < _pages[_page].Count && _pages[_page].KeyAt(index).SequenceEqual(key);
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int FindPage(ReadOnlySpan<byte> key)
     {
         (int low, int high, UInt128 head) = (0, _pages.Count - 1, HeadOf(key));

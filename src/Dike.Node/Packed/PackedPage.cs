@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Dike.Paxos;
 
@@ -38,8 +39,10 @@ internal readonly struct PackedPage
 
     private int End { get => Field(2); set => Field(2) = value; }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> KeyAt(int index) => KeyFrom(Offset(index));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> ValueAt(int index) => _bytes.AsSpan((Offset(index) + sizeof(ushort) + KeyAt(index).Length)..StartOf(index + 1));
 
     public PackedRecord RecordAt(int index)
@@ -50,6 +53,7 @@ internal readonly struct PackedPage
     }
 
     /// <summary>The index of a key, or the complement of the index where it belongs.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int Search(ReadOnlySpan<byte> key)
     {
         (int low, int high) = (0, Count - 1);
@@ -69,6 +73,7 @@ internal readonly struct PackedPage
     }
 
     /// <summary>A new page with the records from one index up to another, and some free bytes.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public PackedPage Copy(int from, int until, int freeBytes, int epoch)
     {
         ReadOnlySpan<byte> records = _bytes.AsSpan(StartOf(from)..StartOf(until));
@@ -85,6 +90,7 @@ internal readonly struct PackedPage
     }
 
     /// <summary>Adds a record whose value is yet to be written.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Insert(int index, ReadOnlySpan<byte> key, int valueBytes)
     {
         (int start, int length) = (StartOf(index), sizeof(ushort) + key.Length + valueBytes);
@@ -101,6 +107,7 @@ internal readonly struct PackedPage
         key.CopyTo(_bytes.AsSpan(start + sizeof(ushort)));
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Remove(int index)
     {
         int length = StartOf(index + 1) - Offset(index);
@@ -118,11 +125,15 @@ internal readonly struct PackedPage
         End += distance;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int StartOf(int index) => index < Count ? Offset(index) : End;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> KeyFrom(int start) => _bytes.AsSpan(start + sizeof(ushort), MemoryMarshal.Read<ushort>(_bytes.AsSpan(start)));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref int Field(int index) => ref MemoryMarshal.AsRef<int>(_bytes.AsSpan(index * sizeof(int)));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ref ushort Offset(int index) => ref MemoryMarshal.AsRef<ushort>(_bytes.AsSpan(_bytes.Length - ((index + 1) * sizeof(ushort))));
 }

@@ -28,7 +28,7 @@ internal sealed class RecordScale
     {
         WireWriter writer = Begin();
         int start = PackedStates.ReadSlot(value, out long changed);
-        writer.Bytes(PackedStates.Utf8Of(key));
+        writer.Bytes(PackedKey.Utf8Of(key));
         writer.Bytes(value[start..]);
         writer.Int64(changed);
         return Hash(SnapshotSection.States);

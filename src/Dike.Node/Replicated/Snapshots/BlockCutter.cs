@@ -23,7 +23,6 @@ internal sealed class BlockCutter(int blockBytes)
 
     public void Append(ReadOnlySpan<byte> piece)
     {
-        _hash.Append(piece);
         Bytes += piece.Length;
         while (piece.Length > 0)
         {
@@ -62,6 +61,7 @@ internal sealed class BlockCutter(int blockBytes)
 
     private void Cut(IMemoryOwner<byte> block)
     {
+        _hash.Append(block.Memory.Span[.._used]);
         _cut.Add(new DraftBlock(_blocks++, block.Memory[.._used], block));
         (_open, _used) = (null, 0);
     }

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -68,6 +69,7 @@ internal sealed class ContentReader(SnapshotContent content)
     }
 
     /// <summary>The next item; valid until the next call.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ReadOnlySpan<byte> Item() => Take(BinaryPrimitives.ReadUInt32LittleEndian(Take(sizeof(uint))));
 
     public void End()
@@ -88,6 +90,7 @@ internal sealed class ContentReader(SnapshotContent content)
         return _hashed == content.Info.Bytes && _hash.GetCurrentHashAsUInt128() == content.Info.ContentHash;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private ReadOnlySpan<byte> Take(long count)
     {
         if (count > Math.Min(_remaining, Array.MaxLength))

@@ -29,6 +29,14 @@ internal sealed class ContentWriter
         AppendCount(items);
     }
 
+    /// <summary>Adds so many bytes to the current item. The caller fills them.</summary>
+    public Span<byte> Reserve(int bytes)
+    {
+        Span<byte> place = _item.GetSpan(bytes)[..bytes];
+        _item.Advance(bytes);
+        return place;
+    }
+
     /// <summary>Ends the current item, and adds it to <paramref name="hash"/> if one is given, but for its last bytes.</summary>
     public void EndItem(StateHash? hash = null, int unhashedBytes = 0)
     {

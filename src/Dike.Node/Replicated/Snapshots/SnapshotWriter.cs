@@ -22,15 +22,16 @@ internal sealed class SnapshotWriter
     private readonly Slot _slot;
     private readonly LogConfiguration _configuration;
     private readonly BlockCutter _cutter;
-    private readonly StateCursor _cursor;
     private readonly ContentWriter _content;
     private readonly WireWriter _writer;
     private readonly StateHash _hash;
     private readonly UInt128 _chain;
 
+    // Null if the keys are on disk.
+    private readonly SnapshotKeys? _keys;
+
     // The records before the keys' states; null once they are written.
     private IEnumerator<bool>? _records;
-    private string? _last;
 
     // Of a head, until its last section is written.
     private ReadOnlyMemory<byte> _summary;
@@ -50,14 +51,14 @@ internal sealed class SnapshotWriter
         WriteSmallSections(applier);
         _hash = StateHash.Save(applier, _content, out _records);
         WriteRecords(until: blockBytes);
-        _cursor = new StateCursor(_states);
         if (_states.Dirty is { } dirty)
         {
             (_summary, Frozen) = (SnapshotHead.Summarize(applier.Tables), dirty.Freeze(_slot));
             return;
         }
 
-        _states.Changing += _cursor.SetAside;
+        _keys = new SnapshotKeys(_states, _slot, applier.Type.Layout, _hash, _content);
+        _states.Changing += _keys.SetAside;
     }
 
     /// <summary>The records on disk, if it writes a head. Its owner releases them.</summary>
@@ -73,12 +74,12 @@ internal sealed class SnapshotWriter
     public Checkpoint Checkpoint => new(_slot, _chain, _hash.End());
 
     /// <summary>Why no snapshot can come of it, or null: a key's state cannot be exported. Alike on every replica.</summary>
-    public string? Failure => (Frozen?.Failure ?? _cursor.Failure) is var (key, error)
+    public string? Failure => (Frozen?.Failure ?? _keys?.Failure) is var (key, error)
         ? $"The state of key '{PlainText.Escape(key)}' cannot be exported: {error.GetType()}: {error.Message.TrimEnd('.')}. "
             + $"There is no snapshot of slot {_slot}, and the log is not cut."
         : null;
 
-    public bool IsDone => _records is null && (Frozen is null ? _cursor.IsDone : _summary.IsEmpty);
+    public bool IsDone => _records is null && (_keys?.IsDone ?? _summary.IsEmpty);
 
     /// <summary>Whether only keys' states are left to write.</summary>
     public bool IsAtStates => _records is null && !IsDone;
@@ -87,7 +88,7 @@ internal sealed class SnapshotWriter
     public long Bytes => _cutter.Bytes;
 
     /// <summary>How many bytes the states and keys take that were set aside and are not written yet, about.</summary>
-    public long BytesAside => _cursor.Bytes;
+    public long BytesAside => _keys?.Bytes ?? 0;
 
     /// <summary>Writes records until so many bytes are written or none is left; one at least.</summary>
     public void Continue(int budget)
@@ -101,14 +102,7 @@ internal sealed class SnapshotWriter
             _summary = default;
         }
 
-        while (Frozen is null && _cutter.Bytes < until && _cursor.TryNext(out KeyRecord record))
-        {
-            Invariant.Require(string.CompareOrdinal(record.Key, _last) > 0, $"key '{record.Key}' behind '{_last}'");
-            Invariant.Require(record.Changed <= _slot.Value, $"key '{record.Key}' of slot {record.Changed} in the snapshot of {_slot}");
-            StateRecords.Write(record, _hash, _content);
-            _last = record.Key;
-        }
-
+        _keys?.Continue(_cutter, until);
         if (Failure is not null || IsDone)
         {
             Detach();
@@ -116,7 +110,13 @@ internal sealed class SnapshotWriter
     }
 
     /// <summary>Lets go of the state: nothing more is set aside.</summary>
-    public void Detach() => _states.Changing -= _cursor.SetAside;
+    public void Detach()
+    {
+        if (_keys is not null)
+        {
+            _states.Changing -= _keys.SetAside;
+        }
+    }
 
     /// <summary>Hands out the blocks that were finished since the last call.</summary>
     public IReadOnlyList<DraftBlock> TakeBlocks() => _cutter.Take();
@@ -125,7 +125,7 @@ internal sealed class SnapshotWriter
     /// <returns>What the snapshot is.</returns>
     public SnapshotInfo End()
     {
-        Invariant.Require(IsDone, $"the snapshot of {_slot} ends at key '{_last}'");
+        Invariant.Require(IsDone, $"the snapshot of {_slot} ends after {Bytes} bytes");
         UInt128 hash = _cutter.End();
         return new SnapshotInfo(_slot, _configuration.Id, _configuration.Members, _cutter.Bytes, hash);
     }

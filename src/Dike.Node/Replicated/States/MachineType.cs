@@ -260,8 +260,9 @@ internal sealed class MachineType<T> : MachineType
     public override object Import(ReadOnlySpan<byte> state)
     {
         T machine = T.Create();
-        using MemoryPackReaderOptionalState readerState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
-        using var reader = new MemoryPackReader(state, readerState);
+        using MemoryPackReaderOptionalState? own =
+            Contract.HasPackables ? MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        using var reader = new MemoryPackReader(state, own ?? UntouchedStates.Reader);
         // The reader is passed by reference, which a using variable does not allow.
         MemoryPackReader cursor = reader;
         T.Import(machine, ref cursor);

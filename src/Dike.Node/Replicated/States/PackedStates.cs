@@ -7,14 +7,13 @@ namespace Dike.Node.Replicated;
 /// <summary>The keys of a group in ordinal order, each with its last changed slot and its last export in this build's layout.</summary>
 internal sealed class PackedStates
 {
-    private const int MaxSlotBytes = 9;
+    public const int MaxSlotBytes = 9;
 
-    // UTF-16 sorts U+E000 to U+FFFF after the surrogates, and UTF-8 before. Their two lead bytes are moved to two that UTF-8 never uses.
-    private const byte LeadByte = 0xEE;
-    private const byte MovedLeadByte = 0xFE;
-
+    private readonly PackedKey _key = new();
     private IOrderedMap _map = new PackedMap();
-    private byte[] _key = [];
+
+    /// <summary>Null on disk. A record with a slot other than 0 and a state is current; see <see cref="NoteOutdated"/>.</summary>
+    public PackedMap? Pages => _map as PackedMap;
 
     public int Count => _map.Count;
 
@@ -39,7 +38,18 @@ internal sealed class PackedStates
         throw new InvalidFrameException("a key's record has no slot");
     }
 
-    public static ReadOnlySpan<byte> Utf8Of(ReadOnlySpan<byte> key) => Ascii.IsValid(key) ? key : Move(key.ToArray(), MovedLeadByte, LeadByte);
+    /// <returns>The part of <paramref name="slot"/> that was written.</returns>
+    public static ReadOnlySpan<byte> WriteSlot(Span<byte> slot, long changed)
+    {
+        int length = 0;
+        for (; changed >= 0x80; changed >>= 7)
+        {
+            slot[length++] = (byte)((changed & 0x7F) | 0x80);
+        }
+
+        slot[length++] = (byte)changed;
+        return slot[..length];
+    }
 
     /// <summary>Decodes a record of <see cref="RecordSpace.States"/>.</summary>
     public static KeyRecord Unpack(PackedRecord record, uint layout) =>
@@ -72,24 +82,33 @@ internal sealed class PackedStates
     /// <summary>Writes a key's record, to <paramref name="frozen"/> if a snapshot still needs it; see <see cref="DirtyKeys"/>.</summary>
     public void Put(string key, ReadOnlySpan<byte> state, long changed, IOrderedMap? frozen = null)
     {
-        Span<byte> slot = stackalloc byte[MaxSlotBytes];
-        int length = 0;
-        for (; changed >= 0x80; changed >>= 7)
-        {
-            slot[length++] = (byte)((changed & 0x7F) | 0x80);
-        }
-
-        slot[length++] = (byte)changed;
+        ReadOnlySpan<byte> slot = WriteSlot(stackalloc byte[MaxSlotBytes], changed);
         try
         {
             Indexes?.Update(key, state, frozen);
-            (frozen ?? _map).Put(Encode(key), slot[..length], state);
+            (frozen ?? _map).Put(Encode(key), slot, state);
         }
         catch
         {
             // An eviction or a look-up survives a lack of memory, which may have come between these writes.
             Indexes?.Discard();
             throw;
+        }
+    }
+
+    /// <summary>
+    /// A key's live machine is about to change. In memory its slot reads as 0 until the next export, so that a snapshot need not look up
+    /// the other keys among the live machines. The slot keeps its length, and the state stays for the indexes.
+    /// </summary>
+    public void NoteOutdated(string key)
+    {
+        if (Pages is { } pages)
+        {
+            Span<byte> value = pages.Edit(Encode(key));
+            foreach (ref byte part in value[..ReadSlot(value, out _)])
+            {
+                part &= 0x80;
+            }
         }
     }
 
@@ -102,27 +121,11 @@ internal sealed class PackedStates
     /// <summary>The keys from <paramref name="first"/> on. The caller may write their states meanwhile.</summary>
     public IEnumerable<string> KeysFrom(string first) => _map.Scan(Encode(first).ToArray()).Select(record => Decode(record.Key.Span));
 
-    /// <summary>The same with their states. That of a live machine may be outdated or empty.</summary>
+    /// <summary>The same with their states. The state and slot of a live machine may be outdated or empty.</summary>
     public IEnumerable<KeyRecord> RecordsFrom(string first) => _map.Scan(Encode(first).ToArray())
         .Select(record => new KeyRecord(Decode(record.Key.Span), record.Value[ReadSlot(record.Value.Span, out long changed)..], 0, changed));
 
-    public static string Decode(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(Utf8Of(key));
+    public static string Decode(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(PackedKey.Utf8Of(key));
 
-    private static Span<byte> Move(Span<byte> key, byte from, byte to)
-    {
-        key.Replace(from, to);
-        key.Replace((byte)(from + 1), (byte)(to + 1));
-        return key;
-    }
-
-    private Span<byte> Encode(string key)
-    {
-        if (_key.Length < 3 * key.Length)
-        {
-            Array.Resize(ref _key, 4 * key.Length);
-        }
-
-        Span<byte> bytes = _key.AsSpan(0, Encoding.UTF8.GetBytes(key, _key));
-        return bytes.Length == key.Length ? bytes : Move(bytes, LeadByte, MovedLeadByte);
-    }
+    private ReadOnlySpan<byte> Encode(string key) => _key.Encode(key);
 }

@@ -3,8 +3,8 @@ using Dike.Paxos;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// Reads the records that the keys had at one slot, while commands continue. Its owner passes on <see cref="StateTable.Changing"/>, and a key
-/// is then read before its first change: set aside to keep the order, or taken at once to save the memory.
+/// Reads the records that the keys had at a backup's slot, while commands continue. Its owner passes on <see cref="StateTable.Changing"/>,
+/// and a key is then read before its first change, out of order.
 /// </summary>
 internal sealed class StateCursor(StateTable states)
 {
@@ -14,18 +14,16 @@ internal sealed class StateCursor(StateTable states)
     private const int KeysAtOnce = 256;
 
     private readonly Queue<string> _next = new();
-    private readonly PriorityQueue<KeyRecord, string> _aside = new(StringComparer.Ordinal);
 
     // Keys after the position that have changed since the slot: each has been read, or had no state then.
     private readonly HashSet<string> _changed = new(StringComparer.Ordinal);
     private string? _position;
     private int _unread = states.Count;
-    private long _bytesAside;
 
-    public bool IsDone => _unread == 0 && _aside.Count == 0;
+    public bool IsDone => _unread == 0;
 
     /// <summary>About how much memory it holds.</summary>
-    public long Bytes => IsDone ? 0 : _bytesAside + ((long)BytesPerKey * _changed.Count);
+    public long Bytes => IsDone ? 0 : (long)BytesPerKey * _changed.Count;
 
     /// <summary>The key that could not be exported, or null. Nothing is read after it.</summary>
     public (string Key, Exception Error)? Failure { get; private set; }
@@ -38,30 +36,13 @@ internal sealed class StateCursor(StateTable states)
             && TryRead(key, out record);
     }
 
-    /// <summary>Keeps the record of a key that is about to change for <see cref="TryNext"/>.</summary>
-    public void SetAside(string key)
-    {
-        if (TryTakeEarly(key, out KeyRecord record))
-        {
-            _aside.Enqueue(record with { Bytes = record.Bytes.ToArray() }, key);
-            _bytesAside += record.Bytes.Length;
-        }
-    }
-
     /// <summary>The next record in ordinal order, valid until the next export. False at the end, or after a failure.</summary>
     public bool TryNext(out KeyRecord record)
     {
         record = default;
         while (!IsDone && Failure is null)
         {
-            string? key = _unread > 0 ? Peek() : null;
-            if (_aside.TryPeek(out record, out _) && (key is null || string.CompareOrdinal(record.Key, key) <= 0))
-            {
-                _bytesAside -= _aside.Dequeue().Bytes.Length;
-                return true;
-            }
-
-            _position = _next.Dequeue();
+            _position = NextKey();
             if (!_changed.Remove(_position))
             {
                 return TryRead(_position, out record);
@@ -71,7 +52,7 @@ internal sealed class StateCursor(StateTable states)
         return false;
     }
 
-    private string Peek()
+    private string NextKey()
     {
         foreach (string key in _next.Count == 0 ? states.KeysBehind(_position).Take(KeysAtOnce) : [])
         {
@@ -79,7 +60,7 @@ internal sealed class StateCursor(StateTable states)
         }
 
         Invariant.Require(_next.Count > 0, $"{_unread} keys of the slot have gone without being read");
-        return _next.Peek();
+        return _next.Dequeue();
     }
 
     private bool TryRead(string key, out KeyRecord record)

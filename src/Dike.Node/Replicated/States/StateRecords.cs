@@ -1,10 +1,13 @@
+using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
+using System.Text;
 using Dike.Node.Packed;
 using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>The keys' records, in ordinal order. Snapshots and backups read them over many turns, with a <see cref="StateCursor"/>.</summary>
+/// <summary>The keys' records, in ordinal order. <see cref="SnapshotKeys"/> and <see cref="StateCursor"/> read them over many turns.</summary>
 internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
 {
     public override BackupItemKind? InBackup => BackupItemKind.State;
@@ -42,14 +45,20 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
         Load(table, state.Key, state.Bytes.ToArray(), state.Changed, isTrusted);
     }
 
-    public static void Write(in KeyRecord record, StateHash hash, ContentWriter content)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Write(ReadOnlySpan<byte> utf8Key, ReadOnlySpan<byte> state, long changed, uint layout, StateHash hash, ContentWriter content)
     {
-        content.Item.String(record.Key);
-        content.Item.Bytes(record.Bytes.Span);
-        if (hash.Level >= FeatureLevels.Records)
+        int tail = hash.Level >= FeatureLevels.Records ? sizeof(long) + sizeof(uint) : 0;
+        Span<byte> item = content.Reserve(sizeof(int) + utf8Key.Length + sizeof(int) + state.Length + tail);
+        BinaryPrimitives.WriteInt32LittleEndian(item, utf8Key.Length);
+        utf8Key.CopyTo(item[sizeof(int)..]);
+        item = item[(sizeof(int) + utf8Key.Length)..];
+        BinaryPrimitives.WriteInt32LittleEndian(item, state.Length);
+        state.CopyTo(item[sizeof(int)..]);
+        if (tail > 0)
         {
-            content.Item.Int64(record.Changed);
-            content.Item.UInt32(record.Layout);
+            BinaryPrimitives.WriteInt64LittleEndian(item[^tail..], changed);
+            BinaryPrimitives.WriteUInt32LittleEndian(item[^sizeof(uint)..], layout);
         }
 
         content.EndItem(hash, UnhashedBytes(hash.Level));
@@ -82,25 +91,40 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
         yield break;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     protected override void LoadAll(RecordTable table, StateHash hash, ContentReader content, int count, Slot applied)
     {
         uint? trusted = TrustsLayout(table) ? table.Type.Layout : null;
-        string? previous = null;
+
+        // A new table in memory has no open index, so its pages are all that a cold key changes.
+        PackedMap? pages = table.States.KeepsBytes && !table.Revision.IsForeign ? table.States.Pages : null;
+        Span<byte> slot = new byte[PackedStates.MaxSlotBytes];
+        var buffer = new PackedKey();
+        var previous = new PackedKey();
         for (int left = count; left > 0; left--)
         {
             ReadOnlySpan<byte> item = content.Item();
             var reader = new WireReader(item);
-            (string key, byte[] state) = (reader.String(item.Length), reader.Bytes(item.Length));
+            ReadOnlySpan<byte> key = buffer.Encode(reader.Span());
+            ReadOnlySpan<byte> state = reader.Span();
             (long changed, uint layout) = table.Level >= FeatureLevels.Records ? (reader.Int64(), reader.UInt32()) : default;
             reader.End();
             hash.Item(item[..^UnhashedBytes(table.Level)]);
-            if ((previous is not null && string.CompareOrdinal(key, previous) <= 0) || changed < 0 || changed > applied.Value)
+            if (!previous.IsBefore(key) || changed < 0 || changed > applied.Value)
             {
-                throw new InvalidFrameException($"key '{PlainText.Escape(key)}' is out of order, or was changed after the snapshot's slot");
+                throw new InvalidFrameException(
+                    $"key '{PlainText.Escape(PackedStates.Decode(key))}' is out of order, or was changed after the snapshot's slot");
             }
 
-            Load(table, key, state, changed, layout == trusted);
-            previous = key;
+            previous.Set(key);
+            if (pages is not null && layout == trusted)
+            {
+                pages.Append(key, PackedStates.WriteSlot(slot, changed), state);
+            }
+            else
+            {
+                Load(table, PackedStates.Decode(key), state.ToArray(), changed, layout == trusted);
+            }
         }
     }
 
@@ -116,7 +140,7 @@ internal sealed class StateRecords() : RecordKind(SnapshotSection.States)
     {
         if (states.TryExportRecord(key, out KeyRecord record, out Exception? failure))
         {
-            Write(record, hash, content);
+            Write(Encoding.UTF8.GetBytes(key), record.Bytes.Span, record.Changed, record.Layout, hash, content);
             return;
         }
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Dike.Node.Packed;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -24,6 +25,9 @@ internal sealed class StateTable(MachineType type)
 
     /// <summary>Not replicated.</summary>
     public MachineCache Live => _live;
+
+    /// <inheritdoc cref="PackedStates.Pages"/>
+    public PackedMap? Pages => _packed.Pages;
 
     /// <summary>The bytes of all cold keys that were imported so far. Not replicated.</summary>
     public long ImportedBytes { get; private set; }
@@ -82,6 +86,7 @@ internal sealed class StateTable(MachineType type)
         Changing?.Invoke(Place(key));
         if (kept.IsPacked)
         {
+            _packed.NoteOutdated(key);
             _packed.Indexes?.NoteChanged(key);
         }
 
@@ -159,6 +164,7 @@ internal sealed class StateTable(MachineType type)
         }
         else
         {
+            _packed.NoteOutdated(Place(key));
             kept = new KeptMachine(machine) { Size = kept.Size };
             NoteChange(ref kept, 0);
             _packed.Indexes?.NoteChanged(key);

@@ -52,6 +52,29 @@ public sealed class PackedMapTests
         }
     }
 
+    [Theory]
+    [InlineData(12)]
+    [InlineData(600)]
+    [InlineData(80_000)]
+    public void Append_GivesWhatPutGives_AndLeavesViewsAlone(int mostBytes)
+    {
+        var random = new Random(mostBytes);
+        (PackedMap appended, PackedMap put) = (new(), new());
+        IEnumerable<PackedRecord> view = [];
+        for (int number = 0; number < 2_000; number++)
+        {
+            byte[] key = [(byte)(number / 256), (byte)(number % 256)];
+            byte[] value = random.GetItems<byte>([1, 2, 3], random.Next(random.Next(10) == 0 ? mostBytes : 12));
+            view = number == 1_000 ? appended.View() : view;
+            appended.Append(key, key, value);
+            put.Put(key, key, value);
+        }
+
+        Assert.Equal((put.Count, put.ValueBytes, 1_000), (appended.Count, appended.ValueBytes, view.Count()));
+        Assert.True(put.View().Select(Text).SequenceEqual(appended.View().Select(Text)));
+        Assert.All(put.View().Reverse(), record => Assert.True(appended.Remove(record.Key.Span)));
+    }
+
     [Fact]
     public void Keys_AreInOrdinalOrder_BeyondTheBasicPlaneToo()
     {

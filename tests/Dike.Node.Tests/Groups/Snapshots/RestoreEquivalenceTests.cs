@@ -179,7 +179,7 @@ public sealed class RestoreEquivalenceTests
         return block.Length;
     });
 
-    private static byte[] BytesOf(SnapshotContent content)
+    internal static byte[] BytesOf(SnapshotContent content)
     {
         byte[] bytes = new byte[content.Info.Bytes];
         for (int at = 0; at < bytes.Length; at += BlockBytes)
@@ -190,7 +190,7 @@ public sealed class RestoreEquivalenceTests
         return bytes;
     }
 
-    private static SnapshotContent Sample(int? levelAt = null)
+    internal static SnapshotContent Sample(int? levelAt = null)
     {
         var log = new Log(levelAt);
         Applier applier = Make(isShared: false);
