@@ -250,6 +250,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException))
         {
             Scheduler = options.Platform.DiskScheduler,
+            LoadThreads = options.Platform.HasThreads ? Environment.ProcessorCount : 1,
             Records = disk,
             Orphans = [.. files.ListGroups().Except(recovered.Keys)],
         };

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Replicated;
@@ -20,11 +21,15 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
 
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _isEnding = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Dictionary<GroupId, Task<RestoredState?>> _loaded = [];
     private Task[] _last = [Task.CompletedTask];
     private Task _lastLong = Task.CompletedTask;
     private int _hurried;
 
     public TaskScheduler Scheduler { get; init; } = TaskScheduler.Default;
+
+    /// <summary>How many snapshots a start loads at once.</summary>
+    public int LoadThreads { get; init; } = 1;
 
     public NodeRecords? Records { get; init; }
 
@@ -44,7 +49,30 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
     public RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine)
     {
         store.DropBehind(group, snapshot?.Slot ?? Slot.None);
-        return SnapshotRecovery.Load(store, group, snapshot, machine);
+        return _loaded.Remove(group, out Task<RestoredState?>? loaded)
+            ? loaded.GetAwaiter().GetResult()
+            : SnapshotRecovery.Load(store, group, snapshot, machine);
+    }
+
+    /// <inheritdoc/>
+    public void LoadAhead(IEnumerable<(GroupId Group, SnapshotInfo? Snapshot)> groups, MachineType machine)
+    {
+        // Records on disk need no loading. The import of a whole partition takes several times its memory, so those stay one at a time.
+        if (LoadThreads == 1 || machine.Disk is not null || machine.Contract.Scope == StateScope.Partition)
+        {
+            return;
+        }
+
+        List<Task> loads = [];
+        foreach ((GroupId group, SnapshotInfo? snapshot) in groups.Where(one => one.Snapshot is not null))
+        {
+            _loaded[group] = new Task<RestoredState?>(() => SnapshotRecovery.Load(store, group, snapshot, machine));
+            loads.Add(_loaded[group]);
+        }
+
+        // The calling thread takes part, so a busy thread pool cannot hold up the start. Each task keeps its own error.
+        var options = new ParallelOptions { MaxDegreeOfParallelism = LoadThreads };
+        Parallel.ForEach(Partitioner.Create(loads, loadBalance: true), options, static load => load.RunSynchronously(TaskScheduler.Default));
     }
 
     /// <inheritdoc/>

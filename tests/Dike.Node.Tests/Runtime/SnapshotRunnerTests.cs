@@ -3,6 +3,7 @@ using Dike.Node.Replicated;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
+using Dike.Node.Tests.Groups.Snapshots;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -39,6 +40,28 @@ public sealed class SnapshotRunnerTests
         Assert.Null(Runner(store).Load(Group, null, Machine));
 
         Assert.Empty(store.List(Group));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void LoadAhead_GivesEachGroupItsOwnStateOrError(int threads)
+    {
+        (GroupId sound, GroupId empty) = (new(1), new(2));
+        SnapshotContent sample = RestoreEquivalenceTests.Sample(levelAt: 1);
+        var store = new MemorySnapshotStore();
+        store.Save(sound, sample.Info, [RestoreEquivalenceTests.BytesOf(sample)]);
+        store.Save(Group, Info(5), [new byte[10]]);
+        SnapshotRunner runner = new("n0", store, new ShardQueue(16), NullLogger.Instance, _ => Assert.Fail()) { LoadThreads = threads };
+
+        runner.LoadAhead([(Group, Info(5)), (empty, null), (sound, sample.Info)], Machine);
+
+        // Only a load that has already run can have seen the bytes.
+        store.DropBehind(Group, Slot.None);
+        string error = Assert.Throws<GroupHaltedException>(() => runner.Load(Group, Info(5), Machine)).Message;
+        Assert.Contains(threads > 1 ? "cannot be used" : "has not got", error, StringComparison.Ordinal);
+        Assert.Null(runner.Load(empty, null, Machine));
+        Assert.Equal(SnapshotLoader.Load(sample, 1, Machine).Hash, runner.Load(sound, sample.Info, Machine)!.Hash);
     }
 
     [Fact]

@@ -25,6 +25,11 @@ internal interface ISnapshotRunner
     /// <exception cref="LogDamagedException">It is damaged.</exception>
     RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine);
 
+    /// <summary>May build several states at once. <see cref="Load"/> must follow for each group, and gives its state or its error.</summary>
+    void LoadAhead(IEnumerable<(GroupId Group, SnapshotInfo? Snapshot)> groups, MachineType machine)
+    {
+    }
+
     /// <summary>Whether a snapshot is known to hold no data. Asked instead of <see cref="Load"/> if this build lacks the machine.</summary>
     bool IsEmpty(GroupId group, SnapshotInfo snapshot) => false;
 

@@ -115,6 +115,7 @@ internal sealed class GroupOpener
             }
             else if (type is not null)
             {
+                _setup.Snapshots.LoadAhead(here.Select(one => (one.Group, _setup.Recovered.GetValueOrDefault(one.Group)?.Snapshot)), type);
                 GroupHost[] made = [.. here.Select(description => Make(description, type)).OfType<GroupHost>()];
                 opened.AddRange(made);
                 NodeLog.GroupsOpened(_setup.Logger, _setup.Identity.Name, made.Length, ring.Name, ring.Machine, _setup.Machines.DurabilityOf(ring.Machine));
