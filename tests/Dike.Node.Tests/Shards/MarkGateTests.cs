@@ -81,6 +81,37 @@ public sealed class MarkGateTests
         Assert.Equal([(1, Mark(1)), (3, Mark(3))], _saved);
     }
 
+    [Fact]
+    public void Restart_EachNodeReplaysTheGroupsThatItLeadsFirst()
+    {
+        NodeStorage[] disks = [new(), new(), new()];
+        var cluster = new ShardCluster(3, marks: node => disks[node], snapshots: node => disks[node]);
+        GroupId[] groups = [.. Enumerable.Range(1, 9).Select(number => new GroupId(number))];
+        cluster.CreateRing("r", groups.Length);
+        cluster.Settle();
+        foreach ((int node, NodeStorage disk) in disks.Index())
+        {
+            cluster.Crash(node);
+            disk.Post = input => cluster.Post(node, input);
+            disk.IsUnclean = true;
+            disk.Held = groups[0];
+        }
+
+        Array.ForEach([0, 1, 2], cluster.Start);
+        cluster.Run(5 * ShardCluster.TicksPerSecond);
+        foreach ((int node, NodeStorage disk) in disks.Index())
+        {
+            GroupId[] led = [.. groups[1..].Where(group => cluster.LeaderOf(group) == node)];
+            disk.Marked.Clear();
+            disk.Release();
+            cluster.Run(ShardCluster.TicksPerSecond);
+
+            Assert.InRange(led.Length, 1, 4);
+            Assert.Equal(led, disk.Marked.Intersect(groups[1..]).Take(led.Length).OrderBy(group => group.Value));
+            Assert.Empty(groups[1..].Except(disk.Marked));
+        }
+    }
+
     private static ApplyMark Mark(int slot) => new(new Slot(slot), new Slot(slot), 1);
 
     private static GroupHost Host(int group)

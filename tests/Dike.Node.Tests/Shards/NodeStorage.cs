@@ -20,11 +20,19 @@ internal sealed class NodeStorage : IMarkStore, ISnapshotRunner
 
     public GroupId? Held { get; set; }
 
+    /// <summary>The group of each mark that was opened, in order.</summary>
+    public List<GroupId> Marked { get; } = [];
+
     public GroupStart Read(GroupId group) => new(IsUnclean, _marks.GetValueOrDefault(group.Value));
 
     public void Save(GroupId group, ApplyMark mark)
     {
         _marks[group.Value] = mark;
+        if (mark != ApplyMark.None)
+        {
+            Marked.Add(group);
+        }
+
         if (group == Held)
         {
             _held = mark;

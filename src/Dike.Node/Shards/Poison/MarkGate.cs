@@ -11,6 +11,10 @@ internal sealed class MarkGate(IMarkStore store)
 {
     private readonly Queue<GroupHost> _turns = new();
 
+    // Callers wait for the groups that this node leads, while a follower votes without applying. So these have their turns first.
+    private readonly Queue<GroupHost> _leaderTurns = new();
+    private readonly HashSet<GroupHost> _leaders = [];
+
     // The newest mark of each group that waits. A turn whose group is not in here any more is passed over.
     private readonly Dictionary<GroupHost, ApplyMark> _wanted = [];
     private GroupHost? _open;
@@ -48,6 +52,10 @@ internal sealed class MarkGate(IMarkStore store)
         {
             Close(host);
         }
+        else if (_wanted.Count > 0 && host.Core.IsLeader && _wanted.ContainsKey(host) && _leaders.Add(host))
+        {
+            _leaderTurns.Enqueue(host);
+        }
     }
 
     private void Open(GroupHost host, ApplyMark mark)
@@ -65,8 +73,9 @@ internal sealed class MarkGate(IMarkStore store)
         }
 
         _open = null;
-        while (_open is null && _turns.TryDequeue(out GroupHost? next))
+        while (_open is null && (_leaderTurns.TryDequeue(out GroupHost? next) || _turns.TryDequeue(out next)))
         {
+            _leaders.Remove(next);
             if (_wanted.Remove(next, out ApplyMark mark) && !next.IsHalted)
             {
                 Open(next, mark);
