@@ -14,7 +14,7 @@ public sealed class LayersTests
         + "Outboxes Backup Locks Erasure Uniqueness Import Hosting")]
     [InlineData(
         "src/Dike.Node",
-        "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Options Identity Directory "
+        "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Backups Options Identity Directory "
         + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
     [InlineData(
         "src/Dike.Node/Groups",

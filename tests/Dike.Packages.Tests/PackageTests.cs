@@ -20,7 +20,7 @@ public sealed class PackageTests(LocalFeed feed)
         string[] packages = Directory.GetFiles(feed.Packages, "*.nupkg");
 
         // --no-build leaves out Dike.Aspire.Hosting, which .ci/aspire packs.
-        Assert.Equal(12, packages.Length);
+        Assert.Equal(13, packages.Length);
         foreach (string package in packages)
         {
             using ZipArchive content = ZipFile.OpenRead(package);

@@ -9,6 +9,7 @@ public sealed class PublicApiTests
     [Theory]
     [InlineData("Dike")]
     [InlineData("Dike.AspNetCore")]
+    [InlineData("Dike.Backup.S3")]
     [InlineData("Dike.Node")]
     [InlineData("Dike.OpenApi")]
     [InlineData("Dike.Paxos")]

@@ -5,6 +5,9 @@ internal sealed record ClusterView(NodeView[] Nodes, GroupView[] Groups, string?
 {
     public static ClusterView Empty { get; } = new([], [], null);
 
+    /// <summary>Null without scheduled backups.</summary>
+    public BackupView? Backup { get; init; }
+
     public static ClusterView Of(ClusterReading reading, ClusterView previous)
     {
         Dictionary<int, long?> before = previous.DecidedSlots();
@@ -15,7 +18,10 @@ internal sealed record ClusterView(NodeView[] Nodes, GroupView[] Groups, string?
         return new ClusterView(
             [.. reading.Nodes.Select(node => NodeOf(node, reading.Layout?.Nodes.FirstOrDefault(listed => listed.Name == node.Name)))],
             [.. reading.Placements.Select(one => GroupOf(one, [.. reports[one.Group]], up, before.GetValueOrDefault(one.Group) ?? 0))],
-            reading.Layout?.WaitsFor);
+            reading.Layout?.WaitsFor)
+        {
+            Backup = DikeBackupStatus.Of(reading.Nodes) is { } backup ? new BackupView(backup.Age?.TotalSeconds) : null,
+        };
     }
 
     /// <summary>The log entries decided since an earlier view, in the partitions that answered both times.</summary>

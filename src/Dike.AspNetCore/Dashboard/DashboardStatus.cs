@@ -19,6 +19,8 @@ internal sealed record RingView(
 
 internal sealed record UsageView(long Keys, long Timers, long MemoryBytes, long DiskBytes);
 
+internal sealed record BackupView(double? AgeSeconds);
+
 internal sealed record OutboxView(long Messages, long Effects, long DeadLetters, double OldestSeconds, bool IsPaused);
 
 internal sealed record MethodView(string Name, HandlerKind Kind, long Calls, long Rejected, long Failed, long Recent, double? P50, double? P99);

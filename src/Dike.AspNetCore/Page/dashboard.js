@@ -10,7 +10,7 @@ function drawHealth(tone, text) {
     document.title = `Dike: ${text}`;
 }
 
-function drawSummary({ nodes, groups }, sample) {
+function drawSummary({ nodes, groups, backup }, sample) {
     const tile = (label, value, tone = "") => element("div", tone, element("dt", "", label), element("dd", "", value));
     const share = (label, all, isGood, tone) => all.length === 0
         ? tile(label, "–")
@@ -21,6 +21,7 @@ function drawSummary({ nodes, groups }, sample) {
         share("Partitions available", groups.filter(group => group.group !== 0), group => group.state === "Available", "Critical"),
         tile("Log entries per second", formatRate(sample.entries)),
         tile("Call latency, p99", formatDuration(sample.callP99)),
+        backup ? tile("Age of last backup", backup.ageSeconds === undefined ? "None" : formatAge(backup.ageSeconds)) : [],
         tile("Moves left", nodes.length === 0 ? "–" : formatCount(groups.filter(group => group.move).length)));
 }
 

@@ -1,24 +1,25 @@
 using System.CommandLine;
 using Dike.Cli.Backup;
+using Dike.Node.Backups;
 using Dike.Settings;
 
 namespace Dike.Cli.Commands;
 
-/// <summary><c>backup create</c>, <c>verify</c> and <c>restore</c>: their options and help. The work is <see cref="BackupJob"/>.</summary>
+/// <summary><c>backup create</c>, <c>list</c>, <c>verify</c> and <c>restore</c>: their options. The work is <see cref="BackupJob"/>.</summary>
 internal sealed class BackupCommand(Terminal terminal) : ICliVerb
 {
     private const int TimeoutSeconds = 30;
 
     public Command Command { get; } = new("backup", "Backs up a running cluster, and restores into a new one.")
     {
-        Create(terminal), Verify(terminal), Restore(terminal),
+        Create(terminal), List(terminal), Verify(terminal), Restore(terminal),
     };
 
     private static Option<bool> NewJson() => new("--json") { Description = "Writes what the backup holds as a JSON document." };
 
     private static Argument<string> NewFile(string description, Func<string, string?> findFault)
     {
-        var file = new Argument<string>("FILE") { Description = description };
+        var file = new Argument<string>("LOCATION") { Description = description };
         file.Validators.Add(result =>
         {
             if (result.Tokens is [{ Value: string path }] && findFault(path) is { } fault)
@@ -29,13 +30,15 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
         return file;
     }
 
-    private static Argument<string> ExistingFile() => NewFile("The backup.", path => File.Exists(path) ? null : "is not a file");
+    private static Argument<string> ExistingFile() =>
+        NewFile("A file or s3://bucket/name.dikebak. A folder or s3://bucket/prefix means its newest backup.", BackupLocation.FindFault);
 
     private static Command Create(Terminal terminal)
     {
         Argument<string> file = NewFile(
-            "The new backup. It gets this name only when it is complete.",
+            "A new file or s3://bucket/name.dikebak. In a folder or s3://bucket/prefix, the backup joins the scheduled ones and expires like them.",
             path => path is "" or "-" ? "is not a file name"
+                : S3Location.IsUrl(path) || Directory.Exists(path) ? BackupLocation.FindFault(path)
                 : Path.Exists(path) ? "exists, and a backup never replaces a file. Choose another name"
                 : Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))) ? null
                 : "is in a directory that does not exist");
@@ -66,6 +69,17 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
         return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
             new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json))
                 .CreateAsync(client, parsed.GetValue(rings) ?? [], parsed.GetValue(memory), token));
+    }
+
+    private static Command List(Terminal terminal)
+    {
+        Argument<string> folder = NewFile(
+            "A folder or s3://bucket/prefix.", path => BackupLocation.IsFolder(path) ? null : "is not a folder or s3://bucket/prefix");
+        var json = new Option<bool>("--json") { Description = "Writes the list as a JSON document." };
+        var command = new Command("list", "Lists the backups in a location, by cluster and oldest first. Needs no cluster.") { folder, json };
+        command.SetAction((parsed, token) => ClusterVerb.ReportAsync(
+            terminal, () => BackupListJob.RunAsync(terminal, parsed.GetRequiredValue(folder), parsed.GetValue(json), token)));
+        return command;
     }
 
     private static Command Verify(Terminal terminal)

@@ -18,6 +18,7 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(SlotDocument))]
 [JsonSerializable(typeof(StatusDocument))]
 [JsonSerializable(typeof(BackupInfo))]
+[JsonSerializable(typeof(Backup.ListedBackup[]))]
 [JsonSerializable(typeof(TransactionReport))]
 [JsonSerializable(typeof(OutboxReport))]
 [JsonSerializable(typeof(OutboxChange))]

@@ -28,6 +28,9 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// <summary>The consumers that are not removed.</summary>
     public IReadOnlyList<DikeConsumerStatus> Consumers => [.. DikeConsumerStatus.Sum(Nodes.SelectMany(node => node.Consumers))];
 
+    /// <summary>Null without scheduled backups.</summary>
+    public DikeBackupStatus? Backup => DikeBackupStatus.Of(Nodes);
+
     /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>
     public int MovesLeft { get; init; }
 

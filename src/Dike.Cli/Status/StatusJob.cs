@@ -124,6 +124,12 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
             terminal.Output.WriteLine($"The cluster is at feature level {Number(level.Active)}. {level.PendingReason}".TrimEnd());
         }
 
+        if (status.Backup is { } backup)
+        {
+            string last = backup.Age is { } age ? $"The last good backup is {OutboxText.Age(age)} old." : "No backup is known yet.";
+            terminal.Output.WriteLine(backup.IsRunning ? $"{last} One is running." : last);
+        }
+
         if (status.MovesLeft > 0)
         {
             terminal.Output.WriteLine($"Moves left: {Number(status.MovesLeft)}. 'dike rebalance status' lists them.");

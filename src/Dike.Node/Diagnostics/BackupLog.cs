@@ -20,4 +20,10 @@ internal static partial class BackupLog
     [LoggerMessage(
         2804, LogLevel.Warning, "Node {Node}: effects and consumers of partition {Partition} of ring {Ring} are paused until 'dike outbox resume'")]
     public static partial void EffectsPaused(ILogger logger, string node, int partition, string ring);
+
+    [LoggerMessage(2805, LogLevel.Information, "Node {Node}: backup {Name} in {Location} is stored and verified ({Bytes} bytes)")]
+    public static partial void Stored(ILogger logger, string node, string name, string location, long bytes);
+
+    [LoggerMessage(2806, LogLevel.Warning, "Node {Node}: a scheduled backup to {Location} failed, and is retried: {Reason}")]
+    public static partial void Failed(ILogger logger, string node, string location, string reason);
 }

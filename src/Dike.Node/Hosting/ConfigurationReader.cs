@@ -44,6 +44,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["Rehearse"] = Switch(value => options.Rehearse = value),
             ["Clients"] = static _ => { }, // AddDikeClient reads it.
             ["Shards"] = Number(value => options.Shards = value),
+            ["Backups"] = backups => ReadBackups(backups, options.Backups),
         });
     }
 
@@ -92,6 +93,14 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["MaxConnections"] = Number(value => limits.MaxConnections = value),
         ["MaxPendingHandshakes"] = Number(value => limits.MaxPendingHandshakes = value),
         ["HandshakeTimeout"] = Time(value => limits.HandshakeTimeout = value),
+    });
+
+    private void ReadBackups(IConfigurationSection section, DikeBackupPlan plan) => ReadSettings(section, new()
+    {
+        ["Location"] = Text(value => plan.Location = value),
+        ["Every"] = Time(value => plan.Every = value),
+        ["KeepFor"] = Time(value => plan.KeepFor = value),
+        ["MaxNodeMemoryBytes"] = LargeSize(value => plan.MaxNodeMemoryBytes = value),
     });
 
     private void ReadTls(IConfigurationSection section, NodeTlsOptions tls) => ReadSettings(section, new(TlsSettings(tls))

@@ -29,6 +29,20 @@ public sealed class DikeBuilder
     public DikeBuilder AddUniqueValues(Action<StateMachineOptions>? configure = null) =>
         Configure(options => options.StateMachines.AddUniqueValues(configure));
 
+    /// <summary>Backs the cluster up on a schedule. The setting <c>Dike:Backups:Location</c> does the same without code.</summary>
+    /// <param name="folder">Created if missing. If the nodes do not share it, each keeps backups of its own.</param>
+    /// <param name="configure">Changes the interval and the retention.</param>
+    /// <returns>This builder.</returns>
+    public DikeBuilder AddBackups(string folder, Action<DikeBackupPlan>? configure = null)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(folder);
+        return Configure(options =>
+        {
+            options.Backups.Location = folder;
+            configure?.Invoke(options.Backups);
+        });
+    }
+
     /// <summary>Changes options after the configuration was read.</summary>
     /// <param name="configure">Changes them.</param>
     /// <returns>This builder.</returns>

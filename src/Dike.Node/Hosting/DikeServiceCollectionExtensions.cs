@@ -38,6 +38,7 @@ public static class DikeServiceCollectionExtensions
             .AddCheck<StartedHealthCheck>(StartedHealthCheck.Name, tags: ["dike", "started"])
             .AddCheck<QuorumHealthCheck>(QuorumHealthCheck.Name, tags: ["dike", "quorum"])
             .AddCheck<CaughtUpHealthCheck>(CaughtUpHealthCheck.Name, tags: ["dike", "caught_up"])
+            .AddCheck<BackupHealthCheck>(BackupHealthCheck.Name, tags: ["dike", "backup"])
             .AddCheck<ReadyHealthCheck>(ReadyHealthCheck.Name, tags: ["dike", "ready"]);
         return services;
     }

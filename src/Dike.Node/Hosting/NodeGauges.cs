@@ -24,6 +24,8 @@ internal static class NodeGauges
         Create("dike.watches.active", "{watch}", "Watches and event readers that wait on the node.", node => node.Watches);
         Create("dike.moves.active", "{move}", "Groups of the cluster that are changing their members.", node => node.Moves);
         Create("dike.certificate.time_left", "s", "Time until the node's certificate or one of its CAs expires.", SecondsLeft);
+        Create("dike.backup.age", "s", "The age of the last good backup.", node => (long?)node.Backups?.Exposure.TotalSeconds);
+        Create("dike.backup.failing", "1", "1 while backups fail or lag.", node => node.Backups is { } own ? own.Warning is null ? 0 : 1 : null);
         CreateByRing("dike.outbox.messages", "{message}", "Messages that are not delivered, or have not run.", ring => ring.Messages);
         CreateByRing("dike.outbox.effects", "{effect}", "Effects that have not ended.", ring => ring.Effects);
         CreateByRing("dike.outbox.dead_letters", "{entry}", "Dead letters.", ring => ring.DeadLetters);

@@ -1,3 +1,4 @@
+using Dike.Node.Backups;
 using Dike.Node.Diagnostics;
 using Dike.Node.Runtime;
 using Dike.Node.Shards;
@@ -32,6 +33,8 @@ internal sealed class NodeMonitor(NodeRuntime runtime, string name) : IAnswerSin
     public string? WaitsFor => runtime.Parts.Local.WaitsFor;
 
     public IHeap? Heap => runtime.Parts.Options.Platform.Heap;
+
+    public BackupCondition? Backups => runtime.Parts.Backups;
 
     public long? RocksDbBytes => runtime.Member?.Records.MemoryBytes;
 

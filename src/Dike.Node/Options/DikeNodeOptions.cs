@@ -30,6 +30,9 @@ public sealed class DikeNodeOptions
     /// <summary>Tokens and the host's own access rule.</summary>
     public AccessOptions Access { get; internal set; } = new();
 
+    /// <summary>Scheduled backups. Default: none.</summary>
+    public DikeBackupPlan Backups { get; } = new();
+
     /// <summary>The state-machine classes this node can run: <c>options.StateMachines.Add&lt;Arithmetic&gt;()</c>.</summary>
     public StateMachineCollection StateMachines { get; } = new();
 

@@ -47,6 +47,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.Rebalancing(options.Cluster);
         check.Machines(options.StateMachines);
         check.Limits(options.Limits);
+        check.Backups(options.Backups);
         check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
     }
@@ -150,6 +151,21 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         Range("Dike:Limits:MaxConnections", limits.MaxConnections, 1, 1 << 20);
         Range("Dike:Limits:MaxPendingHandshakes", limits.MaxPendingHandshakes, 8, 1 << 16);
         Range("Dike:Limits:HandshakeTimeout", limits.HandshakeTimeout, TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(1));
+    }
+
+    private void Backups(DikeBackupPlan plan)
+    {
+        if (plan.IsEnabled && plan.FindFault(options.Node.DataDirectory) is { } fault)
+        {
+            Require(false, "Dike:Backups:Location", fault);
+        }
+
+        if (Range("Dike:Backups:Every", plan.Every, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
+        {
+            Range("Dike:Backups:KeepFor", plan.KeepFor, plan.Every, TimeSpan.FromDays(10_000), " (at least Every)");
+        }
+
+        Range("Dike:Backups:MaxNodeMemoryBytes", plan.MaxNodeMemoryBytes, BackupOptions.MinNodeMemoryBytes, 1L << 40);
     }
 
     private bool Range<T>(string path, T value, T least, T most, string note = "")

@@ -34,8 +34,8 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     public NodeNotices Read()
     {
         string?[] findings = [Exclusion, parts.Rings.Obstacle, MissingRings()];
-        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, Seedless, .. Refusals(), .. PostponedRings()];
-        return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]);
+        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, parts.Backups?.Warning, Seedless, .. Refusals(), .. PostponedRings()];
+        return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]) { Backup = parts.Backups?.Status };
     }
 
     /// <summary>Logs each state that no other event reports, when it begins.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Node.Backups;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Founding;
@@ -71,6 +72,7 @@ internal sealed class NodeParts
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
         Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits) { MayBeCopy = Acceptor.MayBeCopy };
+        Backups = options.Backups.IsEnabled ? new BackupCondition(options.Backups.Every, options.Platform.Time) : null;
         Diagnosis = new NodeDiagnosis(this);
         Local.Diagnose = Diagnosis.Read;
     }
@@ -99,6 +101,9 @@ internal sealed class NodeParts
     public MemberAddresses Addresses { get; }
 
     public NodeDiagnosis Diagnosis { get; }
+
+    /// <summary>Null without scheduled backups.</summary>
+    public BackupCondition? Backups { get; }
 
     public MapStore Maps { get; }
 

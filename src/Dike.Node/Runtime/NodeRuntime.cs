@@ -319,6 +319,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         _guarding = JoinLaterAsync(() => _parts.Diagnosis.WatchAsync(_founding.Token));
         _creatingRings = Task.WhenAll(
             JoinLaterAsync(() => _rings.CreateAsync(_parts, membership, _founding.Token)),
+            JoinLaterAsync(() => BackupScheduler.RunAsync(member.Shard.RestoreGate, _parts, membership.ClusterId, _founding.Token)),
             JoinLaterAsync(() => RestoreWatch.RunAsync(member.Shard.RestoreGate, _parts, membership.ClusterId, _founding.Token)));
         _parts.Maps.Watch(NoteReady);
         NoteReady(_parts.Maps.Current);

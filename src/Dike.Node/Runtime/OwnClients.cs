@@ -12,19 +12,21 @@ internal static class OwnClients
     /// <param name="address">Where the node is reached.</param>
     /// <param name="clusterId">The cluster that it belongs to.</param>
     /// <param name="maxInFlight">The most calls at once, without a queue. Null for the application's client, which has settings.</param>
-    public static DikeClient Create(DikeNodeOptions options, string address, Func<Guid> clusterId, int? maxInFlight)
+    /// <param name="timeout">Replaces the application's timeout.</param>
+    public static DikeClient Create(DikeNodeOptions options, string address, Func<Guid> clusterId, int? maxInFlight, TimeSpan? timeout = null)
     {
-        DikeClient client = CreateUnopened(options, clusterId, maxInFlight);
+        DikeClient client = CreateUnopened(options, clusterId, maxInFlight, timeout: timeout);
         client.Open(EndpointsOf(options, address));
         return client;
     }
 
     /// <summary>A client for a node that does not listen yet. Calls wait until it is opened.</summary>
     public static DikeClient CreateUnopened(
-        DikeNodeOptions options, Func<Guid> clusterId, int? maxInFlight, Func<bool>? waitsLong = null, IStartupCalls? startup = null)
+        DikeNodeOptions options, Func<Guid> clusterId, int? maxInFlight, Func<bool>? waitsLong = null, IStartupCalls? startup = null,
+        TimeSpan? timeout = null)
     {
         int places = maxInFlight ?? options.Client.MaxInFlight;
-        var settings = new ClientSettings([], options.Client.Timeout, places, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
+        var settings = new ClientSettings([], timeout ?? options.Client.Timeout, places, options.Limits.MaxInternalFrameBytes, options.Cluster.Name)
         {
             ClusterId = clusterId,
             MaxQueuedBytes = maxInFlight is null ? options.Client.MaxQueuedBytes : 0,

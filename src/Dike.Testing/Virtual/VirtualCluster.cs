@@ -117,6 +117,9 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     {
         var options = new DikeNodeOptions { Client = { Timeout = TimeSpan.FromSeconds(30) }, Rehearse = true, Services = this };
         _options.Apply(options);
+
+        // A test with a host's production settings must not write to its store.
+        options.Backups.Location = "";
         _options.ConfigureNode?.Invoke(node, options);
 
         // A seed must repeat on any number of cores.

@@ -102,7 +102,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time, TimeSpan
                     FeatureLevelStatus level = page.FeatureLevel ?? new(FeatureLevels.Initial, FeatureLevels.Initial, null);
                     NodeNotices notices = page.Notices ?? NodeNotices.None;
                     status = status with { Findings = notices.Findings, Warnings = notices.Warnings, Outboxes = notices.Outboxes };
-                    status = status with { Consumers = notices.Consumers };
+                    status = status with { Consumers = notices.Consumers, Backup = notices.Backup };
                     return status with { Boot = page.Boot, Shortage = page.Shortage, FeatureLevel = level, Groups = [.. groups] };
                 }
             }

@@ -31,6 +31,9 @@ public sealed record NodeStatus(string Name, string Address)
     /// <summary>Likewise their consumers, unless they are removed.</summary>
     public ImmutableArray<DikeConsumerStatus> Consumers { get; init; } = [];
 
+    /// <summary>Its scheduled backups; null if it has no schedule.</summary>
+    public DikeBackupStatus? Backup { get; init; }
+
     /// <summary>The cluster's feature level as this node sees it; null if it did not answer.</summary>
     public FeatureLevelStatus? FeatureLevel { get; init; }
 

@@ -86,13 +86,22 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
 
         NodeNotices? notices = reader.Remaining == 0 ? page.Notices : page.Notices! with { Outboxes = reader.List(RingOutboxCodec.Read) };
         notices = reader.Remaining == 0 ? notices : notices! with { Consumers = reader.List(ConsumerStatusCodec.Read) };
+        if (reader.Remaining > 0)
+        {
+            notices = notices! with { Backup = new(reader.Int64() is >= 0 and long age ? new TimeSpan(age) : null, reader.Bool()) };
+        }
+
         return page with { Groups = groups.MoveToImmutable(), Notices = notices };
     }
 
     public override Frame ForProtocol(ushort protocol) => this with
     {
         FeatureLevel = protocol < Protocols.LevelsInStatus ? null : FeatureLevel,
-        Notices = protocol < Protocols.Findings || Notices is null ? null : Notices with { Consumers = Notices.Consumers.ForProtocol(protocol) },
+        Notices = protocol < Protocols.Findings || Notices is null ? null : Notices with
+        {
+            Consumers = Notices.Consumers.ForProtocol(protocol),
+            Backup = protocol < Protocols.Background ? null : Notices.Backup,
+        },
     };
 
     public override void Write(WireWriter writer)
@@ -129,6 +138,11 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
                 WriteTexts(writer, notices.Warnings);
                 WriteDeploys(writer);
                 WriteOutboxes(writer, notices);
+                if (notices.Backup is { } backup)
+                {
+                    writer.Int64(backup.Age?.Ticks ?? -1);
+                    writer.Bool(backup.IsRunning);
+                }
             }
         }
     }
@@ -175,12 +189,12 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
     private static void WriteOutboxes(WireWriter writer, NodeNotices notices)
     {
         int room = MaxOutboxesBytes;
-        if (!notices.Outboxes.IsEmpty || !notices.Consumers.IsEmpty)
+        if (!notices.Outboxes.IsEmpty || !notices.Consumers.IsEmpty || notices.Backup is not null)
         {
             writer.List<RingOutbox>([.. notices.Outboxes.TakeWhile(ring => Fits(ring.Write))], ring => ring.Write(writer));
         }
 
-        if (!notices.Consumers.IsEmpty)
+        if (!notices.Consumers.IsEmpty || notices.Backup is not null)
         {
             writer.List<DikeConsumerStatus>([.. notices.Consumers.TakeWhile(one => Fits(one.Write))], one => one.Write(writer));
         }

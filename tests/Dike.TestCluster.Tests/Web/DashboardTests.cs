@@ -73,6 +73,15 @@ public sealed class DashboardTests
     }
 
     [Fact]
+    public async Task ScheduledBackups_WorkWithTls_AndShowTheirAge()
+    {
+        await using TlsNode node = await TlsNode.StartAsync(backsUp: true);
+        await using WebApplication app = await StartAsync(node.Client);
+
+        await PollUntilAsync(app, status => status["cluster"]?["backup"]?["ageSeconds"] is not null);
+    }
+
+    [Fact]
     public async Task Faults_AreListedByKind_WorstFirst()
     {
         var cluster = new ScriptedCluster("R", 5)

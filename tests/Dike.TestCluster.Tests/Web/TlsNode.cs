@@ -11,7 +11,7 @@ internal sealed class TlsNode(DikeNode node, DikeNodeOptions options, string fol
 
     public IDikeClient Client => node.Client;
 
-    public static async Task<TlsNode> StartAsync()
+    public static async Task<TlsNode> StartAsync(bool backsUp = false)
     {
         string folder = Directory.CreateTempSubdirectory("dike-web-").FullName;
         var options = new DikeNodeOptions
@@ -20,6 +20,7 @@ internal sealed class TlsNode(DikeNode node, DikeNodeOptions options, string fol
             Client = { Timeout = TimeSpan.FromMinutes(1) },
             Tls = { TrustedCa = Path.Combine(folder, "ca.crt"), Certificate = { Path = Path.Combine(folder, "one.pem") } },
             Access = { Tokens = { ["shop"] = new() { Secret = Token } } },
+            Backups = { Location = backsUp ? Path.Combine(folder, "backups") : "", Every = TimeSpan.FromSeconds(5) },
         };
         options.StateMachines.Add<Account>(machine => machine.Partitions = 1);
         WriteCertificates(options.Tls);

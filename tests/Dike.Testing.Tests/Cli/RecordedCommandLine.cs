@@ -47,7 +47,7 @@ internal sealed class RecordedCommandLine : IDisposable
         var terminal = new Terminal(_output, _error, isOutputSeen: false, isErrorSeen: false);
         ICliVerb[] verbs =
         [
-            new PurgeCommand(terminal),
+            new PurgeCommand(terminal), new BackupCommand(terminal),
             new SimulateCommand(terminal, _runner, Measure, Directory), new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
             new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal), new CertsCommand(terminal),
             new OutboxCommand(terminal), new ConsumersCommand(terminal), new WatchCommand(terminal), new EventsCommand(terminal),

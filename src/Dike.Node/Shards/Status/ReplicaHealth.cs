@@ -45,6 +45,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     {
         Outboxes = [.. Outboxes.Rings.Where(ring => !ring.IsIdle).OrderByDescending(ring => ring.OldestAge)],
         Consumers = [.. Outboxes.Feeds.Consumers],
+        Backup = own.Backup,
     };
 
     /// <summary>What needs an operator although every replica may work.</summary>
