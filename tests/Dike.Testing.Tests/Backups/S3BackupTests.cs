@@ -21,7 +21,7 @@ public sealed class S3BackupTests
 
         // Checked without a request, so that a lost endpoint sends nothing to Amazon.
         using AmazonS3Client client = S3Store.CreateClient();
-        Assert.Equal($"{_endpoint}/{Bucket}", client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = Bucket }).URL);
+        Assert.Equal($"{_endpoint}/{Bucket}/", client.DetermineServiceOperationEndpoint(new ListObjectsV2Request { BucketName = Bucket }).URL);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
