@@ -87,10 +87,7 @@ internal sealed record KeyedRequest(
 /// <param name="Layout">Null for a call between groups.</param>
 /// <param name="Encode">Makes the message again, with the given step for each command.</param>
 internal sealed record TransactionPlan(
-    IReadOnlyList<KeyedRequest> Commands, IReadOnlyList<RingRoute>? Layout, Func<Func<KeyedRequest, TransactionStep>, ReadOnlyMemory<byte>> Encode)
-{
-    public IReadOnlyList<KeyedRequest> Commands { get; } = Layout is null ? Commands : UniqueOwners.Checked(Commands);
-}
+    IReadOnlyList<KeyedRequest> Commands, IReadOnlyList<RingRoute>? Layout, Func<Func<KeyedRequest, TransactionStep>, ReadOnlyMemory<byte>> Encode);
 
 /// <summary>Where one of the queries to all partitions or replicas goes, and what it wants there.</summary>
 /// <param name="Scan">Null for the query's plain value.</param>

@@ -74,6 +74,8 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             Close();
         }
 
+        UniqueOwners.Check(_commands);
+
         // All transactions take the groups in the order of their numbers, so none can wait for one that waits for it.
         List<Part> byGroup = new(2);
         foreach (KeyedRequest command in _commands)

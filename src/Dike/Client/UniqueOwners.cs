@@ -11,7 +11,7 @@ internal static class UniqueOwners
     public const string Machine = "dike.unique";
 
     /// <exception cref="InvalidOperationException">The transaction claims a value for one of its keys that expires.</exception>
-    public static IReadOnlyList<KeyedRequest> Checked(IReadOnlyList<KeyedRequest> commands)
+    public static void Check(IReadOnlyList<KeyedRequest> commands)
     {
         for (int index = 0; index < commands.Count; index++)
         {
@@ -20,8 +20,6 @@ internal static class UniqueOwners
                 RequireLasting(new WireReader(claim.Arguments.Span).String(KeyRing.MaxKeyBytes), commands);
             }
         }
-
-        return commands;
     }
 
     private static void RequireLasting(string owner, IReadOnlyList<KeyedRequest> commands)

@@ -18,7 +18,7 @@ internal static class Sessionless
 
     public static CommandId IdOfFinish(TransactionId id) => IdOf(id, 2);
 
-    /// <summary>Needs <see cref="Wire.FeatureLevels.Background"/>.</summary>
+    /// <summary>Needs <see cref="Dike.Wire.FeatureLevels.Background"/>.</summary>
     public static CommandId IdOfClaim(TransactionId id) => IdOf(id, 3);
 
     private static CommandId IdOf(TransactionId id, long kind) =>
