@@ -28,10 +28,15 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         return Report(await DikeBackup.VerifyAsync(file, new ProgressLines(terminal.Error), cancellationToken), "is complete and undamaged");
     }
 
-    public async Task<int> RestoreAsync(IDikeClient client, int? replicas, CancellationToken cancellationToken)
+    public async Task<int> RestoreAsync(IDikeClient client, int? replicas, Dictionary<string, int> partitions, CancellationToken cancellationToken)
     {
         await using FileStream file = await BackupLocation.OpenAsync(path, terminal, cancellationToken);
         var options = new RestoreOptions { Replicas = replicas, Progress = new ProgressLines(terminal.Error) };
+        foreach (KeyValuePair<string, int> count in partitions)
+        {
+            options.Partitions.Add(count);
+        }
+
         return file.CanSeek
             ? Report(await DikeBackup.RestoreAsync(client, file, options, cancellationToken), "is restored")
             : throw new UsageException("A restore reads the backup twice, so it needs a file and not a pipe.");

@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Globalization;
 using Dike.Cli.Backup;
 using Dike.Node.Backups;
 using Dike.Settings;
@@ -100,9 +102,35 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
             Description = "Replicas of the rings that the restore creates. By default as in the backup, or fewer if the cluster is too small.",
         };
         replicas.AcceptOnlyFromAmong("1", "3", "5");
+        var partitions = new Option<Dictionary<string, int>>("--partitions")
+        {
+            HelpName = "RING=COUNT",
+            Description = "Raises a ring's partition count to a multiple of that in the backup. Repeat it for more rings.",
+            Arity = ArgumentArity.OneOrMore,
+            CustomParser = ParseCounts,
+        };
         Option<bool> json = NewJson();
-        var command = new Command("restore", "Loads a backup into an empty cluster, or continues an interrupted restore.") { file, replicas, json };
+        var command = new Command("restore", "Loads a backup into an empty cluster, or continues an interrupted restore.")
+        {
+            file, replicas, partitions, json,
+        };
         return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
-            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).RestoreAsync(client, parsed.GetValue(replicas), token));
+            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json))
+                .RestoreAsync(client, parsed.GetValue(replicas), parsed.GetValue(partitions) ?? [], token));
+    }
+
+    private static Dictionary<string, int> ParseCounts(ArgumentResult result)
+    {
+        Dictionary<string, int> counts = [];
+        foreach (string pair in result.Tokens.Select(token => token.Value))
+        {
+            int sign = pair.LastIndexOf('=');
+            if (sign < 1 || !int.TryParse(pair.AsSpan(sign + 1), CultureInfo.InvariantCulture, out int count) || !counts.TryAdd(pair[..sign], count))
+            {
+                result.AddError($"--partitions {SettingText.Quote(pair)}: expected RING=COUNT, such as Account=64, once for each ring.");
+            }
+        }
+
+        return counts;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
+using Dike.Cli.Backup;
 using Dike.Cli.Export;
 
 namespace Dike.Cli.Commands;
@@ -12,7 +13,7 @@ internal sealed class ExportCommand : ICliVerb
     private readonly Option<string> _output = new("--output", "-o") { HelpName = "FILE", Description = "A new file. Default: standard output." };
     private readonly Option<string> _format = new("--format") { Description = "Default: csv for a .csv file, otherwise jsonl." };
     private readonly Option<string> _decimal = new("--decimal") { Description = "With comma, CSV has decimal commas, and semicolons between cells." };
-    private readonly Option<string> _backup = new("--backup") { HelpName = "FILE", Description = "Reads the states from a backup." };
+    private readonly Option<string> _backup = new("--backup") { HelpName = "LOCATION", Description = "Reads the states from a backup." };
     private readonly Option<bool> _skip = new("--skip-rejected") { Description = "Leaves out the keys for which the query rejects." };
 
     public ExportCommand(Terminal terminal)
@@ -42,7 +43,9 @@ internal sealed class ExportCommand : ICliVerb
                 throw new UsageException("A query needs the machine's code, which a backup lacks. Export its states, or restore it first.");
             }
 
-            await using FileStream file = File.Exists(backup) ? File.OpenRead(backup) : throw new UsageException($"There is no file '{backup}'.");
+            await using FileStream file = BackupLocation.FindFault(backup) is { } fault
+                ? throw new UsageException($"--backup '{backup}' {fault}.")
+                : await BackupLocation.OpenAsync(backup, terminal, token);
             return await job.FromBackupAsync(file);
         }
     }

@@ -36,7 +36,9 @@ internal static class BackupRoundTrip
         JsonArray listed = JsonNode.Parse(await ExpectAsync(ExitCode.Done, "createdAt", "list", location, "--json"))!.AsArray();
         string newest = (string)listed[^1]!["location"]!;
         await ExpectAsync(ExitCode.Done, newest, "verify", location);
-        await ExpectAsync(ExitCode.Done, "is restored", "restore", location, node);
+        await UntilAsync("\"key\":\"a\"", "export", "Kiosk", "--backup", location);
+        await ExpectAsync(2, "RING=COUNT", "restore", location, node, "--partitions", "8");
+        await ExpectAsync(ExitCode.Done, "8 partitions instead of 2", "restore", location, node, "--partitions", "Kiosk=8");
         Assert.Equal(8, (await fresh.Client.Kiosk("a").ValueAsync(1, Token)).Count);
 
         await ExpectAsync(ExitCode.Done, "is written", "create", location, node);
@@ -97,7 +99,7 @@ internal static class BackupRoundTrip
             .AddInMemoryCollection([new("Dike:Backups:Location", location), new("Dike:Backups:Every", every), new("Dike:Backups:KeepFor", every)])
             .Build();
         ConfigurationReader.Read(settings.GetSection("Dike"), options);
-        new DikeBuilder().AddS3Backups().AddStateMachine<Kiosk>(machine => machine.Partitions = 2).Apply(options);
+        new DikeBuilder().AddS3Backups().AddStateMachine<Kiosk>(machine => machine.Partitions = waits ? 8 : 2).Apply(options);
         options.Cluster.WaitForRestore = waits;
     }
 }
