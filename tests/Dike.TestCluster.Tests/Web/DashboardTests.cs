@@ -77,6 +77,12 @@ public sealed class DashboardTests
     {
         await using TlsNode node = await TlsNode.StartAsync(backsUp: true);
         await using WebApplication app = await StartAsync(node.Client);
+        using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        using var bound = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while ((await node.Client.Admin.GetStatusAsync(bound.Token)).All(one => one.Backup?.Age is null))
+        {
+            await ticks.WaitForNextTickAsync(bound.Token);
+        }
 
         await PollUntilAsync(app, status => status["cluster"]?["backup"]?["ageSeconds"] is not null);
     }
