@@ -25,6 +25,7 @@ internal sealed class ShardLoop
     private readonly CollectionPacer _pacer;
     private readonly Func<bool, bool> _write;
     private readonly Action<Exception> _onFailed;
+    private readonly TurnPace _pace = new(TimeProvider.System, static () => Thread.Yield());
     private readonly Thread _thread;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -119,6 +120,15 @@ internal sealed class ShardLoop
     /// <summary>Something was posted: works on it here, unless somebody has the shard. Who has it looks for more before the loop's thread sleeps.</summary>
     private void Work()
     {
+        if (Platform.HasThreads)
+        {
+            _pace.AwaitMore();
+            if (!_queue.HasInputs)
+            {
+                return;
+            }
+        }
+
         for (int left = Platform.HasThreads && _shard.ApplyShards.Count > 0 ? MaxBorrowedTurns : 1; left > 0; left--)
         {
             if (!Monitor.TryEnter(_turn) || !HaveShard(isStart: false, isOwn: false) || !_queue.HasInputs)
@@ -256,6 +266,7 @@ internal sealed class ShardLoop
             // Otherwise somebody else has had the turn for which this one was woken.
             if (inputs.Count > 0 || isTick)
             {
+                _pace.OnTurn(inputs, isTick);
                 _shard.Turn(inputs, isTick, now);
             }
         }

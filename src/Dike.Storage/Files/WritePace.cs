@@ -4,7 +4,7 @@ namespace Dike.Storage.Files;
 /// Group commit without a timer. A busy journal yields its core before each write, so that threads which wait for a core add their records first.
 /// That returns at once if none waits. Otherwise CPU time is what limits the node, and fewer, larger writes save it.
 /// </summary>
-internal sealed class WritePace(TimeProvider clock, Action yield)
+internal sealed class WritePace(TimeProvider clock, Action yield, int few = WritePace.FewRecords)
 {
     /// <summary>A batch of commands is two records. Up to this average, latency matters more than the number of writes.</summary>
     public const int FewRecords = 6;
@@ -20,10 +20,10 @@ internal sealed class WritePace(TimeProvider clock, Action yield)
     private long _nextYieldAt = long.MinValue;
 
     /// <summary>Whether recent writes had many records.</summary>
-    public bool IsBusy => _records > FewRecords;
+    public bool IsBusy => _records > few;
 
     // Capped, or one burst would count for dozens of writes.
-    public void OnWrite(int records) => _records += (Math.Min(records, 4 * FewRecords) - _records) / AveragedWrites;
+    public void OnWrite(int records) => _records += (Math.Min(records, 4 * few) - _records) / AveragedWrites;
 
     public void AwaitMore()
     {
