@@ -18,7 +18,7 @@ public sealed class AbortRetryTests
             IdempotencyKey = hasKeys ? $"once{caller}" : null,
         })));
 
-        List<long> balances = await cluster.Client.AccountPartitions(new() { Ring = "narrow" }).BalanceAsync().Select(one => one.Result).ToListAsync();
+        var balances = await cluster.Client.AccountPartitions(new() { Ring = "narrow" }).BalanceAsync().Select(one => one.Result).ToListAsync();
         Assert.Equal(Enumerable.Repeat(1L, 80), balances);
     }
 

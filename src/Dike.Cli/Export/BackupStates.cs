@@ -3,7 +3,6 @@ using Dike.Backup;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;
-using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Cli.Export;

@@ -30,13 +30,14 @@ internal sealed class RestorePlan
     public bool SplitsAny => _splits.Count > 0;
 
     /// <summary>The rings as they will be. Their counts of keys and timers are right once all pages are <see cref="CountAsync"/>ed.</summary>
-    public IEnumerable<ManifestRing> Rings => _manifest.Rings.Select(ring => _raised.TryGetValue(ring.Name, out int count) ? Split(ring, count) : ring);
+    public IEnumerable<ManifestRing> Rings =>
+        _manifest.Rings.Select(ring => _raised.TryGetValue(ring.Name, out int count) ? Split(ring, count) : ring);
 
     public IEnumerable<string> Notices =>
         from ring in _manifest.Rings
         where _raised.ContainsKey(ring.Name)
         select $"Ring '{ring.Name}' now has {_raised[ring.Name]} partitions instead of {ring.Partitions.Length}. If its nodes declare Partitions, "
-            + "keep the new number there. Until they expire, its idempotency keys take more memory, because each new partition has all of its parent's.";
+            + "keep the new number there. Each new partition has all idempotency keys of its parent, which takes memory until they expire.";
 
     public static DikeConfigurationException SharedState(string ring) => RestoreCheck.Refusal(
         $"Ring '{ring}' has one state for each partition (StateScope.Partition), which Dike cannot divide. Restore it with its own partition count.");

@@ -53,7 +53,7 @@ internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilde
     private IEnumerable<Part[]> FormsOf(IGrouping<string, Part>[] order) => order.Select(ring => builder.DivisionsOf(ring.Key))
         .Aggregate<Part[][], IEnumerable<Part[]>>([[]], (forms, ring) => forms.SelectMany(_ => ring, (before, next) => (Part[])[.. before, .. next]));
 
-    /// <summary>A partition that was split has left its records to all its children. An earlier form must never run, so it is only looked up.</summary>
+    /// <summary>A split partition has left its records to all its children. An earlier form must never run, so it is only looked up.</summary>
     private async Task<(Frame Answer, Part[] Sent)?> FindEarlierAsync((Part[] Then, Part[] Now)[] forms)
     {
         CallExtras lookup = extras with { IsLookup = true };

@@ -101,7 +101,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
     }
 
-    /// <summary>Each distinct way in which this ring's commands were divided, if a restore has raised its partition count. Today's is first.</summary>
+    /// <summary>The distinct ways in which a ring's commands are divided by its partition count, and by each earlier one.</summary>
     public Part[][] DivisionsOf(string ring)
     {
         int count = _layout.Find(route => route.Name == ring)!.Partitions.Length;
