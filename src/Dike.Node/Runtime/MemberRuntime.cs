@@ -239,6 +239,12 @@ internal sealed class MemberRuntime : IAsyncDisposable
             ? position => parts.Queue.PostAndWork(new PositionSynced(position))
             : position => parts.Queue.Post(new PositionSynced(position));
 
+    private static HandlerPatrol MakePatrol(NodeParts parts, Shard shard, RunningHandler onLoop)
+    {
+        RunningHandler[] handlers = [onLoop, .. shard.ApplyShards.Select(one => one.Running)];
+        return new HandlerPatrol(parts.Files.Identity.Name, handlers, parts.Options.HeartbeatInterval, parts.Options.ElectionTimeout, parts.Logger);
+    }
+
     private static MemberRuntime Make(
         NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, NodeRecords disk, BuildAdmission checks,
         Dictionary<GroupId, RecoveredState> recovered, Action<Exception, bool> onFailed)
@@ -291,8 +297,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         };
         var dialers = new PeerDialers(
             parts.Local, parts.Addresses, seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger));
-        RunningHandler[] handlers = [running, .. shard.ApplyShards.Select(one => one.Running)];
-        var patrol = new HandlerPatrol(name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger);
+        HandlerPatrol patrol = MakePatrol(parts, shard, running);
         return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies)
         {
             Replies = runner,

@@ -6,6 +6,7 @@ using Dike.Node.Shards;
 using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;
@@ -70,8 +71,8 @@ internal sealed class SnapshotRunner(string node, ISnapshotStore store, ShardQue
             loads.Add(_loaded[group]);
         }
 
-        // The calling thread takes part, so a busy thread pool cannot hold up the start. Each task keeps its own error.
-        var options = new ParallelOptions { MaxDegreeOfParallelism = LoadThreads };
+        // The loop waits for each of its workers to begin, so a starved thread pool would hold up the start. Each task keeps its own error.
+        var options = new ParallelOptions { MaxDegreeOfParallelism = LoadThreads, TaskScheduler = OwnThreads.Scheduler };
         Parallel.ForEach(Partitioner.Create(loads, loadBalance: true), options, static load => load.RunSynchronously(TaskScheduler.Default));
     }
 
