@@ -35,7 +35,7 @@ public sealed class AbortRetryTests
         DikeTestNode participant = cluster.LeaderOf<Account>("k", "narrow");
         await participant.KillAsync();
 
-        Task paid = PayAsync(cluster, "k", new() { Timeout = TimeSpan.FromSeconds(seconds) });
+        Task paid = PayAsync(cluster, "k", new() { MaxWait = TimeSpan.FromSeconds(seconds) });
         if (returns)
         {
             await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(12));

@@ -90,12 +90,14 @@ internal sealed class LedgerAudit(bool isCalm) : IServiceProvider
         IEnumerable<Receipt> due = isCommitted
             ? stored
             : write.Answers.Where(answer => answer.Error == DikeErrorCode.CommandRejected).Select(answer => answer.Refusal!);
+        IEnumerable<CommandId> committedIds = runs.Where(run => !run.IsOfRejection).Select(run => run.CommandId);
         return runs switch
         {
             _ when runs.CountBy(run => (run.Receipt.Step, run.IsOfRejection, run.IsOfRejection && mayRunAgain ? run.CommandId : default))
                 .Any(times => times.Value > 1) => "ran a delegate twice",
             _ when runs.Exists(run => !run.IsOfRejection && !stored.Contains(run.Receipt)) => "ran the delegate of a part that did not commit",
-            _ when isCommitted && !mayRunAgain && runs.Exists(run => run.IsOfRejection) => "ran the delegate of a rejection, and committed",
+            _ when isCommitted && runs.Exists(run => run.IsOfRejection && (!mayRunAgain || committedIds.Contains(run.CommandId)))
+                => "ran the delegate of a rejection, and committed",
             _ when isCalm && due.Any(one => write.Steps[one.Step].HasDelegate && !runs.Exists(run => run.Receipt == one))
                 => "skipped a delegate without a fault",
             _ => null,

@@ -1,9 +1,9 @@
-using Dike.TestCluster.Tests.Operations;
+using Dike.TestCluster.Tests.Backup;
 using Dike.Testing;
 using static Dike.TestCluster.Tests.Backup.Backups;
 using static Dike.TestCluster.Tests.Operations.Supplier;
 
-namespace Dike.TestCluster.Tests.Backup;
+namespace Dike.TestCluster.Tests.Operations;
 
 public sealed class MorePartitionsTests
 {
@@ -80,8 +80,8 @@ public sealed class MorePartitionsTests
     public async Task Events_KeepTheirIds_AndAConsumerGetsOnlyTheRest()
     {
         using Books before = new(), after = new();
-        await using DikeTestCluster source = await before.StartAsync<Operations.Till>();
-        await using DikeTestCluster target = await after.StartAsync<Operations.Till>(seed: 2);
+        await using DikeTestCluster source = await before.StartAsync<Till>();
+        await using DikeTestCluster target = await after.StartAsync<Till>(seed: 2);
         await source.Client.Admin.CreateRingAsync("Till", 2, 3, "far");
         await Task.WhenAll(Keys.Select(key => source.Client.Till(key, Far).SellAsync(1)));
         await SettleAsync(source);
