@@ -13,6 +13,9 @@ internal ref struct IncomingCall
     /// <summary>The arguments, decoded once for all rules. Null for a call to the machine, and for bytes that are no system command.</summary>
     public SystemCommand? Command { get; set; }
 
+    /// <summary>The idempotency key, hashed once for all rules and for the log. Null without one.</summary>
+    public IdempotencyStamp? Stamp { get; init; }
+
     public required Moment Now { get; init; }
 
     public required Applier Applier { get; init; }
@@ -30,7 +33,7 @@ internal ref struct IncomingCall
 
     /// <summary>Whether it would run nothing at that time and get its first result, so that no lack of room may refuse it.</summary>
     public readonly bool IsRepeatAt(long time) => Applier.Transactions.HasVoted(Call)
-        || (IdempotencyStamp.Of(Call, Options.IdempotencyRetention) is { } stamp && Applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time);
+        || (Stamp is { } stamp && Applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time);
 
     /// <summary>Changes what will be logged.</summary>
     public void Replace(SystemCommand command)

@@ -29,6 +29,8 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
     /// <summary>The decoded arguments, unless it is a command of the machine.</summary>
     public SystemCommand? Command { get; set; }
 
+    public IdempotencyStamp? Stamp { get; set; }
+
     /// <summary>What is logged before the arguments of a transaction, or null.</summary>
     public CommitPlan? Plan { get; set; }
 

@@ -70,6 +70,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
 
         PendingCommand pending = commands.Gather(call.Ticket, call.Call, call.DeadlineMs);
         pending.Command = call.Command;
+        pending.Stamp = call.Stamp;
         Observe(call);
         Transactions.Admitted(pending, call);
     }
@@ -80,7 +81,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
     private static CallResult? RefuseIdempotencyKey(in IncomingCall call)
     {
-        if (call.Call.Extras is null || IdempotencyStamp.Of(call.Call, call.Options.IdempotencyRetention) is not { } stamp)
+        if (call.Stamp is not { } stamp)
         {
             return null;
         }
@@ -158,8 +159,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
             return call.RetryLater("it is still applying its log");
         }
 
-        UInt128 id = IdempotencyStamp.Of(call.Call, call.Options.IdempotencyRetention)!.Id;
-        if (call.Applier.Sessions.Idempotency.Find(id)?.Result is not { IsDeferred: false } first
+        if (call.Applier.Sessions.Idempotency.Find(call.Stamp!.Id)?.Result is not { IsDeferred: false } first
             || !CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first))
         {
             return Answer.Unclaimed(call.Ticket);

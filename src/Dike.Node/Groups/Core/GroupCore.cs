@@ -300,6 +300,7 @@ internal sealed class GroupCore
         {
             Ticket = ticket,
             Call = call,
+            Stamp = IdempotencyStamp.Of(call, _options.IdempotencyRetention),
             Now = now,
             Applier = _applier,
             Options = _options,

@@ -24,9 +24,7 @@ internal sealed class HostHold(Applier applier, Responder responder, IWorkHost? 
         _firstCallTicks = Math.Min(_firstCallTicks, call.Now.UtcTicks);
 
         // A repeat under an idempotency key polls for its deferred reply, so the responder does not know it.
-        if (call.Call.Extras?.IdempotencyKey is not null && Phase != HostPhase.Running
-            && IdempotencyStamp.Of(call.Call, call.Options.IdempotencyRetention) is { } stamp
-            && applier.Sessions.Idempotency.Find(stamp.Id) is { Result.IsDeferred: true })
+        if (call.Stamp is { } stamp && Phase != HostPhase.Running && applier.Sessions.Idempotency.Find(stamp.Id) is { Result.IsDeferred: true })
         {
             _polledKeys ??= new(StringComparer.Ordinal);
             _polledKeys.Add(call.Call.Key);

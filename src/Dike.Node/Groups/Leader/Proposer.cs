@@ -103,9 +103,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
             }
             else
             {
-                var stamp = IdempotencyStamp.Of(pending.Call, options.IdempotencyRetention);
                 ReadOnlyMemory<byte> arguments = pending.Plan?.Before(pending.Call.Arguments.Span) ?? pending.Call.Arguments;
-                Add(LogEntry.Command(pending.Call, self) with { Stamp = stamp, Arguments = arguments }, pending, now, outputs);
+                Add(LogEntry.Command(pending.Call, self) with { Stamp = pending.Stamp, Arguments = arguments }, pending, now, outputs);
                 AddFollowUps(pending.Command, now, outputs);
             }
         }
