@@ -8,6 +8,7 @@ internal sealed class LogbookHistory
     private static readonly string[] Keys = ["a", "b", "c", "d", "e", "f", "g", "h"];
 
     private readonly List<Operation> _operations = [];
+    private readonly List<int> _entries = [];
     private int _lastEntry;
 
     /// <summary>In the order in which they ended. A write that returned has its place in each of its keys.</summary>
@@ -48,6 +49,7 @@ internal sealed class LogbookHistory
             int number = _operations.Count + 1;
             _operations.Add(new Operation(
                 number, number, kind, key, method.ToString(), 1, null, calledAt, run.Cluster.Loop.Microseconds, end, counts?[index] ?? 0, 0, 0));
+            _entries.Add(call.Entry);
         }
 
         if (call.Kind != CallKind.Count)
@@ -82,6 +84,8 @@ internal sealed class LogbookHistory
             }
         }
 
-        return LinearizabilityChecker.Check(_operations) is { } failure ? throw new DikeTestException(run.Seed, failure) : books;
+        // A write that no logbook has cannot explain an answer, and each one would double the checker's search.
+        List<Operation> effective = [.. _operations.Where((one, at) => one.End != OperationEnd.Unknown || books[one.Key].Contains(_entries[at]))];
+        return LinearizabilityChecker.Check(effective) is { } failure ? throw new DikeTestException(run.Seed, failure) : books;
     }
 }
