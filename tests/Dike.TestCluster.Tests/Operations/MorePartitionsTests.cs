@@ -97,7 +97,7 @@ public sealed class MorePartitionsTests
         {
             Guid[] ids = [.. (await EventBackupTests.HistoryAsync(source.Client.TillEvents(key, Far))).Select(one => one.Id)];
             Assert.Equal(ids, (await EventBackupTests.HistoryAsync(target.Client.TillEvents(key, Far))).Select(one => one.Id));
-            Assert.Equal(ids[1], after.Events.Single(one => one.Key == key).Id);
+            Assert.Equal(ids[^1], after.Events.Single(one => one.Key == key).Id);
         }
     }
 
