@@ -22,6 +22,7 @@ internal sealed class ImportCommand : ICliVerb
     private readonly Option<bool> _check = new("--check") { Description = "Lists all faults, and sends nothing." };
     private readonly Option<string> _id = new("--id") { HelpName = "TEXT", Description = "With a new id, rows of earlier imports run again." };
     private readonly Option<bool> _unknown = new("--reject-unknown") { Description = "Rejects rows whose outcome the cluster has forgotten." };
+    private readonly Option<bool> _new = new("--new-journal") { Description = "Confirms that no import with another journal sent these rows." };
     private readonly Option<string> _journal = new("--journal")
     {
         HelpName = "DIR",
@@ -34,7 +35,7 @@ internal sealed class ImportCommand : ICliVerb
         _dates.AcceptOnlyFromAmong("dmy", "mdy");
         Command = new Command("import", "Calls a command for each row of a file. Run it again to continue after an interruption.")
         {
-            _ring, _command, _file, _key, _columns, _ignored, _encoding, _decimal, _dates, _zone, _check, _id, _unknown, _journal,
+            _ring, _command, _file, _key, _columns, _ignored, _encoding, _decimal, _dates, _zone, _check, _id, _unknown, _journal, _new,
         };
         Command.Connected(terminal, TimeoutSeconds, RunAsync, CallCommand.DevNodes);
 
@@ -78,6 +79,7 @@ internal sealed class ImportCommand : ICliVerb
             DecimalSeparator = parsed.GetValue(_decimal) switch { "point" => '.', "comma" => ',', _ => null },
             DayFirst = parsed.GetValue(_dates) is { } order ? order == "dmy" : null,
             TimeZone = parsed.GetValue(_zone) is { } zone ? ZoneOf(zone) : null,
+            NewJournal = parsed.GetValue(_new),
             CheckOnly = parsed.GetValue(_check),
             RejectUnknown = parsed.GetValue(_unknown),
         };

@@ -17,6 +17,12 @@ public sealed record DikeImportOptions
     /// <summary>Separates this import from those with another id, so that equal rows are applied again. Default: empty.</summary>
     public string Id { get; init; } = "";
 
+    /// <summary>
+    /// Confirms that no import with another <see cref="JournalDirectory"/> has sent these rows. A directory's first import into a ring that
+    /// has keys needs it, because a lost journal looks the same.
+    /// </summary>
+    public bool NewJournal { get; init; }
+
     /// <summary>The column with the keys. Default: <c>$key</c> or <c>key</c>.</summary>
     public string? KeyColumn { get; init; }
 

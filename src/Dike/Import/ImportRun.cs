@@ -40,6 +40,14 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
             throw ImportFaults.Refuse($"One partition has no room for the idempotency keys of {_rowsByPartition.Max():N0} rows. {Advice} {needed}.");
         }
 
+        bool mayBeLost = journal is null && !options.NewJournal && !folder.KnowsRing(identity);
+        if (mayBeLost && !await target.IsEmptyAsync(cancellationToken).ConfigureAwait(false))
+        {
+            const string Advice = "Run it with that import's --journal (JournalDirectory). If there was none, give --new-journal (NewJournal) once.";
+            throw ImportFaults.Refuse(
+                $"'{options.JournalDirectory}' has no journal of the ring {ring.Name}, which may hold these rows from an earlier import. {Advice}");
+        }
+
         journal ??= folder.Create(identity);
         DikeImportResult result = await new RowSender(target, journal, options, cancellationToken).RunAsync(rows).ConfigureAwait(false);
         if (result.Rejected > 0 && options.Rejects is { } rejects)

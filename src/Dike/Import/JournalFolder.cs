@@ -41,10 +41,18 @@ internal sealed class JournalFolder(string directory, string scope) : IDisposabl
         return related.LastOrDefault();
     }
 
-    public ImportJournal Create(ImportIdentity identity) =>
-        ImportJournal.Create(Path.Combine(directory, $"{scope}-{identity.Name}.journal"), identity);
+    /// <summary>Whether the directory has served an import into this ring, with any command and id.</summary>
+    public bool KnowsRing(ImportIdentity identity) => File.Exists(RingMark(identity));
+
+    public ImportJournal Create(ImportIdentity identity)
+    {
+        File.Open(RingMark(identity), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+        return ImportJournal.Create(Path.Combine(directory, $"{scope}-{identity.Name}.journal"), identity);
+    }
 
     public void Dispose() => _lock.Dispose();
+
+    private string RingMark(ImportIdentity identity) => Path.Combine(directory, $"{identity.Place:x16}.ring");
 
     private static FileStream Lock(string path)
     {

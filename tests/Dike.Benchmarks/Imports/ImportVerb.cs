@@ -65,7 +65,7 @@ internal static class ImportVerb
         await using FileStream file = File.OpenRead(path);
         var import = new DikeImportOptions { Ring = nameof(Unranked), Command = "Add", JournalDirectory = path + ".journals", Id = $"{round}" };
         var clock = Stopwatch.StartNew();
-        double rate = (await DikeImport.RunAsync(client, file, import, token)).Applied / clock.Elapsed.TotalSeconds;
+        double rate = (await DikeImport.RunAsync(client, file, import with { NewJournal = true }, token)).Applied / clock.Elapsed.TotalSeconds;
         return new() { ["rows_per_s"] = rate, ["of_plain_64_callers"] = rate / few, ["of_plain_1024_callers"] = rate / many };
 
         Task<double> PlainAsync(int callers) =>

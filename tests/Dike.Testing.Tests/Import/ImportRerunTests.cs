@@ -92,6 +92,22 @@ public sealed class ImportRerunTests : ImportTest
     }
 
     [Fact]
+    public async Task LostDirectory_IsRefused_OnceTheRingHasKeys()
+    {
+        DikeImportOptions first = Visits with { NewJournal = false };
+        DikeImportOptions lost = first with { JournalDirectory = Path.Combine(Folder, "new") };
+        await ImportAsync(Few, first);
+        await ImportAsync("key,step\nann,2", first with { Id = "more" });
+        await Cluster.AdvanceTimeAsync(TimeSpan.FromDays(2));
+
+        await RefusesAsync("no journal .* --new-journal", Few, lost);
+        await RefusesAsync("no journal", Few + "cy,3", lost with { Id = "more" });
+        await ImportAsync("key,step\nann,3", lost with { NewJournal = true });
+        await ImportAsync("key,step\nann,4", lost);
+        Assert.Equal("1 1 2 3 4 ", await TrailAsync("ann"));
+    }
+
+    [Fact]
     public async Task OtherCluster_IsRefusedAfterARestore_ButNotIfEmpty()
     {
         using var backup = new MemoryStream();

@@ -11,7 +11,7 @@ public abstract class ImportTest : IAsyncLifetime
 
     protected DikeTestCluster Cluster { get; private set; } = null!;
 
-    protected DikeImportOptions Visits => new() { Ring = "patron", Command = "visit", JournalDirectory = Folder };
+    protected DikeImportOptions Visits => new() { Ring = "patron", Command = "visit", JournalDirectory = Folder, NewJournal = true };
 
     protected DikeImportOptions Cards => Visits with { Command = "Register" };
 
