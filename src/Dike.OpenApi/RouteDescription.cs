@@ -36,7 +36,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         int[] errors = route switch
         {
             CallRoute call => WriteCall(call.Method),
-            PageRoute page => WritePage(page),
+            PageRoute page => WritePage(page, path),
             _ => WriteEvents((EventsRoute)route),
         };
         ProblemResponses.Add(operation, context, errors);
@@ -78,7 +78,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         return [404, 409, 413, 415];
     }
 
-    private int[] WritePage(PageRoute page)
+    private int[] WritePage(PageRoute page, RoutePattern path)
     {
         operation.Summary ??= page.Index is null ? "Lists keys in order." : "Looks up keys in the order of an index.";
         Add(PageRoute.Limit, Scalar("Int32"), $"1 to {PageRoute.MaxLimit}. Default: {PageRoute.DefaultLimit}.");
@@ -89,7 +89,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         }
         else
         {
-            AddFilter(page.Index);
+            AddFilter(page.Index, path);
         }
 
         OpenApiSchema item = Text();
@@ -117,11 +117,16 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         return [410];
     }
 
-    private void AddFilter(IndexFilter index)
+    private void AddFilter(IndexFilter index, RoutePattern path)
     {
         Add(IndexFilter.Descending, Scalar("Boolean"), "Reads the index from its end.");
         foreach ((string name, IndexMember member) in index.Members)
         {
+            if (path.Parameters.Any(parameter => IndexFilter.Gives(parameter.Name, name)))
+            {
+                continue;
+            }
+
             OpenApiSchema value = member.Values is { } names ? Choice(names.Select(one => one.Split('=')[0])) : Scalar(member.Scalar);
             Add(name, value, "Equal to this. Each filter needs values for all earlier members of the index.");
             Add(name + IndexFilter.IsNull, new OpenApiSchema { Type = JsonSchemaType.Boolean, Enum = [true] }, "Equal to null.");

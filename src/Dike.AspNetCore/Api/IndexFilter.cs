@@ -31,12 +31,22 @@ internal sealed class IndexFilter
 
     public IEnumerable<string> Names => Members.SelectMany(one => NamesOf(one.Name)).Append(Descending);
 
+    /// <summary>Whether a parameter of the route, as in <c>/tenants/{tenant}/orders</c>, gives the value of a member.</summary>
+    public static bool Gives(string parameter, string member) =>
+        parameter != RouteKey.Name && parameter.Equals(member.Split('.')[^1], StringComparison.OrdinalIgnoreCase);
+
     public DikeIndexChannel Read(HttpRequest request, ICallChannel channel)
     {
         HashSet<string> used = [Descending];
         List<object?> equal = [];
         foreach ((string name, IndexMember member) in Members)
         {
+            if (FromPath(request, name) is { } given)
+            {
+                equal.Add(Use(given, name, member, value => value));
+                continue;
+            }
+
             bool isNull = UrlArguments.IsSet(request, name + IsNull);
             if (!isNull && !request.Query.ContainsKey(name))
             {
@@ -44,7 +54,7 @@ internal sealed class IndexFilter
             }
 
             used.Add(isNull ? name + IsNull : name);
-            equal.Add(isNull ? null : Use(request, name, member, value => value));
+            equal.Add(isNull ? null : Use(UrlArguments.One(request, name), name, member, value => value));
         }
 
         var lookup = DikeIndexChannel.Of(channel, _name, [.. equal]);
@@ -53,12 +63,13 @@ internal sealed class IndexFilter
             foreach ((string suffix, bool isUpper, bool isIncluded) in Bounds.Where(one => request.Query.ContainsKey(name + one.Suffix)))
             {
                 used.Add(name + suffix);
-                lookup = Use(request, name + suffix, member, value => lookup.Bound(value, isUpper, isIncluded));
+                lookup = Use(UrlArguments.One(request, name + suffix), name + suffix, member, value => lookup.Bound(value, isUpper, isIncluded));
             }
         }
 
         // To ignore a filter would list keys that the caller has excluded.
-        if (Names.Except(used).FirstOrDefault(request.Query.ContainsKey) is { } stray)
+        string? unreached = Members.Skip(equal.Count).Select(one => one.Name).FirstOrDefault(name => FromPath(request, name) is not null);
+        if ((unreached ?? Names.Except(used).FirstOrDefault(request.Query.ContainsKey)) is { } stray)
         {
             string order = string.Join(", ", Members.Select(one => one.Name));
             throw new InvalidRequestException(
@@ -68,6 +79,9 @@ internal sealed class IndexFilter
         return UrlArguments.IsSet(request, Descending) ? lookup.Descending() : lookup;
     }
 
+    private static string? FromPath(HttpRequest request, string member) =>
+        request.RouteValues.FirstOrDefault(one => Gives(one.Key, member)).Value?.ToString();
+
     private static IEnumerable<string> NamesOf(string member) => [member, member + IsNull, .. Bounds.Select(one => member + one.Suffix)];
 
     private static string NameOf(IndexMember member)
@@ -76,11 +90,11 @@ internal sealed class IndexFilter
         return name is PageRoute.Limit or PageRoute.Cursor or Descending ? "_" + name : name;
     }
 
-    private static T Use<T>(HttpRequest request, string name, IndexMember member, Func<string, T> use)
+    private static T Use<T>(string? text, string name, IndexMember member, Func<string, T> use)
     {
         try
         {
-            string value = WebArgumentWriter.CheckScalar(member.Scalar, UrlArguments.One(request, name) ?? "");
+            string value = WebArgumentWriter.CheckScalar(member.Scalar, text ?? "");
             _ = IndexValues.Encode(member, value);
             return use(value);
         }

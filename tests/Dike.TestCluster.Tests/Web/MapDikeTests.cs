@@ -174,6 +174,26 @@ public sealed class MapDikeTests
     }
 
     [Fact]
+    public async Task LookUp_StaysWithinTheValuesOfItsPath()
+    {
+        await using PurseApp app = await PurseApp.StartAsync(web =>
+        {
+            web.MapGroup("/cities/{City}").MapDike<Purse>("/purses", api => api.ExposeIndex("ByCity")).AllowAnonymous();
+            web.MapDike<Purse>("/with/{cents}", api => api.ExposeIndex("ByCity")).AllowAnonymous();
+        });
+        await app.Cluster.Client.Purse("a").OpenAsync("Oslo");
+        await app.Cluster.Client.Purse("b").OpenAsync("Rome");
+
+        Assert.Contains("['a']", await app.SendAsync("/cities/Oslo/purses/by-city"), StringComparison.Ordinal);
+        Assert.Contains("['b']", await app.SendAsync("/cities/Rome/purses/by-city?cents.from=0"), StringComparison.Ordinal);
+        Assert.Contains("['b']", await app.SendAsync("/with/0/by-city?city=Rome"), StringComparison.Ordinal);
+        Assert.Matches("^400 .*'place':'city'", await app.SendAsync("/cities/Oslo/purses/by-city?city=Rome"));
+        Assert.Matches("^400 .*'place':'city.isNull'", await app.SendAsync("/cities/Oslo/purses/by-city?city.isNull=true"));
+        Assert.Matches("^400 .*'place':'cents'", await app.SendAsync("/with/7/by-city"));
+        Assert.Matches("^400 .*'place':'cents'", await app.SendAsync("/with/x/by-city?city=Rome"));
+    }
+
+    [Fact]
     public async Task Workflow_RunsByItsShortRoutes()
     {
         await using PurseApp app = await PurseApp.StartAsync();

@@ -15,6 +15,7 @@ public sealed class OpenApiTests
             web =>
             {
                 web.MapOpenApi();
+                web.MapDike<Purse>("/in/{city}", api => api.ExposeIndex("ByCity")).AllowAnonymous();
                 web.MapGet("/own", () => 1).ProducesDikeProblems();
                 web.MapDike<Purse>("/{region}/purses", api => api.Expose("Echo")).AllowAnonymous();
             },
@@ -36,6 +37,7 @@ public sealed class OpenApiTests
         Assert.Matches("'null','string'.*text/event-stream", Text(paths["/purses/{key}/city"]));
         Assert.Matches("Purse.Deposited", Text(paths["/purses/{key}/events"]));
         Assert.Matches("'cents.from'.*nextCursor", Text(paths["/purses/by-city"]));
+        Assert.DoesNotMatch("city.from", Text(paths["/in/{city}/by-city"]));
         Assert.Matches("Sends the workflow a signal", Text(paths["/loans/{key}/signal-verdict"]));
         Assert.Matches("'200'.*'504'.*DikeProblem", Text(paths["/own"]));
         Assert.Matches("NotApplied.*rejectionCode", Text(schemas["DikeProblem"]));
