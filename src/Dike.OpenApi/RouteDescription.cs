@@ -74,7 +74,8 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         }
 
         Add("Idempotency-Key", Text(), "A unique value, such as a UUID. A repeat with it gets the first result.", ParameterLocation.Header);
-        operation.RequestBody = new OpenApiRequestBody { Required = true, Content = Content(Json, _input.Members(method.Arguments, comment)) };
+        OpenApiSchema body = method.IsCancel ? ObjectOf() : _input.Members(method.Arguments, comment);
+        operation.RequestBody = new OpenApiRequestBody { Required = true, Content = Content(Json, body) };
         return [404, 409, 413, 415];
     }
 

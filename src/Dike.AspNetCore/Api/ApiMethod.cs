@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dike.AspNetCore.Errors;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;
@@ -33,6 +34,7 @@ internal sealed class ApiMethod
         Contract = method with { FindFault = null };
         Segment = JsonNamingPolicy.KebabCaseLower.ConvertName(machine.IsOfWorkflow(method) ? method.Name[Workflow.Length..] : method.Name);
         Arguments = machine.Checked(new LayoutReader(schema, schema).Arguments(line), method.Name);
+        IsCancel = machine.IsOfWorkflow(method) && Segment == "cancel";
         Parameters = machine.Json.MembersOf(Arguments);
         Result = line.Result == "void" ? null : machine.Checked(new LayoutReader(schema, schema).Result(line), method.Name);
     }
@@ -48,7 +50,18 @@ internal sealed class ApiMethod
 
     public Layout? Result { get; }
 
-    public byte[] Write(IEnumerable<(string Name, JsonElement Value)> arguments) => _writer.Encode(Arguments, arguments, "");
+    /// <summary>A workflow's cancel takes no mode over HTTP. With one, a buyer could skip the compensation, or be refunded for a parcel.</summary>
+    public bool IsCancel { get; }
+
+    public byte[] Write(IEnumerable<(string Name, JsonElement Value)> arguments)
+    {
+        if (IsCancel && arguments.Select(one => one.Name).FirstOrDefault() is { } name)
+        {
+            throw new InvalidRequestException(name, "A cancel takes no arguments. It always lets the workflow compensate.");
+        }
+
+        return _writer.Encode(Arguments, arguments, "");
+    }
 
     public JsonNode? Render(byte[] value)
     {

@@ -199,6 +199,7 @@ public sealed class MapDikeTests
         await using PurseApp app = await PurseApp.StartAsync();
 
         Assert.Equal("204", await app.SendAsync("/loans/a/start", "{'cents':5}"));
+        Assert.Matches("^400 .*'place':'mode'", await app.SendAsync("/loans/a/cancel", "{'mode':'Terminate'}"));
         Assert.Matches("'phase':'Running'.*'value':null", await app.SendAsync("/loans/a/result"));
         Assert.Equal("204", await app.SendAsync("/loans/a/signal-verdict", "{'signal':{'isGranted':true}}"));
         Assert.Matches("'phase':'Completed'.*'value':'5'", await app.SendAsync("/loans/a/result"));

@@ -38,6 +38,7 @@ public sealed class OpenApiTests
         Assert.Matches("Purse.Deposited", Text(paths["/purses/{key}/events"]));
         Assert.Matches("'cents.from'.*nextCursor", Text(paths["/purses/by-city"]));
         Assert.DoesNotMatch("city.from", Text(paths["/in/{city}/by-city"]));
+        Assert.DoesNotMatch("'mode'", Text(paths["/loans/{key}/cancel"]));
         Assert.Matches("Sends the workflow a signal", Text(paths["/loans/{key}/signal-verdict"]));
         Assert.Matches("'200'.*'504'.*DikeProblem", Text(paths["/own"]));
         Assert.Matches("NotApplied.*rejectionCode", Text(schemas["DikeProblem"]));
