@@ -1,0 +1,55 @@
+using System.ComponentModel.DataAnnotations;
+using System.Security.Claims;
+using System.Security.Cryptography;
+using Dike;
+using Dike.Uniqueness;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Shop;
+
+public sealed record Login([Required, EmailAddress, MaxLength(254)] string Email);
+
+/// <summary>Sign-up, sign-in and erasure. Each changes several keys in one transaction.</summary>
+public static class AccountRoutes
+{
+    public static async Task SignUpAsync(Login login, HttpContext http, IDikeClient dike)
+    {
+        string tenant = RandomNumberGenerator.GetHexString(16, lowercase: true);
+        string secret = RandomNumberGenerator.GetHexString(SessionAuthentication.SecretLength);
+        await dike.TransactAsync(tx =>
+        {
+            tx.Unique("email", login.Email, ignoreCase: true).Claim(tenant);
+            tx.Tenant(tenant).SignUp(login.Email);
+            tx.Session(secret).Open(tenant);
+        });
+        SignIn(secret, http);
+    }
+
+    public static async Task MailCodeAsync(Login login, IDikeClient dike)
+    {
+        if (await dike.Unique("email", login.Email, ignoreCase: true).OwnerAsync() is { } tenant)
+        {
+            string secret = RandomNumberGenerator.GetHexString(SessionAuthentication.SecretLength);
+            await dike.TransactAsync(tx =>
+            {
+                tx.Session(secret).Open(tenant);
+                tx.Tenant(tenant).Notify($"Your sign-in code is {secret}");
+            });
+        }
+    }
+
+    public static void SignIn([FromBody] string code, HttpContext http) => http.Response.Cookies.Append(
+        SessionAuthentication.Cookie, code, new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = http.Request.IsHttps });
+
+    public static async Task EraseAsync(ClaimsPrincipal user, HttpResponse response, IDikeClient dike)
+    {
+        string tenant = user.Identity!.Name!;
+        Profile profile = await dike.Tenant(tenant).ReadAsync();
+        await dike.TransactAsync(tx =>
+        {
+            tx.Unique("email", profile.Email, ignoreCase: true).Release(tenant);
+            tx.Tenant(tenant).Erase();
+        });
+        response.Cookies.Delete(SessionAuthentication.Cookie);
+    }
+}

@@ -1,0 +1,115 @@
+using Dike;
+using Dike.Workflows;
+
+namespace Shop;
+
+public enum OrderStatus { Placed, AwaitingApproval, Shipping, Shipped, Cancelled }
+
+public sealed record OrderSummary(string Product, int Count, OrderStatus Status, string Note, DateTimeOffset PlacedAt);
+
+public sealed record Approval(bool IsGranted);
+
+/// <summary>An order and its fulfilment. The key is the tenant's id, a colon and a number that the tenant chooses.</summary>
+[StateMachine, Awaits<Approval>]
+[StateIndex("ByTenant", nameof(_tenant), nameof(_status), nameof(_placedAt))]
+[StateIndex("ByStatus", nameof(_status), nameof(_placedAt))]
+public sealed partial class Order
+{
+    private const long ApprovalLimit = 50_000;
+
+    private string _tenant = "";
+    private string _product = "";
+    private int _count;
+    private OrderStatus _status;
+    private string _note = "";
+    private DateTimeOffset _placedAt;
+
+    public static string TenantOf(string key) => key.Split(':')[0];
+
+    /// <summary>A workflow starts once per key, so a second call is rejected and changes nothing.</summary>
+    [Command(Creates = true)]
+    public Reply Place(string product, int count, CommandContext context)
+    {
+        if (count < 1 || product.Length is 0 or > 64)
+        {
+            return Reply.Reject("invalid", "Name a product, and order at least one piece.");
+        }
+
+        _tenant = TenantOf(context.Key);
+        _product = product;
+        _count = count;
+        _placedAt = context.Time;
+        return StartFulfil(context, _tenant, product, count);
+    }
+
+    [Query]
+    public OrderSummary Read() => new(_product, _count, _status, _note, _placedAt);
+
+    [Command(Internal = true)]
+    internal void Mark(OrderStatus status, string note = "")
+    {
+        _status = status;
+        _note = note;
+    }
+
+    [Workflow]
+    private static async WorkflowTask Fulfil(string tenant, string product, int count, WorkflowContext<Order> flow)
+    {
+        Stack<Func<WorkflowTask>> undo = [];
+        string? parcel = null;
+        string reason = "";
+        try
+        {
+            await flow.Ask<Tenant>(tenant).RequireActive();
+            long cents = await flow.Ask<Product>(product).Reserve(count);
+            undo.Push(() => flow.Ask<Product>(product).Release(count));
+            if (cents > ApprovalLimit && !await IsApproved(flow))
+            {
+                reason = "It was not approved.";
+                return;
+            }
+
+            if (!await flow.Start().Charge(tenant, cents))
+            {
+                reason = "The card was declined.";
+                return;
+            }
+
+            undo.Push(() => flow.Start().Refund(tenant, cents));
+            await flow.Ask<Order>(flow.Key).Mark(OrderStatus.Shipping);
+            parcel = await flow.Start().Ship(product, count);
+            undo.Clear();
+        }
+        catch (WorkflowStepException failure)
+        {
+            reason = failure.Error;
+        }
+        finally
+        {
+            foreach (Func<WorkflowTask> step in undo)
+            {
+                await step();
+            }
+
+            await flow.Ask<Order>(flow.Key).Mark(parcel is null ? OrderStatus.Cancelled : OrderStatus.Shipped, parcel ?? reason);
+        }
+    }
+
+    private static async WorkflowTask<bool> IsApproved(WorkflowContext<Order> flow)
+    {
+        await flow.Ask<Order>(flow.Key).Mark(OrderStatus.AwaitingApproval);
+        return await flow.Signal<Approval>(TimeSpan.FromDays(3)) is { IsGranted: true };
+    }
+
+    [Effect]
+    private static Task<bool> Charge(string tenant, long cents, EffectContext effect) =>
+        effect.Services.GetRequiredService<IPayments>().ChargeAsync(tenant, cents, effect.Id, effect.CancellationToken);
+
+    [Effect]
+    private static Task Refund(string tenant, long cents, EffectContext effect) =>
+        effect.Services.GetRequiredService<IPayments>().RefundAsync(tenant, cents, effect.Id, effect.CancellationToken);
+
+    [Effect(GiveUpAfter = "1d")]
+    private static Task<string> Ship(string product, int count, EffectContext effect) =>
+        effect.Services.GetRequiredService<ICarrier>().ShipAsync(effect.Key, product, count, effect.Id, effect.CancellationToken);
+}

@@ -1,0 +1,102 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Dike;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Mvc.Testing;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Shop.Tests;
+
+public sealed class ApiTests : ShopTest
+{
+    private static readonly Login Buyer = new("buyer@example.org");
+
+    [Fact]
+    public async Task Address_HasOneOwner_UntilItIsErased()
+    {
+        await using WebApplicationFactory<Program> app = StartApp();
+        using HttpClient http = app.CreateClient();
+        string tenant = await SignUpAsync(http);
+
+        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync(http, "/account/sign-up", new Login("buyer")));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await PostAsync(http, "/account/sign-up", new Login("BUYER@example.org")));
+        (await http.DeleteAsync("/account")).EnsureSuccessStatusCode();
+        Assert.Equal("not-found", await RejectionAsync(Client.Tenant(tenant).ReadAsync()));
+        Assert.NotEqual(tenant, await SignUpAsync(http));
+    }
+
+    [Fact]
+    public async Task Session_ExpiresWhenIdle_AndAMailedCodeOpensAnother()
+    {
+        await using WebApplicationFactory<Program> app = StartApp();
+        using HttpClient http = app.CreateClient();
+        string tenant = await SignUpAsync(http);
+        foreach (int minutes in (int[])[29, 29, 31])
+        {
+            await Cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(minutes));
+            Assert.Equal(minutes < 30 ? HttpStatusCode.OK : HttpStatusCode.Unauthorized, (await http.GetAsync("/account")).StatusCode);
+        }
+
+        await PostAsync(http, "/account/mail-code", Buyer);
+        await Cluster.RunUntilIdleAsync();
+        await PostAsync(http, "/account/sign-in", Assert.Single(Providers.Mails).Value.Split(' ')[^1]);
+        Assert.Equal(tenant, $"{(await GetAsync(http, "/account"))["tenant"]}");
+    }
+
+    [Fact]
+    public async Task Tenant_PagesThroughItsOwnOrders_AndReachesNoOthers()
+    {
+        await using WebApplicationFactory<Program> app = StartApp();
+        using HttpClient http = app.CreateClient();
+        string tenant = await SignUpAsync(http);
+        await Client.Order("t:1").PlaceAsync("desk", 1);
+        foreach (int count in (int[])[1, 2, 99, 3])
+        {
+            await PostAsync(http, $"/orders/{tenant}:{count}/place", new { product = "desk", count });
+            await Cluster.RunUntilIdleAsync();
+        }
+
+        string url = $"/tenants/{tenant}/orders/by-tenant?status=Shipped&descending=true&limit=2";
+        JsonNode first = await GetAsync(http, url);
+        JsonNode second = await GetAsync(http, $"{url}&cursor={first["nextCursor"]}");
+        Assert.Equal([3, 2, 1], first["items"]!.AsArray().Concat(second["items"]!.AsArray()).Select(item => (int)item!["value"]!["count"]!));
+        foreach (string foreign in (string[])["/tenants/t/read", "/tenants/t/orders/by-tenant", "/orders/t:1/read", "/staff/orders/by-status"])
+        {
+            Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(foreign)).StatusCode);
+        }
+    }
+
+    [Fact]
+    public async Task Catalogue_IsImportedOnce()
+    {
+        await using WebApplicationFactory<Program> app = StartApp();
+        using HttpClient http = app.CreateClient();
+        byte[] rows = await File.ReadAllBytesAsync(Path.Combine(AppContext.BaseDirectory, "products.csv"));
+        DirectoryInfo journal = Directory.CreateTempSubdirectory();
+        var options = new DikeImportOptions { Ring = "Product", Command = "Restock", JournalDirectory = journal.FullName, NewJournal = true };
+
+        await DikeImport.RunAsync(Client, new MemoryStream(rows), options);
+        await DikeImport.RunAsync(Client, new MemoryStream(rows), options);
+        journal.Delete(recursive: true);
+
+        JsonArray products = (await GetAsync(http, "/products"))["items"]!.AsArray();
+        Assert.Equal(["200", "50", "500", "5"], products.Select(item => $"{item!["value"]!["inStock"]}"));
+        Assert.NotNull((await GetAsync(http, "/openapi/v1.json"))["paths"]!["/orders/{key}/place"]);
+    }
+
+    private static async Task<JsonNode> GetAsync(HttpClient http, string url) => JsonNode.Parse(await http.GetStringAsync(url))!;
+
+    private static async Task<HttpStatusCode> PostAsync(HttpClient http, string url, object body) =>
+        (await http.PostAsJsonAsync(url, body)).StatusCode;
+
+    private static async Task<string> SignUpAsync(HttpClient http)
+    {
+        Assert.Equal(HttpStatusCode.OK, await PostAsync(http, "/account/sign-up", Buyer));
+        return $"{(await GetAsync(http, "/account"))["tenant"]}";
+    }
+
+    private WebApplicationFactory<Program> StartApp() => new WebApplicationFactory<Program>().WithWebHostBuilder(host => host
+        .UseEnvironment("Production").ConfigureTestServices(services => Providers.AddTo(services).UseDikeTestCluster(Cluster)));
+}

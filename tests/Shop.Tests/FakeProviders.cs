@@ -1,0 +1,35 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Shop.Tests;
+
+/// <summary>Like real providers, these ignore a repeat with the same idempotency key.</summary>
+public sealed class FakeProviders : IPayments, ICarrier, IMailer
+{
+    private readonly ConcurrentDictionary<Guid, long> _payments = [];
+
+    public ConcurrentDictionary<Guid, string> Mails { get; } = [];
+
+    public ConcurrentDictionary<Guid, string> Parcels { get; } = [];
+
+    public bool IsDeclining { get; set; }
+
+    public bool IsCarrierDown { get; set; }
+
+    public long Revenue => _payments.Values.Sum();
+
+    public IServiceCollection AddTo(IServiceCollection services) =>
+        services.AddSingleton<IPayments>(this).AddSingleton<ICarrier>(this).AddSingleton<IMailer>(this);
+
+    public Task<bool> ChargeAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) =>
+        Task.FromResult(_payments.GetOrAdd(idempotencyKey, IsDeclining ? 0 : cents) > 0);
+
+    public Task RefundAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) =>
+        Task.FromResult(_payments.TryAdd(idempotencyKey, -cents));
+
+    public Task<string> ShipAsync(string order, string product, int count, Guid idempotencyKey, CancellationToken token) =>
+        IsCarrierDown ? throw new HttpRequestException("No truck.") : Task.FromResult(Parcels.GetOrAdd(idempotencyKey, order));
+
+    public Task SendAsync(string address, string text, Guid idempotencyKey, CancellationToken token) =>
+        Task.FromResult(Mails.TryAdd(idempotencyKey, $"{address}: {text}"));
+}

@@ -1,0 +1,52 @@
+namespace Shop.Tests;
+
+public sealed class OrderTests : ShopTest
+{
+    private IOrder First => Client.Order("t:1");
+
+    [Fact]
+    public async Task SmallOrder_Ships_AndCannotBePlacedAgain()
+    {
+        await First.PlaceAsync("desk", 2);
+
+        Assert.Equal("already-started", await RejectionAsync(First.PlaceAsync("desk", 3)));
+        await AssertAsync(OrderStatus.Shipped, inStock: 8, revenue: 20_000);
+        Assert.Equal(2, (await First.ReadAsync()).Count);
+    }
+
+    [Fact]
+    public async Task LargeOrder_WaitsForApproval_AcrossAFailover()
+    {
+        Assert.Equal("not-found", await RejectionAsync(First.SignalAsync(new Approval(true))));
+        await First.PlaceAsync("desk", 6);
+        await AssertAsync(OrderStatus.AwaitingApproval, inStock: 4, revenue: 0);
+
+        await Cluster.LeaderOf<Order>("t:1").KillAsync();
+        await First.SignalAsync(new Approval(true));
+        await AssertAsync(OrderStatus.Shipped, inStock: 4, revenue: 60_000);
+    }
+
+    [Theory]
+    [InlineData("sofa", 1, "does not exist")]
+    [InlineData("desk", 11, "not enough")]
+    [InlineData("desk", 6, "not approved")]
+    [InlineData("desk", 1, "declined")]
+    [InlineData("desk", 1, "No truck")]
+    public async Task FailedOrder_ReturnsStockAndMoney(string product, int count, string reason)
+    {
+        Providers.IsDeclining = reason == "declined";
+        Providers.IsCarrierDown = true;
+        await First.PlaceAsync(product, count);
+        await PassAsync(days: 4);
+
+        await AssertAsync(OrderStatus.Cancelled, inStock: 10, revenue: 0);
+        Assert.Contains(reason, (await First.ReadAsync()).Note, StringComparison.Ordinal);
+    }
+
+    private async Task AssertAsync(OrderStatus status, long inStock, long revenue)
+    {
+        await Cluster.RunUntilIdleAsync();
+        Assert.Equal(status, (await First.ReadAsync()).Status);
+        Assert.Equal((inStock, revenue), ((await Client.Product("desk").ReadAsync()).InStock, Providers.Revenue));
+    }
+}
