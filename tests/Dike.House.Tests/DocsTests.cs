@@ -27,8 +27,8 @@ public sealed partial class DocsTests
         string code = WithoutIndentation(Repository.Read("tests/Dike.EndToEnd.Tests/QuickStartTests.cs"));
         string[] blocks = [.. CodeBlock().Matches(Repository.Read("README.md")).Select(block => WithoutIndentation(block.Groups["text"].Value))];
 
-        // FirstStepsTests runs the third block. The fourth does not build: ManualTests compares its diagnostic.
-        Assert.Equal(4, blocks.Length);
+        // FirstStepsTests runs the third block.
+        Assert.Equal(3, blocks.Length);
         Verdict.NoViolations(
             blocks[..2].Where(block => !code.Contains(block.Split("using Dike;")[^1].Trim(), StringComparison.Ordinal))
                 .Select(block => $"README.md: not in QuickStartTests.cs:\n{block}"));

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Dike.House.Tests;
 
-/// <summary>Who may reference whom. An arrow that is not listed here is a design decision and needs one line here and one in docs/internals/architecture.md.</summary>
+/// <summary>Who may reference whom. An arrow that is not listed here is a design decision and needs one line here.</summary>
 internal static class ProjectArrows
 {
     /// <summary>Product projects and all they may reference. The generator is brought along as an analyzer, not as an assembly.</summary>

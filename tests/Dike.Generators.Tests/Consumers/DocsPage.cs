@@ -5,7 +5,8 @@ namespace Dike.Generators.Tests.Consumers;
 /// <summary>The pages whose examples users copy. Paths are relative to the repository.</summary>
 internal static class DocsPage
 {
-    public static IEnumerable<string> All => ["README.md", "docs/errors.md", "docs/reference/types.md", .. In("docs/start"), .. In("docs/guides")];
+    public static IEnumerable<string> All =>
+        ["README.md", "docs/errors.md", "docs/reference/types.md", "docs/reference/migration.md", .. In("docs/start"), .. In("docs/guides")];
 
     public static string[] Blocks(string page, string language = "csharp") =>
         [.. File.ReadAllText(PathOf(page)).ReplaceLineEndings("\n").Split($"```{language}\n").Skip(1).Select(part => part.Split("```")[0])];
