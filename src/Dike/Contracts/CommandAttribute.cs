@@ -23,7 +23,7 @@ public sealed class CommandAttribute : Attribute
     /// Has the compiler prove that the command leaves a state that a restore would make again, or fail the build (DIKE0061). Nodes then do not export the state behind it to check that, which
     /// takes as long as the state is large. It changes the cost and no result, and nothing where the types of the state need no such check. Default false.
     /// </summary>
-    /// <remarks>What a proof asks, and what to do if one was wrong: "Proven commands" in docs/guides/large-state.md.</remarks>
+    /// <remarks>What a proof asks, and what to do if one was wrong: "Proven commands" in docs/reference/rollback.md.</remarks>
     public bool Proven { get; init; }
 
     /// <summary>Keeps the command for timers, messages and the results of effects. The client lacks it, and nodes refuse calls of it.</summary>

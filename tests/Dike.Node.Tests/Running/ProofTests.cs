@@ -35,7 +35,7 @@ internal sealed partial class TrustedRacks : Racks
         where T : class, IStateMachine<T> => [.. T.Contract.Methods.Where(method => !method.IsQuery).Select(method => method.Tag)];
 }
 
-/// <summary>When a node advises a proof, and both ways back from a wrong one that docs/guides/large-state.md gives.</summary>
+/// <summary>When a node advises a proof, and both ways back from a wrong one that docs/reference/rollback.md gives.</summary>
 public sealed class ProofTests
 {
     private const int Costly = 2412;
