@@ -83,7 +83,8 @@ check() {
     echo "Ran $name in $((SECONDS - start)) s."
 }
 
-dike() { DOTNET_GCgen0size=0x10000000 dotnet src/Dike.Cli/bin/Debug/net10.0/Dike.Cli.dll "$@"; }
+tool=src/Dike.Cli/bin/Debug/net10.0/Dike.Cli.dll
+dike() { DOTNET_GCgen0size=0x10000000 dotnet "$tool" "$@"; }
 
 # The same seeds every time: what fails here failed because of the change. Other seeds are for long runs.
 simulate() {
