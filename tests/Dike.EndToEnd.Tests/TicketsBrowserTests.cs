@@ -3,6 +3,7 @@ using System.Net;
 using Dike.TestCluster.Tests.Web;
 using Dike.Tests;
 using PuppeteerSharp;
+using static Dike.EndToEnd.Tests.PageSteps;
 
 namespace Dike.EndToEnd.Tests;
 
@@ -105,19 +106,6 @@ public sealed class TicketsBrowserTests
     private static string Seat(int number) => $"#seats :nth-child({number})";
 
     private static Task<int> DropsOf(IPage page) => page.EvaluateExpressionAsync<int>("drops");
-
-    private static async Task ShowsAsync(IPage page, string selector, string text = "") => await page.WaitForFunctionAsync(
-        "(selector, text) => document.querySelector(selector)?.textContent.includes(text)",
-        new WaitForFunctionOptions { PollingInterval = 50, Timeout = Chromium.TimeoutMs },
-        selector,
-        text);
-
-    /// <summary>Clicks by script, because the page replaces its buttons at every change.</summary>
-    private static async Task ClickAsync(IPage page, string selector, string text = "")
-    {
-        await ShowsAsync(page, selector + ":enabled", text);
-        await page.EvaluateFunctionAsync("selector => document.querySelector(selector).click()", selector);
-    }
 
     private string UrlOf(int node) => $"http://{_host}:{15200 + node}/";
 

@@ -56,7 +56,7 @@ public sealed class FirstStepsTests(LocalFeed feed)
         await reader.StopAsync();
 
         await reader.TypeAsync(steps[7]);
-        Assert.Equal("15", (await reader.RunAsync(Inline(Readme, "dike call") + " --node 127.0.0.1:7400 --timeout 60")).Trim());
+        Assert.Equal("15", (await reader.RunAsync(Inline(Tutorial, "dike call") + " --node 127.0.0.1:7400 --timeout 60")).Trim());
     }
 
     [Theory]

@@ -31,6 +31,8 @@ public sealed class TemplateTests(LocalFeed feed)
             Assert.Equal("15", await http.GetFromJsonAsync<string>("/counters/home/read", token));
             Assert.Contains("uPlot", await http.GetStringAsync("/dike", token), StringComparison.Ordinal);
             Assert.Contains(feed.Packages, File.ReadAllText(Path.Combine(solution, "Directory.Build.props")), StringComparison.Ordinal);
+            string project = File.ReadAllText(Path.Combine(solution, "my-shop.event.Web", "my-shop.event.Web.csproj"));
+            Assert.Matches(@"'Release'"">\s*<TieredCompilationQuickJit>false", project);
 
             JsonObject paths = JsonNode.Parse(await http.GetStringAsync("/openapi/v1.json", token))!["paths"]!.AsObject();
             Assert.Equal(["/", "/counters/{key}/add", "/counters/{key}/read"], paths.Select(path => path.Key).Order(StringComparer.Ordinal));
