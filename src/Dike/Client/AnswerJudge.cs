@@ -66,6 +66,8 @@ internal static class AnswerJudge
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
         CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot, result.Value),
         AccessDenied denied => new Verdict(VerdictKind.End) { Error = Fail.Denied(call, denied.Reason, link) },
+        Routes routes when call.Request is RoutesRequest { Accepts: { } accepts } && !accepts(routes.Table) =>
+            new Verdict(VerdictKind.TryElsewhere) { Note = "does not know the cluster's rings yet" },
         RingCreated created => JudgeStatus(call, link, created.Status, created.Outcome, created.Code, created.Message, 0),
         ReplicasCompared compared => JudgeStatus(call, link, compared.Status, Outcome.NotApplied, "", compared.Message, 0),
         SlotOrdered { Status: CallStatus.NoQuorum } elsewhere => new Verdict(VerdictKind.TryElsewhere) { Note = elsewhere.Message },

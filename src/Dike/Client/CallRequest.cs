@@ -108,6 +108,9 @@ internal sealed record RingRequest(string Ring, string Machine, CommandId? Trans
 /// <summary>The routing table as some node sees it now.</summary>
 internal sealed record RoutesRequest : CallRequest
 {
+    /// <summary>Whether a node's table will do. If not, the client asks the other nodes, until its deadline.</summary>
+    public Func<RoutingTable, bool>? Accepts { get; init; }
+
     public override FrameKind AnswerKind => FrameKind.Routes;
 }
 

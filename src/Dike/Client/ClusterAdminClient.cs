@@ -104,7 +104,11 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
 
     public async Task<int> SnapshotAsync(string? ring = null, IProgress<int>? progress = null, CancellationToken cancellationToken = default)
     {
-        await RingsAsync(ring, cancellationToken).ConfigureAwait(false);
+        if (ring is not null)
+        {
+            await RingsAsync(ring, cancellationToken).ConfigureAwait(false);
+        }
+
         int done = 0;
         foreach (NodeStatus node in await admin.GetStatusAsync(cancellationToken).ConfigureAwait(false))
         {
@@ -183,7 +187,7 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
     {
         if (name is null)
         {
-            return [.. (await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false)).Rings];
+            return [.. (await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false)).Rings];
         }
 
         await shell.CallAsync(new RingRequest(name, name) { Timeout = admin.Timeout }, cancellationToken).ConfigureAwait(false);

@@ -74,7 +74,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
     /// <returns>For each group, a slot from which its state holds nothing of the erased keys.</returns>
     private async Task<ImmutableArray<(int, long)>> PurgeGroupsAsync(ClusterStatus status, IEnumerable<(ulong Ring, ulong Deletion)> deleted)
     {
-        RoutingTable routes = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        RoutingTable routes = await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false);
         Dictionary<string, string> machines = routes.Rings.ToDictionary(ring => ring.Name, ring => ring.Machine);
         int[] all = [.. Enumerable.Range(0, status.Partitions.Length)];
         var none = new PurgeOrder(PurgeAction.Mark, 0, 0, []);

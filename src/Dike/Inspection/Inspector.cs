@@ -98,12 +98,7 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
 
     private async Task<RingRoute> FindRingAsync(string name)
     {
-        RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
-        if (table.Version == RoutingTable.Empty.Version)
-        {
-            throw new DikeUnavailableException("The node does not know the cluster's rings yet. Try again.", CommandId.None);
-        }
-
+        RoutingTable table = await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false);
         RingRoute[] similar = [.. table.Rings.Where(ring => ring.Name.Equals(name, StringComparison.OrdinalIgnoreCase))];
         string all = string.Join(", ", table.Rings.Select(ring => ring.Name).DefaultIfEmpty("none"));
         return Array.Find(similar, ring => similar.Length == 1 || ring.Name == name)

@@ -15,7 +15,7 @@ public static class DikeTransactionAdmin
     {
         ArgumentNullException.ThrowIfNull(admin);
         var tools = ToolChannel.Of(admin);
-        RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        RoutingTable table = await ReadRoutesAsync(admin, cancellationToken).ConfigureAwait(false);
         RingPartition[] partitions = RingPartition.AllOf(table.Rings);
         GroupLocks?[] answers = await tools.ForEachAsync(partitions, AskAsync).ConfigureAwait(false);
         return new WaitGraph(table, [.. partitions.Zip(answers)]).ToReport();
@@ -36,6 +36,20 @@ public static class DikeTransactionAdmin
             {
                 return null;
             }
+        }
+    }
+
+    private static async Task<RoutingTable> ReadRoutesAsync(IDikeAdmin admin, CancellationToken cancellationToken)
+    {
+        RoutingTable first = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            return first.Version > 0 ? first : await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DikeException)
+        {
+            // The report then says that rings may be missing.
+            return first;
         }
     }
 }

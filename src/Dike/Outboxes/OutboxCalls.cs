@@ -79,13 +79,7 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
 
     private async Task<ImmutableArray<RingRoute>> ReadRingsAsync()
     {
-        RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
-        if (table.Version == RoutingTable.Empty.Version)
-        {
-            // Otherwise a pause of no ring at all would count as a success.
-            throw new DikeUnavailableException("The node does not know the cluster's rings yet. Nothing was changed. Try again.", CommandId.None);
-        }
-
+        RoutingTable table = await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false);
         string names = string.Join(", ", table.Rings.Select(ring => ring.Name).DefaultIfEmpty("none"));
         return filter.Ring is null ? table.Rings
             : table.Rings.FirstOrDefault(ring => ring.Name == filter.Ring) is { } named ? [named]

@@ -1,9 +1,23 @@
+using Dike.Client;
 using Dike.Wire;
 
 namespace Dike.Tests.Client;
 
 public sealed class AdminClientTests
 {
+    [Fact]
+    public async Task CompleteRoutes_FirstNodeIsStarting_ComeFromAnother()
+    {
+        await using var starting = new ScriptedNode("a");
+        await using var running = new ScriptedNode("b");
+        running.Table = ScriptedNode.TableOf("b", starting, running);
+        starting.Table = running.Table with { Version = 0, Rings = [] };
+        await using DikeClient client = await DikeClient.ConnectAsync([starting.Address]);
+
+        Assert.Empty((await client.Admin.GetRoutingTableAsync()).Rings);
+        Assert.Single((await client.Admin.GetCompleteRoutesAsync(ring: null, CancellationToken.None)).Rings);
+    }
+
     [Fact]
     public async Task CreateRingAsync_Created_ReturnsTheTableOnceEveryPartitionHasALeader()
     {
