@@ -22,7 +22,7 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
     public static async Task<PublishedMachine> FindAsync(IDikeClient client, DikeCallOptions options, CancellationToken cancellationToken)
     {
         // A declared ring may not exist yet. It has its machine's name, and the call waits for it.
-        RoutingTable table = await client.Admin.GetRoutingTableAsync(cancellationToken);
+        RoutingTable table = await client.Admin.GetCompleteRoutesAsync(options.Ring, cancellationToken);
         RingRoute? found = Names.Find(table.Rings, ring => ring.Name, options.Ring!);
         options = options with { Ring = found?.Name ?? options.Ring };
         string? machine = found?.Machine;

@@ -188,10 +188,7 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         }
     }
 
-    /// <summary>An incomplete table would pass for a cluster without rings.</summary>
-    private async Task<RoutingTable> RoutesAsync() => await admin.GetRoutingTableAsync(cancellationToken) is { Version: > 0 } table
-        ? table
-        : throw new DikeUnavailableException("The node has not caught up with the directory. Try again, or see 'dike status'.", CommandId.None);
+    private Task<RoutingTable> RoutesAsync() => admin.GetCompleteRoutesAsync(ring: null, cancellationToken);
 
     private async Task<IEnumerable<PartitionRoute>> PartitionsAsync(string? ring)
     {

@@ -24,7 +24,7 @@ internal sealed class WorkflowListJob(Terminal terminal, WorkflowPhase? phase, i
     private async Task<List<string>> FindRingsAsync(IDikeClient client, CancellationToken cancellationToken)
     {
         List<string> names = [];
-        foreach (RingRoute ring in (await client.Admin.GetRoutingTableAsync(cancellationToken)).Rings)
+        foreach (RingRoute ring in (await client.Admin.GetCompleteRoutesAsync(ring: null, cancellationToken)).Rings)
         {
             if (ToolChannel.Of(client.Admin).Contract(ring.Machine) is not { } schema)
             {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Dike.Cli.Calls;
+using Dike.Client;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;
@@ -51,7 +52,7 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
         WorkflowStep[] steps = await QueryAsync(key, "WorkflowSteps", WorkflowJson.Readable.WorkflowStepArray);
         try
         {
-            RingRoute route = (await client.Admin.GetRoutingTableAsync(cancellationToken)).Rings.First(ring => ring.Name == Name);
+            RingRoute route = (await client.Admin.GetCompleteRoutesAsync(Name, cancellationToken)).Rings.First(ring => ring.Name == Name);
             OutboxPage page = await new OutboxCalls(client.Admin, new(OutboxParts.All), cancellationToken)
                 .ReadAsync(new(Name, route.PartitionOf(key)), (OutboxLists)OutboxParts.All, ListOutbox.MostItems);
             return new(Name, key, status, steps, [.. page.Entries.Where(entry => entry.Key == key)], NoteOf(page));

@@ -50,6 +50,10 @@ internal sealed class ImportTarget
     {
         var tools = ToolChannel.Of(client.Admin);
         RoutingTable table = await client.Admin.GetRoutingTableAsync(cancellationToken).ConfigureAwait(false);
+        if (table.Version == RoutingTable.Empty.Version && tools.Contract(options.Ring) is null)
+        {
+            table = await client.Admin.GetCompleteRoutesAsync(options.Ring, cancellationToken).ConfigureAwait(false);
+        }
 
         // A declared ring may not exist yet. It has its machine's name.
         RingRoute? ring = Names.Find(table.Rings, one => one.Name, options.Ring);
