@@ -10,8 +10,8 @@ public sealed class LayersTests
     [Theory]
     [InlineData(
         "src/Dike",
-        "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Inspection "
-        + "Outboxes Backup Locks Erasure Uniqueness Import Hosting")]
+        "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Outboxes "
+        + "Inspection Backup Locks Erasure Uniqueness Import Hosting")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Backups Options Identity Directory "

@@ -6,6 +6,8 @@ namespace Dike.AspNetCore.Dashboard;
 /// <summary>What the nodes have reported about the application in one poll. A node that is down or too old has no report.</summary>
 internal sealed record ActivityReading(RoutingTable Table, (string Node, ActivityReport? Report)[] Nodes)
 {
+    public Func<string, IndexDefinition[]> IndexesOf { get; private init; } = _ => [];
+
     public static async Task<ActivityReading> TakeAsync(IDikeClient client, bool showsData)
     {
         if ((client.Admin as AdminClient)?.WithTimeout(ClusterReading.Deadline) is not { } admin
@@ -18,7 +20,10 @@ internal sealed record ActivityReading(RoutingTable Table, (string Node, Activit
         string[] names = [.. table.Nodes.Select(node => node.Name)];
         ActivityReport?[] reports =
             await Task.WhenAll(names.Select(name => TryAsync(inspector.ReadActivityAsync(name, showsData, admin.Timeout)))).ConfigureAwait(false);
-        return new ActivityReading(table, [.. names.Zip(reports)]);
+        return new ActivityReading(table, [.. names.Zip(reports)])
+        {
+            IndexesOf = machine => IndexDefinition.AllIn(admin.Tools.Contract(machine)?.Text ?? "", machine),
+        };
     }
 
     private static async Task<T?> TryAsync<T>(Task<T> request)

@@ -36,7 +36,8 @@ internal sealed record ApplicationView(RingView[] Rings, string[] Silent, Dictio
             [.. MethodsOf(rings[ring.Name]).OrderBy(method => method.Kind).ThenBy(method => method.Name, StringComparer.Ordinal)],
             [.. KeysOf(rings[ring.Name])],
             [.. ThrownOf(rings[ring.Name])],
-            [.. consumers[ring.Name].Select(ConsumerOf)]);
+            [.. consumers[ring.Name].Select(ConsumerOf)],
+            [.. reading.IndexesOf(ring.Machine).Select(index => new IndexView(index.Name, index.Members))]);
     }
 
     /// <summary>Of all commands, queries and transactions in the last few seconds.</summary>
@@ -53,8 +54,13 @@ internal sealed record ApplicationView(RingView[] Rings, string[] Silent, Dictio
         partitions.Sum(replicas => replicas.Sum(one => one.MemoryBytes)),
         partitions.Sum(replicas => replicas.Sum(one => one.DiskBytes)));
 
-    private static OutboxView OutboxOf(RingOutbox outbox) =>
-        new(outbox.Messages, outbox.Effects, outbox.DeadLetters, outbox.OldestAge.TotalSeconds, outbox.PausedPartitions > 0);
+    private static OutboxView OutboxOf(RingOutbox outbox) => new(
+        outbox.Messages,
+        outbox.Effects,
+        outbox.DeadLetters,
+        outbox.OldestAge.TotalSeconds,
+        outbox.PausedPartitions > 0,
+        outbox.LastError is not null);
 
     private static ConsumerView ConsumerOf(DikeConsumerStatus consumer)
     {

@@ -18,6 +18,10 @@ internal sealed class DashboardEndpoints(StatusSampler sampler, KeyBrowser brows
 
     public Task StateAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.StateAsync(http));
 
+    public Task KeyAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.KeyAsync(http));
+
+    public Task StuckAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.StuckAsync(http));
+
     /// <summary>ASP.NET Core runs such an endpoint only after the policy has passed. AllowAnonymous would override the policy.</summary>
     private static bool IsProtected(Endpoint? endpoint) =>
         endpoint?.Metadata.GetMetadata<IAuthorizeData>() is not null && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is null;

@@ -15,20 +15,30 @@ internal sealed record RingView(
     MethodView[] Methods,
     BusyKey[] BusyKeys,
     ThrownReport[] Exceptions,
-    ConsumerView[] Consumers);
+    ConsumerView[] Consumers,
+    IndexView[] Indexes);
+
+internal sealed record IndexView(string Name, IndexMember[] Members);
 
 internal sealed record UsageView(long Keys, long Timers, long MemoryBytes, long DiskBytes);
 
 internal sealed record BackupView(double? AgeSeconds);
 
-internal sealed record OutboxView(long Messages, long Effects, long DeadLetters, double OldestSeconds, bool IsPaused);
+internal sealed record OutboxView(long Messages, long Effects, long DeadLetters, double OldestSeconds, bool IsPaused, bool IsFailing);
 
 internal sealed record MethodView(string Name, HandlerKind Kind, long Calls, long Rejected, long Failed, long Recent, double? P50, double? P99);
 
 internal sealed record ConsumerView(string Name, string State, int Partitions, long Lag, double OldestSeconds);
 
 /// <summary>The answer to a request for keys or for a state. The state is a string, because JavaScript would round large numbers.</summary>
-internal sealed record Browsed(List<string>? Keys = null, bool HasMore = false, KeyState? State = null, string? Error = null);
+internal sealed record Browsed(List<string>? Keys = null, bool HasMore = false, KeyState? State = null, string? Error = null)
+{
+    public string? Cursor { get; init; }
+
+    public KeyReport? Report { get; init; }
+
+    public StuckWork? Stuck { get; init; }
+}
 
 internal sealed record NodeView(string Name, string Address, string Zone, NodeState State, string? Error, string? Shortage);
 

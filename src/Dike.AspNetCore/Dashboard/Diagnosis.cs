@@ -100,7 +100,7 @@ internal static class Diagnosis
         Make(
             Severity.Warning,
             "Needs attention",
-            "Each case names its remedy.",
+            "These do not make 'dike status' fail, so you can deploy a fix.",
             reading.Nodes.SelectMany(node => node.Warnings, (node, text) => $"{node.Name}: {text}")),
         Make(
             Severity.Info,

@@ -48,6 +48,8 @@ public static class DikeDashboardExtensions
         group.MapGet("/status", dashboard.StatusAsync);
         group.MapGet("/status/keys", dashboard.KeysAsync);
         group.MapGet("/status/state", dashboard.StateAsync);
+        group.MapGet("/status/key", dashboard.KeyAsync);
+        group.MapGet("/status/stuck", dashboard.StuckAsync);
         return group;
     }
 }

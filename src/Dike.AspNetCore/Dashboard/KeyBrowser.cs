@@ -5,20 +5,75 @@ using Microsoft.AspNetCore.Http;
 
 namespace Dike.AspNetCore.Dashboard;
 
-/// <summary>Answers the page's requests for keys and state, if this app shows data.</summary>
+/// <summary>Answers the page's requests for keys, state and stuck work, if this app shows data.</summary>
 internal sealed class KeyBrowser(IDikeClient client, bool showsData)
 {
     private const int PageKeys = 50;
+    private const int NamedNodes = 3;
 
-    public Task<byte[]> KeysAsync(HttpContext http) => AnswerAsync(http, async (inspector, query) =>
+    /// <summary>For each step of a report. The page must learn which part is missing before it gives up on the whole.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(8);
+
+    private IDikeAdmin Admin => (client.Admin as AdminClient)?.WithTimeout(Deadline) ?? client.Admin;
+
+    public Task<byte[]> KeysAsync(HttpContext http) => AnswerAsync(http, async query =>
     {
+        var inspector = new Inspector(Admin, http.RequestAborted);
+        if (query.ContainsKey("index"))
+        {
+            return await LookUpAsync(inspector, query).ConfigureAwait(false);
+        }
+
         var range = new KeyRange($"{query["prefix"]}", $"{query["after"]}", PageKeys);
         (List<string> keys, bool hasMore) = await inspector.ListKeysAsync($"{query["ring"]}", range).ConfigureAwait(false);
         return new Browsed(keys, hasMore);
     });
 
-    public Task<byte[]> StateAsync(HttpContext http) => AnswerAsync(http, async (inspector, query) =>
-        new Browsed(State: await inspector.ReadStateAsync($"{query["ring"]}", $"{query["key"]}").ConfigureAwait(false)));
+    public Task<byte[]> StateAsync(HttpContext http) => AnswerAsync(http, async query => new Browsed(
+        State: await new Inspector(client.Admin, http.RequestAborted).ReadStateAsync($"{query["ring"]}", $"{query["key"]}").ConfigureAwait(false)));
+
+    public Task<byte[]> KeyAsync(HttpContext http) => AnswerAsync(http, async query =>
+    {
+        RoutingTable table = await Admin.GetCompleteRoutesAsync(ring: null, http.RequestAborted).ConfigureAwait(false);
+        var reader = new KeyReader(Admin, RepairsAt(table.Nodes), http.RequestAborted);
+        return new Browsed { Report = await reader.ReadAsync($"{query["ring"]}", $"{query["key"]}").ConfigureAwait(false) };
+    });
+
+    public Task<byte[]> StuckAsync(HttpContext http) => AnswerAsync(http, async _ =>
+    {
+        // Nodes list their outboxes for any admin, so their consent to show data is checked here.
+        ActivityReading activity = await ActivityReading.TakeAsync(client, showsData).ConfigureAwait(false);
+        var application = ApplicationView.Of(activity, [], showsData);
+        NodeRoute[] running = [.. activity.Table.Nodes.ExceptBy(application.Silent, node => node.Name)];
+        if (application.Hidden is not null)
+        {
+            return new Browsed(Error: application.Hidden);
+        }
+
+        return running.Length == 0
+            ? throw new DikeUnavailableException("Stuck work cannot be listed, because no node answers.", CommandId.None)
+            : new Browsed { Stuck = await StuckWork.ReadAsync(Admin, RepairsAt(running), http.RequestAborted).ConfigureAwait(false) };
+    });
+
+    private static RepairCommands RepairsAt(IEnumerable<NodeRoute> nodes) =>
+        new(["--node", string.Join(',', nodes.Select(node => node.Address).Where(address => address.Length > 0).Take(NamedNodes))]);
+
+    private static async Task<Browsed> LookUpAsync(Inspector inspector, IQueryCollection query)
+    {
+        try
+        {
+            DikeKeyPage<string> page =
+                await inspector.LookUpAsync($"{query["ring"]}", $"{query["index"]}", QueryOf, PageKeys, query["cursor"]).ConfigureAwait(false);
+            return new Browsed([.. page.Items], page.NextCursor is not null) { Cursor = page.NextCursor };
+        }
+        catch (ArgumentException error)
+        {
+            throw new DikeConfigurationException(error.Message, CommandId.None);
+        }
+
+        IndexQuery QueryOf(IndexDefinition index) =>
+            IndexQuery.Parse(index, query["equal"], query["from"], query["before"], query.ContainsKey("descending"));
+    }
 
     private static byte[] Write(HttpContext http, int status, Browsed answer)
     {
@@ -26,7 +81,7 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData)
         return JsonSerializer.SerializeToUtf8Bytes(answer, DashboardJson.Default.Browsed);
     }
 
-    private async Task<byte[]> AnswerAsync(HttpContext http, Func<Inspector, IQueryCollection, Task<Browsed>> read)
+    private async Task<byte[]> AnswerAsync(HttpContext http, Func<IQueryCollection, Task<Browsed>> read)
     {
         if (!showsData)
         {
@@ -35,8 +90,8 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData)
 
         try
         {
-            Browsed answer = await read(new Inspector(client.Admin, http.RequestAborted), http.Request.Query).ConfigureAwait(false);
-            return Write(http, StatusCodes.Status200OK, answer);
+            Browsed answer = await read(http.Request.Query).ConfigureAwait(false);
+            return Write(http, answer.Error is null ? StatusCodes.Status200OK : StatusCodes.Status403Forbidden, answer);
         }
         catch (DikeException error)
         {

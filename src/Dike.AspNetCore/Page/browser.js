@@ -1,59 +1,98 @@
-// Lists keys and shows a state. It reads only when asked, because a state can be large.
+// Finds keys by prefix or by index. It reads only when asked.
 
+let knownRings = [];
+let drawnIndex = null;
 const newestRequests = new Map();
 
 async function showAnswer(id, parameters, draw) {
     const asked = request(`/status/${id}`, parameters);
     newestRequests.set(id, asked);
     show(id, note("Reading…"));
-    const content = await asked.then(draw, error => element("p", "Critical toned", error.message));
+    const content = await asked.then(draw, error => element("p", "Critical toned wide", error.message));
     if (newestRequests.get(id) === asked) {
         byId(id).replaceChildren(...[content].flat());
     }
 }
 
-function keyLink(ring, key) {
-    const link = element("button", "key", key);
-    Object.assign(link.dataset, { ring, key });
-    return link;
-}
+// In the fragment, the address works under any route.
+const addressOf = (ring, key) => "#" + new URLSearchParams({ ring, key });
+const keyLink = (ring, key) => Object.assign(element("a", "key", key), { href: addressOf(ring, key) });
 
-function listKeys(ring, prefix, after = "") {
-    showAnswer("keys", { ring, prefix, after }, ({ keys, hasMore }) => {
+function listKeys(search) {
+    showAnswer("keys", search, ({ keys, hasMore, cursor }) => {
         const next = element("button", "next", "Next page");
-        next.addEventListener("click", () => listKeys(ring, prefix, keys.at(-1)));
-        return keys.length === 0 ? note("No keys.") : [...keys.map(key => keyLink(ring, key)), ...hasMore ? [next] : []];
+        next.addEventListener("click", () => listKeys({ ...search, after: keys.at(-1), cursor }));
+        return keys.length === 0 && !hasMore ? note("No keys.") : [...keys.map(key => keyLink(search.ring, key)), ...hasMore ? [next] : []];
     });
 }
 
-async function showState(ring, key) {
-    await showAnswer("state", { ring, key }, ({ state }) => {
-        const title = (...details) => element("h3", "", ring, " / ", keyLink(ring, key), details);
-        if (!state) {
-            return [title(), note("This key has no state.")];
-        }
+function lookUp(ring, index) {
+    const form = new FormData(byId("search"));
+    const values = form.getAll("equal");
+    const equal = values.slice(0, values.findLastIndex(Boolean) + 1);
+    if (equal.includes("")) {
+        newestRequests.delete("keys");
+        show("keys", element("p", "Critical toned wide", "Fill in the index's members from the left, without a gap."));
+        return;
+    }
 
-        const size = element("small", "", `${formatBytes(state.bytes)}, read at ${formatTime(Date.now() / 1000)} `);
-        const cut = state.shownBytes < state.bytes ? badge("Warning", `Cut off after ${formatBytes(state.shownBytes)}`) : "";
-        return [title(size, cut), textBlock(state.json)];
-    });
-    byId("browser").scrollIntoView({ block: "nearest" });
+    listKeys({ ring, index, equal, from: form.get("from") || null, before: form.get("before") || null, descending: form.get("descending") });
+}
+
+function drawChoices(id, options) {
+    const chosen = byId(id).value;
+    show(id, options.map(([text, value]) => new Option(plainText(text), value)));
+    if (byId(id).value !== chosen && options.some(([, value]) => value === chosen)) {
+        byId(id).value = chosen;
+    }
+}
+
+function fieldsOf({ members }) {
+    const field = (label, name, input) => element("label", "", label, Object.assign(input, { name, autocomplete: "off" }));
+    const text = placeholder => Object.assign(element("input", ""), { placeholder, size: 10 });
+    const choice = values => element("select", "", new Option("any", ""), values.map(value => new Option(value.split("=")[0])));
+    return [
+        ...members.map(({ path, values }) => field(path, "equal", values ? choice(values) : text("any"))),
+        field([element("span", "ranged"), " from"], "from", text("")),
+        field("before", "before", text("")),
+        field("Descending", "descending", Object.assign(element("input", ""), { type: "checkbox" })),
+    ];
+}
+
+function drawIndexes() {
+    const indexes = knownRings.find(ring => ring.name === byId("ring").value)?.indexes ?? [];
+    drawChoices("index", [["By key", ""], ...indexes.map(({ name }) => [`Index ${name}`, name])]);
+    const index = indexes.find(({ name }) => name === byId("index").value);
+    byId("index").hidden = indexes.length === 0;
+    byId("prefix").hidden = Boolean(index);
+    byId("open").hidden = Boolean(index);
+    if (drawnIndex !== JSON.stringify(index)) {
+        drawnIndex = JSON.stringify(index);
+        byId("members").replaceChildren(...index ? fieldsOf(index) : []);
+    }
+
+    // A range applies to the first member that has no value.
+    const ranged = index?.members[new FormData(byId("search")).getAll("equal").indexOf("")];
+    byId("members").querySelector(".ranged")?.replaceChildren(plainText(ranged?.path ?? ""));
+    byId("members").querySelectorAll("[name=from], [name=before]").forEach(input => input.toggleAttribute("disabled", !ranged));
 }
 
 function drawBrowser({ rings, hidden }) {
-    const chosen = byId("ring").value;
-    show("ring", rings.map(ring => new Option(plainText(ring.name), ring.name)));
-    if (byId("ring").value !== chosen && rings.some(ring => ring.name === chosen)) {
-        byId("ring").value = chosen;
-    }
-
+    // A poll without an answer must not clear what the operator has typed.
+    knownRings = rings.length > 0 ? rings : knownRings;
+    drawChoices("ring", knownRings.map(({ name }) => [name, name]));
+    drawIndexes();
     show("hidden", hidden ? note(hidden) : []);
     byId("search").hidden = Boolean(hidden);
 }
 
+byId("search").addEventListener("input", drawIndexes);
 byId("search").addEventListener("submit", event => {
     event.preventDefault();
-    listKeys(byId("ring").value, byId("prefix").value);
+    if (byId("index").value) {
+        lookUp(byId("ring").value, byId("index").value);
+    } else {
+        listKeys({ ring: byId("ring").value, prefix: byId("prefix").value });
+    }
 });
-byId("open").addEventListener("click", () => showState(byId("ring").value, byId("prefix").value));
-addEventListener("click", ({ target }) => target.matches(".key") && showState(target.dataset.ring, target.dataset.key));
+byId("open").addEventListener("click", () => location.assign(addressOf(byId("ring").value, byId("prefix").value)));

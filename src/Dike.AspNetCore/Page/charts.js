@@ -29,7 +29,7 @@ function createChart(id, format, emptyMax, lines) {
     };
     const columns = samples => ["time", ...lines.map(line => line.field)].map(field => samples.map(sample => sample[field] ?? null));
     const plot = new uPlot(options, columns([]), host);
-    new ResizeObserver(() => plot.setSize(size())).observe(host);
+    new ResizeObserver(() => host.clientWidth > 0 && plot.setSize(size())).observe(host);
 
     // The first sample has no values, and uPlot would stretch its time axis over years.
     return samples => plot.setData(columns(samples.length > 1 ? samples : []));

@@ -74,8 +74,13 @@ function draw({ cluster, application, problems, history }) {
     const health = { Critical: ["Critical", "Critical"], Warning: ["Warning", "Degraded"] };
     drawHealth(...health[problems[0]?.severity] ?? ["Good", "Healthy"]);
     show("updated", `Updated ${formatTime(history.at(-1).time)}`);
+    if (byId("overview").hidden) {
+        return;
+    }
+
     drawSummary(cluster, history.at(-1));
     show("problems", problems.map(problemOf));
+    refreshStuck(cluster, application);
     drawThroughput(history);
     drawLatency(history);
     drawApplication(application);
@@ -100,7 +105,14 @@ async function poll() {
     setTimeout(poll, 1000);
 }
 
-const redrawMap = () => latest && drawMap(latest.cluster);
+const redrawMap = () => latest && !byId("overview").hidden && drawMap(latest.cluster);
 byId("filter").addEventListener("change", redrawMap);
 addEventListener("resize", redrawMap);
+addEventListener("hashchange", () => {
+    followAddress();
+    if (latest) {
+        draw(latest);
+    }
+});
+followAddress();
 poll();

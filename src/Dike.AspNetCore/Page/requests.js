@@ -2,8 +2,12 @@
 
 async function request(path, parameters = {}) {
     const url = new URL(location.origin + location.pathname.replace(/\/?$/, path) + location.search);
-    Object.entries(parameters).forEach(([name, value]) => url.searchParams.set(name, value));
-    const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(15000) }).catch(() => {
+    for (const [name, values] of Object.entries(parameters)) {
+        url.searchParams.delete(name);
+        [values ?? []].flat().forEach(value => url.searchParams.append(name, value));
+    }
+
+    const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(path === "/status" ? 15000 : 30000) }).catch(() => {
         throw new Error("The app does not answer.");
     });
     if (response.ok) {

@@ -46,12 +46,6 @@ internal sealed class LookupOptions
         }
     }
 
-    private IndexQuery QueryOf(ParseResult parsed, IndexDefinition definition)
-    {
-        string[] equal = parsed.GetValue(_equal) ?? [];
-        var query = new IndexQuery(definition, [.. equal.Select(text => text switch { "null" => null, "\"null\"" => "null", _ => text })]);
-        query = parsed.GetValue(_from) is { } from ? query.Bound(from, isUpper: false, isIncluded: true) : query;
-        query = parsed.GetValue(_before) is { } before ? query.Bound(before, isUpper: true, isIncluded: false) : query;
-        return parsed.GetValue(_descending) ? query.Descending() : query;
-    }
+    private IndexQuery QueryOf(ParseResult parsed, IndexDefinition definition) =>
+        IndexQuery.Parse(definition, parsed.GetValue(_equal) ?? [], parsed.GetValue(_from), parsed.GetValue(_before), parsed.GetValue(_descending));
 }

@@ -42,7 +42,7 @@ internal static class WorkflowText
         details.Note ?? "",
     ]);
 
-    private static string LineOf(WorkflowStep step, int index) => Invariant($"{index + 1,4}  {step.Name}  {WordOf(step.Outcome)}")
+    public static string LineOf(WorkflowStep step, int index) => Invariant($"{index + 1,4}  {step.Name}  {WordOf(step.Outcome)}")
         + (step.EndedAt is null ? Part(" since ", step.StartedAt) + Part(", until ", step.DueAt) : Part(" at ", step.EndedAt))
         + Part(": ", step.Error);
 

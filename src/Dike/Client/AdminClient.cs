@@ -7,7 +7,7 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time, TimeSpan
 {
     private static readonly TimeSpan LeaderPollPause = TimeSpan.FromMilliseconds(50);
 
-    public ToolChannel Tools => new(shell, time);
+    public ToolChannel Tools => new(shell, time, timeout);
 
     public IDikeClusterAdmin Cluster => LazyInitializer.EnsureInitialized(ref field, () => new ClusterAdminClient(shell, time, this));
 

@@ -12,11 +12,13 @@ internal readonly record struct RingPartition(string Ring, int Partition)
 }
 
 /// <summary>What tools that visit every partition need of a client.</summary>
-internal sealed class ToolChannel(ClientShell shell, TimeProvider time)
+internal sealed class ToolChannel(ClientShell shell, TimeProvider time, TimeSpan? timeout = null)
 {
     private const int MaxAtOnce = 256;
 
     public ClientSettings Settings => shell.Settings;
+
+    public TimeSpan Timeout => timeout ?? Settings.Timeout;
 
     public TimeProvider Time => time;
 

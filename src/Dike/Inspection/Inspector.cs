@@ -68,7 +68,7 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         IndexDefinition definition = Names.Find(all, one => one.Name, index) ?? throw new DikeConfigurationException(
             $"{ring.Machine} has no index '{index}'. It has: {string.Join(", ", all.Select(one => $"{one}").DefaultIfEmpty("none"))}.",
             CommandId.None);
-        var request = new KeyedRequest(ring.Name, ring.Machine, Keys, Keys.Consistency, "*", default, null) { Timeout = _tools.Settings.Timeout };
+        var request = new KeyedRequest(ring.Name, ring.Machine, Keys, Keys.Consistency, "*", default, null) { Timeout = _tools.Timeout };
         var scan = new IndexScan<string>(_tools.Shell, request, ScanKind.InspectIndex, ask(definition), static (key, _) => key, cancellationToken);
         return await scan.ReadPageAsync(limit, cursor, cancellationToken).ConfigureAwait(false);
     }
@@ -78,13 +78,36 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
     public async Task<KeyState?> ReadStateAsync(string name, string key, int kibibytes = DefaultKibibytes)
     {
         RequireKey(key);
-        RingRoute ring = await FindRingAsync(name).ConfigureAwait(false);
+        return await ReadStateAsync(await FindRingAsync(name).ConfigureAwait(false), key, kibibytes).ConfigureAwait(false);
+    }
+
+    public async Task<KeyState?> ReadStateAsync(RingRoute ring, string key, int kibibytes)
+    {
         var aim = new Aim(new Scan(ScanKind.InspectState).Limited(kibibytes, skipsRejected: false), null, null);
         CallResult answer = await AskAsync(ring, State, key, aim).ConfigureAwait(false);
         return answer.Value.IsEmpty ? null : KeyState.Read(answer.Value.Span, ring.Machine);
     }
 
-    private static void RequireKey(string key)
+    /// <summary>A tool's request fails at once at a node of an earlier release, where a query would wait for its deadline.</summary>
+    public async Task<KeyWork> ReadWorkAsync(RingRoute ring, string key)
+    {
+        var request = new ToolRequest("Reading a key's timers and outbox", Make)
+        {
+            Ring = ring.Name,
+            Partition = ring.PartitionOf(key),
+            Timeout = _tools.Timeout,
+            LeastProtocol = Protocols.Background,
+        };
+        return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, KeyWork.Read);
+
+        Frame Make(long correlation, int group, int timeoutMs) =>
+            new Call(correlation, group, ring.Machine, 0, IsQuery: true, State.Consistency, CommandId.None, 0, Attempt: 1, timeoutMs, key, default)
+            {
+                Scan = new Scan(ScanKind.InspectWork),
+            };
+    }
+
+    public static void RequireKey(string key)
     {
         if (KeyRing.Invalid(key) is { } fault)
         {
@@ -92,11 +115,11 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         }
     }
 
-    private Task<CallResult> AskAsync(RingRoute ring, MethodContract method, string key, Aim aim) => _tools.CallAsync(
-        new KeyedRequest(ring.Name, ring.Machine, method, method.Consistency, key, default, null) { Aim = aim, Timeout = _tools.Settings.Timeout },
+    public Task<CallResult> AskAsync(RingRoute ring, MethodContract method, string key, Aim? aim) => _tools.CallAsync(
+        new KeyedRequest(ring.Name, ring.Machine, method, method.Consistency, key, default, null) { Aim = aim, Timeout = _tools.Timeout },
         cancellationToken);
 
-    private async Task<RingRoute> FindRingAsync(string name)
+    public async Task<RingRoute> FindRingAsync(string name)
     {
         RoutingTable table = await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false);
         RingRoute[] similar = [.. table.Rings.Where(ring => ring.Name.Equals(name, StringComparison.OrdinalIgnoreCase))];

@@ -11,7 +11,7 @@ namespace Dike.Inspection;
 internal sealed record KeyState(string Json, int Bytes, int ShownBytes)
 {
     // An entry of a dictionary can take two levels, and a JsonElement has levels of its own.
-    private static readonly JsonSerializerOptions Readable = new()
+    public static readonly JsonSerializerOptions Readable = new()
     {
         WriteIndented = true,
         NewLine = "\n",

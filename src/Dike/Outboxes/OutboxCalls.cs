@@ -92,7 +92,7 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
         {
             Ring = at.Ring,
             Partition = at.Partition,
-            Timeout = _tools.Settings.Timeout,
+            Timeout = _tools.Timeout,
             LeastProtocol = LeastProtocol,
         };
         return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, OutboxPage.Read);
@@ -105,7 +105,7 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
         var request = new KeyedRequest(at.Ring, machine, OutboxOrder.Command, Consistency.Linearizable, "outbox", arguments, null)
         {
             Aim = new Aim(null, at.Partition, null),
-            Timeout = _tools.Settings.Timeout,
+            Timeout = _tools.Timeout,
         };
         return await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false);
     }

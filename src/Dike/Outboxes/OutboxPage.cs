@@ -40,7 +40,7 @@ internal sealed record OutboxPage(
         writer.List(Consumers, consumer => consumer.Write(writer));
     }
 
-    private static DikeOutboxEntry ReadEntry(ref WireReader reader)
+    public static DikeOutboxEntry ReadEntry(ref WireReader reader)
     {
         var entry = new DikeOutboxEntry(Text(ref reader), (OutboxEntryKind)reader.Byte(), Text(ref reader), Text(ref reader), Text(ref reader))
         {

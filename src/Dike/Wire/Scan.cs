@@ -46,6 +46,9 @@ internal enum ScanKind : byte
 
     /// <summary>From one replica: what is wrong with its indexes, then the next call's <see cref="IndexRange.First"/>. Each may be empty.</summary>
     CheckIndexes = 14,
+
+    /// <summary>For an operator: the timers and outbox entries of the call's key, as a <c>KeyWork</c>.</summary>
+    InspectWork = 15,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -58,7 +61,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     /// <summary>The most keys that a node looks at for one answer: commands wait meanwhile.</summary>
     public const int MostKeys = 1_024;
 
-    /// <summary>Set for the kinds from <see cref="ScanKind.IndexCount"/> on.</summary>
+    /// <summary>Set for the kinds from <see cref="ScanKind.IndexCount"/> to <see cref="ScanKind.CheckIndexes"/>.</summary>
     public IndexRange? Index { get; init; }
 
     public bool NamesMethod => ListsValues || Kind is ScanKind.Replica or ScanKind.ValueInFeed;
@@ -66,9 +69,9 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues;
 
     /// <summary>Whether it reads only the call's key.</summary>
-    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState;
+    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.InspectWork;
 
-    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex;
+    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex or ScanKind.InspectWork;
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Dike.Testing;
+using Dike.Tests.Stuck;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using PuppeteerSharp;
@@ -31,6 +32,12 @@ public sealed class DashboardBrowserTests
         await ShowsAsync("#throughput", "Log entries0");
         Assert.Equal((1001, 2002, 2), (await CountAsync("#map .Leader"), await CountAsync("#map .Follower"), await CountAsync("canvas")));
         Assert.True(await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+
+        foreach ((TimeSpan? age, string text) in new (TimeSpan?, string)[] { (null, "None"), (TimeSpan.FromHours(3), "3 h") })
+        {
+            cluster.Node = node => node with { Backup = new(age, IsRunning: false) };
+            await ShowsAsync("#summary", $"Age of last backup{text}");
+        }
 
         cluster.Placement = one => one.Partition == 5 ? one with { Desired = ["a", "b", "d"], IsPlaced = false, IsMoving = true } : one;
         cluster.Replica = (node, one) => (node, one.Partition) is ("b", 7) ? one with { Applied = 58, Problem = Markup + "\u202e" } : one;
@@ -91,6 +98,8 @@ public sealed class DashboardBrowserTests
         await WaitForAsync(page, "#keys", "k59");
         await ClickAsync("#keys .key");
         await WaitForAsync(page, "#state", "Cut off after 64 KiB");
+        await ClickAsync("#keypage a");
+        await WaitForAsync(page, "main:not([hidden])", "Find a key");
         await page.TypeAsync("#prefix", "nobody");
         await ClickAsync("#open");
         await WaitForAsync(page, "#state", "This key has no state.");
@@ -100,10 +109,59 @@ public sealed class DashboardBrowserTests
         Task ClickAsync(string selector) => page.EvaluateFunctionAsync("one => document.querySelector(one).click()", selector);
     }
 
+    [Fact]
+    public async Task Page_SaysWhyAnOrderIsStuck()
+    {
+        await using IBrowser browser = await Chromium.LaunchAsync();
+        await using DikeTestCluster cluster = await DashboardStuckTests.StartAsync();
+        await using WebApplication app = await TestApp.StartAsync(
+            "Development", services => services.AddSingleton(cluster.Client), web => web.MapDikeDashboard(), listens: true);
+        await DashboardStuckTests.PlaceAsync(cluster.Client, Markup, Markup);
+        await cluster.Client.Inventory("ink").DelistAsync(Markup);
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+        IPage page = await browser.NewPageAsync();
+        ConcurrentQueue<string> errors = [];
+        page.DefaultTimeout = Chromium.TimeoutMs;
+        page.PageError += (_, error) => errors.Enqueue(error.Message);
+        page.Console += (_, line) => errors.Enqueue(line.Message.Text);
+        await page.SetViewportAsync(new ViewPortOptions { Width = 380, Height = 800 });
+
+        await page.GoToAsync(app.Urls.Single() + "/dike#ring=Inventory&key=ink");
+        await ShowsAsync("#key", "This key has no state.", $"No answer to {Markup}.");
+        await ClickAsync("#keypage a");
+        await ShowsAsync("#stuck", $"dike workflows retry WebOrder \"{Markup}\" --node", "Run it againdike outbox retry", "of Inventory ink");
+        await page.SelectAsync("#ring", "WebOrder");
+        await page.SelectAsync("#index", "ByCustomer");
+        await page.SelectAsync("#members select", "Placed");
+        await ClickAsync("#list");
+        await ShowsAsync("#keys", "without a gap");
+        await page.TypeAsync("#members input", "ann");
+        await ClickAsync("#list");
+        await ShowsAsync("#keys", Markup);
+        await ClickAsync("#keys .key");
+        await ShowsAsync("#key", "The workflow has failed", "received by Inventory mug", "0 9 1 * * UTC", $"\"Item\":\"{Markup}\"");
+
+        await cluster.Client.Inventory(Markup).RestockAsync(2);
+        await cluster.Client.WebOrder(Markup).RetryAsync();
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+        await ClickAsync("#refresh");
+        await ShowsAsync("#key", "waits for effect Ship", "The carrier answered 503");
+        Assert.Empty(errors);
+
+        Task ClickAsync(string selector) => page.EvaluateFunctionAsync("one => document.querySelector(one).click()", selector);
+
+        async Task ShowsAsync(string selector, params string[] texts)
+        {
+            await Task.WhenAll(texts.Select(text => WaitForAsync(page, $"main:not([hidden]) {selector}:not([hidden])", text)));
+            Assert.True(await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+            Assert.Null(await page.QuerySelectorAsync("b"));
+        }
+    }
+
     private static Task WaitForAsync(IPage page, string selector, string text) => page.EvaluateFunctionAsync(
         """
         async (selector, text, timeout) => {
-            const shown = () => document.querySelector(selector).textContent;
+            const shown = () => document.querySelector(selector)?.textContent ?? "";
             for (const start = Date.now(); !shown().includes(text); await new Promise(wake => setTimeout(wake, 50))) {
                 if (Date.now() - start > timeout) throw new Error(`${selector} lacks '${text}': ${document.title}; ${shown()}`);
             }

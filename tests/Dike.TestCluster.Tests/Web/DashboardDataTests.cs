@@ -24,12 +24,15 @@ public sealed class DashboardDataTests
 
         int code = isShown ? 200 : 403;
         JsonNode[] answers =
-            [await app.GetAsync(), await app.GetAsync("/keys?ring=Journal", code), await app.GetAsync("/state?ring=Journal&key=secret-key", code)];
+        [
+            await app.GetAsync(), await app.GetAsync("/keys?ring=Journal", code), await app.GetAsync("/stuck", code),
+            await app.GetAsync("/state?ring=Journal&key=secret-key", code), await app.GetAsync("/key?ring=Journal&key=secret-key", code),
+        ];
 
-        Assert.Matches("Work is failing", answers[0]["problems"]!.ToJsonString());
+        Assert.Matches("Work is failing.*fix the cause.*dike outbox list", answers[0]["problems"]!.ToJsonString());
         Assert.Matches("System.FormatException", answers[0].ToJsonString());
         Assert.All(answers, answer => Assert.Matches(isShown ? "secret" : "Dike:Access:ShowData", answer.ToJsonString()));
-        Assert.All(answers[..2], answer => Assert.DoesNotMatch(isShown ? "ShowData" : "secret", answer.ToJsonString()));
+        Assert.All(answers[..3], answer => Assert.DoesNotMatch(isShown ? "ShowData" : "secret", answer.ToJsonString()));
     }
 
     [Fact]

@@ -37,8 +37,34 @@ public sealed class InspectionCommandsTests(KioskNode node) : IClassFixture<Kios
     [Fact]
     public async Task State_IsJson_AndTheHostsRuleJudgesIt()
     {
-        Assert.Equal(("{\n  \"_count\": 1\n}\n", ""), await RunAsync(0, "ops", "state Kiosk first"));
+        (string output, string error) = await RunAsync(0, "ops", "state Kiosk first");
+
+        Assert.Equal("{\n  \"_count\": 1\n}\n", output);
+        Assert.Matches("^\nRecent events.*\n.*\n$", error);
         Assert.Contains(node.Judged, request => request is { Method: AccessRequest.State, Key: "first", Ring: "Kiosk" });
+    }
+
+    [Fact]
+    public async Task Repair_RepeatsTheOptionsOfTheConnection()
+    {
+        await RunAsync(0, "ops", "outbox pause");
+
+        (_, string error) = await RunAsync(0, "ops", "state Kiosk first --max-kib 1");
+        await RunAsync(0, "ops", "outbox resume");
+
+        Assert.Matches("dike outbox resume --ring Kiosk --tls-ca .* --tls-cert .* --tls-key .* --node ", error);
+    }
+
+    [Theory]
+    [InlineData("shop", "first")]
+    [InlineData("ops", "secret")]
+    public async Task PendingWork_IsGuardedLikeTheState(string caller, string key)
+    {
+        await using DikeClient client = await node.ConnectAsync(caller);
+        var inspector = new Inspection.Inspector(client.Admin, TestContext.Current.CancellationToken);
+        RingRoute ring = await inspector.FindRingAsync("Kiosk");
+
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => inspector.ReadWorkAsync(ring, key));
     }
 
     private async Task<(string Output, string Error)> RunAsync(int code, string caller, string line)

@@ -29,6 +29,8 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
 
     public string Address => _listener.Address;
 
+    public HandshakeExtensions Extensions { get; set; } = HandshakeExtensions.None;
+
     public RoutingTable Table { get; set; } = RoutingTable.Empty;
 
     /// <summary>If set, every greeting is refused with this reason.</summary>
@@ -64,7 +66,7 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
                 _ = connection.CloseAsync(Refusal);
                 break;
             case Hello:
-                connection.Send(new Welcome(ClusterId, Name, 1, 1, 1, 638_000_000_000_000_000, 16 << 20));
+                connection.Send(new Welcome(ClusterId, Name, 1, 1, 1, 638_000_000_000_000_000, 16 << 20) { Extensions = Extensions });
                 break;
             case GetRoutes routes:
                 connection.Send(new Routes(routes.Correlation, Table));

@@ -17,6 +17,9 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     public required EventReads Events { get; init; }
 
+    /// <summary>Answers <see cref="ScanKind.InspectWork"/> for a key, at a time in ticks.</summary>
+    public required Func<string, long, KeyWork> WorkOf { get; init; }
+
     public Watches Watches => field ??= new Watches(applier, Evaluate);
 
     /// <summary>How many queries wait, without polls.</summary>
@@ -242,6 +245,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {
         { Scan.Kind: ScanKind.KeyEvents or ScanKind.PartitionEvents or ScanKind.ValueInFeed } => Events.Run(call, utcTicks),
+        { Scan.Kind: ScanKind.InspectWork } => StoredResult.Done(applier.Applied, Payloads.Encode(WorkOf(call.Key, utcTicks).Write)),
         { Scan: { Index: not null } lookup } => IndexReads.Run(call, lookup, applier, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(

@@ -77,7 +77,8 @@ internal sealed class GroupCore
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
         _leadership = new Leadership(_replica, Members);
         _responder = new Responder(_commands, _applier, _leadership);
-        _reader = new Reader(_replica, _applier, _leadership) { Events = new(_applier, options.Cluster, options.DurabilityOf(Machine)) };
+        var events = new EventReads(_applier, options.Cluster, options.DurabilityOf(Machine));
+        _reader = new Reader(_replica, _applier, _leadership) { Events = events, WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks) };
         _redirects = new Redirects(_commands, _responder, _reader, _leadership);
         _hold = new HostHold(_applier, _responder, options.Work);
         Drain = new WorkDrain(_replica, _leadership, _proposer, _hold, options.Work);
@@ -119,6 +120,8 @@ internal sealed class GroupCore
     public StoredLog Log { get; }
 
     public GroupDeploy Deploy { get; }
+
+    public WorkListing Listing => new(_applier, Outbox);
 
     public RestingSnapshot Resting { get; }
 

@@ -50,6 +50,22 @@ internal sealed class TimerTable
     /// <summary>Those that are due at a log time, in the order of their turns. Valid until the table changes.</summary>
     public IEnumerable<TimerId> DueAt(long logTime) => _byId.From([]).Select(record => IdOf(record.Key.Span)).TakeWhile(id => id.Due <= logTime);
 
+    /// <summary>Those of a key, in the order of their turns. Valid until the table changes.</summary>
+    public IEnumerable<PendingTimer> Of(string key)
+    {
+        // A heap, because the caller takes the first few of what may be all timers of the group.
+        byte[] hash = IndexKey(key, null, default)[..sizeof(uint)];
+        var ids = new PriorityQueue<TimerId, TimerId>(_byKey.From(hash).TakeWhile(record => record.Key.Span.StartsWith(hash))
+            .Select(record => IdOf(record.Key.Span[HashBytes..])).Select(id => (id, id)));
+        while (ids.Count > 0)
+        {
+            if (Find(ids.Dequeue()) is { } timer && timer.Key == key)
+            {
+                yield return timer;
+            }
+        }
+    }
+
     public PendingTimer? Find(TimerId id) =>
         _byId.TryGet(IndexKey("", null, id).AsSpan(HashBytes), out ReadOnlyMemory<byte> value) ? Unpack(id, value.Span) : null;
 

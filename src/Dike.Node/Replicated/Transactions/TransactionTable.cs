@@ -110,6 +110,12 @@ internal sealed class TransactionTable(StateScope scope)
             return false;
         }
 
+        // It reports the lock, which may be what the operator is looking for.
+        if (query.Scan?.Kind == ScanKind.InspectWork)
+        {
+            return false;
+        }
+
         return query.Scan is { IsForKey: false }
             ? _prepared.Values.Any(IsInDoubt)
             : _locks.TryGetValue(PlaceOf(query.Key), out PreparedTransaction? holder) && IsInDoubt(holder);

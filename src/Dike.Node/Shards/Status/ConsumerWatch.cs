@@ -68,7 +68,7 @@ internal sealed class ConsumerWatch(ShardSetup setup)
 
         if (consumer is { IsReadingStates: true, LastError: { } cause })
         {
-            yield return $"It is failing while it reads the current states.{NodeNotices.BeforeError}{cause}";
+            yield return $"It is failing while it reads the current states. See 'dike consumers list'.{NodeNotices.BeforeError}{cause}";
         }
         else if (consumer.LastError is { } error && consumer.OldestAge >= OutboxWatch.WarningAge)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Outboxes;
@@ -23,36 +22,6 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         });
     }
 
-    private DikeOutboxEntry Describe(OutboxItem item, GroupCore core, long utcTicks)
-    {
-        (int attempts, string? error) = core.Outbox.Describe(item);
-        string? method = item.Kind == WorkKind.Message
-            ? core.Applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId)?.Method
-            : item.Kind == WorkKind.Event ? item.PeerRing
-            : item.Ask?.Command ?? core.Applier.Contract.Find(item.Method)?.Name;
-        OutboxEntryKind kind = item.Kind switch
-        {
-            WorkKind.Wait when Sink.Protocol >= Protocols.Background => OutboxEntryKind.Request,
-            WorkKind.Message or WorkKind.Wait => OutboxEntryKind.Message,
-            WorkKind.Event when Sink.Protocol >= Protocols.Background => OutboxEntryKind.Event,
-            WorkKind.Effect or WorkKind.Event => OutboxEntryKind.Effect,
-            WorkKind.Received when item.IsTimer && Sink.Protocol >= Protocols.Background => OutboxEntryKind.Timer,
-            WorkKind.Received => OutboxEntryKind.Received,
-            _ => OutboxEntryKind.Result,
-        };
-        string id = new OutboxEntryId(core.Description.Group.Value, item.Sequence).ToString();
-        return new DikeOutboxEntry(id, kind, core.Description.Ring, item.Key, method ?? item.Method.ToString("x8", CultureInfo.InvariantCulture))
-        {
-            IsDeadLetter = item.Failure is not null,
-            PeerRing = item.PeerRing,
-            PeerKey = item.PeerKey,
-            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result or WorkKind.Event ? item.EffectId : null,
-            Age = OutboxWatch.AgeOf(item, utcTicks),
-            Attempts = attempts,
-            LastError = error,
-        };
-    }
-
     private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
     {
         ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, setup.GroupOptions, utcTicks).Consumers.ForProtocol(Sink.Protocol);
@@ -64,7 +33,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         ];
         IEnumerable<DikeOutboxEntry> first = lists.SelectMany(list => list.Take(Question.MaxItems))
             .OrderBy(item => (item.Failure is null, item.Sequence)).Take(Question.MaxItems)
-            .Select(item => Describe(item, core, utcTicks))
+            .Select(item => core.Listing.Describe(item, Sink.Protocol, utcTicks))
             .TakeWhile(entry => (room -= Payloads.Encode(writer => OutboxPage.Write(writer, entry)).Length) >= 0);
         return new OutboxPage(OutboxWatch.TotalsOf(core, setup.GroupOptions, utcTicks), lists.Sum(list => list.Count()), [.. first], consumers);
     }

@@ -108,8 +108,8 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
         if (ring.LastError is { } error && ring.OldestAge >= WarningAge)
         {
-            yield return Invariant($"Work is failing, and the oldest has waited {(long)ring.OldestAge.TotalMinutes} min.")
-                + NodeNotices.BeforeError + error;
+            yield return Invariant($"Work is failing, and the oldest has waited {(long)ring.OldestAge.TotalMinutes} min. ")
+                + "Dike keeps retrying, so fix the cause. 'dike outbox list' names the keys." + NodeNotices.BeforeError + error;
         }
     }
 }

@@ -35,6 +35,16 @@ internal sealed record IndexQuery
 
     public IndexRange Range { get; private init; }
 
+    /// <summary>From what an operator has typed. Among the leading values, <c>null</c> is null, and <c>"null"</c> is that word.</summary>
+    /// <exception cref="ArgumentException">A value does not fit.</exception>
+    public static IndexQuery Parse(IndexDefinition index, IEnumerable<string?> equal, string? from, string? before, bool isDescending)
+    {
+        var query = new IndexQuery(index, [.. equal.Select(text => text switch { "null" => null, "\"null\"" => "null", _ => text })]);
+        query = from is null ? query : query.Bound(from, isUpper: false, isIncluded: true);
+        query = before is null ? query : query.Bound(before, isUpper: true, isIncluded: false);
+        return isDescending ? query.Descending() : query;
+    }
+
     public IndexQuery Descending() => this with { Range = Range with { IsDescending = true } };
 
     /// <summary>Narrows the range of the next member. As in C#, null is within no bound.</summary>

@@ -15,6 +15,9 @@ public sealed class WorkflowCatalog(
     /// <summary>A command by which tools tell from a contract that its machine has a workflow.</summary>
     internal const string Marker = "WorkflowTimer";
 
+    /// <summary>The argument with which that command forgets an instance that has ended.</summary>
+    internal const int ExpiryStep = -2;
+
     internal WorkflowValues? Result => result;
 
     internal OrderedDictionary<string, WorkflowValues> Inputs => inputs;

@@ -8,7 +8,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     where T : class, IStateMachine<T>
 {
     /// <summary>The arguments of the timers that belong to no step.</summary>
-    public const int NextRound = -1, Expiry = -2;
+    public const int NextRound = -1, Expiry = WorkflowCatalog.ExpiryStep;
 
     private const string CancelledCode = "cancelled";
 

@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Dike.Inspection;
+using Dike.Node.Replicated;
+using Dike.Outboxes;
+using Dike.Wire;
+
+namespace Dike.Node.Groups;
+
+/// <summary>Describes pending work for an operator, with the attempts and errors that only the leader knows. Only reads.</summary>
+internal sealed class WorkListing(Applier applier, OutboxJob job)
+{
+    public DikeOutboxEntry Describe(OutboxItem item, int protocol, long utcTicks)
+    {
+        (int attempts, string? error) = job.Describe(item);
+        string? method = item.Kind == WorkKind.Message
+            ? applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId)?.Method
+            : item.Kind == WorkKind.Event ? item.PeerRing
+            : item.Ask?.Command ?? applier.Contract.Find(item.Method)?.Name;
+        OutboxEntryKind kind = item.Kind switch
+        {
+            WorkKind.Wait when protocol >= Protocols.Background => OutboxEntryKind.Request,
+            WorkKind.Message or WorkKind.Wait => OutboxEntryKind.Message,
+            WorkKind.Event when protocol >= Protocols.Background => OutboxEntryKind.Event,
+            WorkKind.Effect or WorkKind.Event => OutboxEntryKind.Effect,
+            WorkKind.Received when item.IsTimer && protocol >= Protocols.Background => OutboxEntryKind.Timer,
+            WorkKind.Received => OutboxEntryKind.Received,
+            _ => OutboxEntryKind.Result,
+        };
+        string id = new OutboxEntryId(applier.Description.Group.Value, item.Sequence).ToString();
+        return new DikeOutboxEntry(id, kind, applier.Description.Ring, item.Key, method ?? NumberOf(item))
+        {
+            IsDeadLetter = item.Failure is not null,
+            PeerRing = item.PeerRing,
+            PeerKey = item.PeerKey,
+            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result or WorkKind.Event ? item.EffectId : null,
+            Age = new TimeSpan(Math.Max(0, utcTicks - item.Since)),
+            Attempts = attempts,
+            LastError = error,
+        };
+    }
+
+    public KeyWork Of(string key, long utcTicks)
+    {
+        OutboxTable table = applier.Outbox;
+        ItemList[] lists = [table.DeadLetters, table.Effects, table.Messages, table.Inbox, table.Waits];
+        ILookup<bool, OutboxItem> byFailure = lists.SelectMany(list => list.All).Where(item => item.Key == key)
+            .ToLookup(item => item.Failure is not null);
+        IEnumerable<OutboxItem> failingFirst = byFailure[false].OrderBy(item => (job.Describe(item).Error is null, item.Sequence));
+        List<(string Machine, string Text)> schemas = [(applier.Contract.Name, applier.Type.Schema.Text)];
+        ImmutableArray<KeyWork.Item> items =
+        [
+            .. byFailure[true].Take(KeyWork.MostItems + 1).Concat(failingFirst.Take(KeyWork.MostItems + 1))
+                .Select(item => new KeyWork.Item(Describe(item, Protocols.Newest, utcTicks), ArgumentsOf(item, schemas))),
+        ];
+        ImmutableArray<KeyWork.Scheduled> timers = [.. applier.Timers.Of(key).Take(KeyWork.MostItems + 1).Select(Describe)];
+        return new KeyWork(table.Head.IsPaused, applier.Transactions.IsLocked(key), [.. schemas], items, timers);
+    }
+
+    private static string NumberOf(HeldCommand call) => call.Method.ToString("x8", CultureInfo.InvariantCulture);
+
+    private KeyWork.Scheduled Describe(PendingTimer timer) => new(
+        applier.Contract.Find(timer.Method)?.Name ?? NumberOf(timer),
+        timer.PlansAfter == 0 ? timer.Id.Due : 0,
+        timer.Every?.Text ?? "",
+        KeyWork.CallBytes.Of(0, timer.Arguments));
+
+    private KeyWork.CallBytes ArgumentsOf(OutboxItem item, List<(string Machine, string Text)> schemas)
+    {
+        // The bytes of these are not the arguments of the method that their entry names.
+        if (item is { Kind: WorkKind.Event or WorkKind.Wait } or { Ask.IsReply: true } or { Kind: WorkKind.Result, Ask: not null })
+        {
+            return default;
+        }
+
+        if (item.Kind != WorkKind.Message)
+        {
+            return KeyWork.CallBytes.Of(0, item.Arguments);
+        }
+
+        if (applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId) is not { } target)
+        {
+            return default;
+        }
+
+        if (!schemas.Contains((target.Machine, target.Schema)))
+        {
+            schemas.Add((target.Machine, target.Schema));
+        }
+
+        return KeyWork.CallBytes.Of(schemas.IndexOf((target.Machine, target.Schema)), item.Arguments);
+    }
+}

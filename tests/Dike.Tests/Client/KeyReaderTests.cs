@@ -1,0 +1,27 @@
+using Dike.Inspection;
+using Dike.Wire;
+
+namespace Dike.Tests.Client;
+
+public sealed class KeyReaderTests
+{
+    [Fact]
+    public async Task NodeOfAnEarlierRelease_IsNotAskedForWork_AndTheListsSaySo()
+    {
+        await using var node = new ScriptedNode("a") { Extensions = HandshakeExtensions.None with { Protocol = Protocols.Inspection } };
+        node.Table = ScriptedNode.TableOf("a", node);
+        node.Answer = frame => frame switch
+        {
+            Call { Scan.Kind: ScanKind.InspectState } call => new CallResult(call.Correlation, CallStatus.Done, Outcome.Applied, 1, "", "", default),
+            Call call => new AccessDenied(call.Correlation, "not for you"),
+            _ => new AccessDenied(((ListOutbox)frame).Correlation, "not for you"),
+        };
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
+
+        KeyReport report = await new KeyReader(client.Admin, new([]), CancellationToken.None).ReadAsync("Counter", "k");
+
+        Assert.Null(report.StateError);
+        Assert.All([report.Timers.Gaps[0], report.Pending.Gaps[0], report.DeadLetters.Gaps[0]], gap => Assert.Matches("newer release", gap));
+        Assert.Matches("not for you", report.Events!.Gaps[0]);
+    }
+}
