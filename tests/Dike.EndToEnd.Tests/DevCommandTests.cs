@@ -22,6 +22,8 @@ public sealed class DevCommandTests : IDisposable
         await dev.PrintsAsync("dike-0 | info: ");
 
         Assert.Equal("15", await AddAsync());
+        await dev.Input.WriteLineAsync("deploy");
+        await dev.PrintsAsync("deploy > Done: nothing has changed");
         await dev.Input.WriteLineAsync("kill 0\nquit");
         Assert.Equal(0, await dev.ExitAsync());
     }

@@ -6,12 +6,13 @@ namespace Dike.EndToEnd.Tests;
 /// <summary>A <c>dotnet</c> process whose output and state a test can wait for. All waits share one deadline.</summary>
 internal sealed class WatchedProcess : IDisposable
 {
-    private readonly CancellationTokenSource _deadline = new(TimeSpan.FromMinutes(3));
+    private readonly CancellationTokenSource _deadline;
     private readonly ConcurrentQueue<string?> _lines = new();
     private readonly Process _process;
 
-    public WatchedProcess(string[] arguments, Dictionary<string, string>? environment = null)
+    public WatchedProcess(string[] arguments, Dictionary<string, string>? environment = null, int minutes = 3)
     {
+        _deadline = new CancellationTokenSource(TimeSpan.FromMinutes(minutes));
         var start = new ProcessStartInfo("dotnet", arguments)
         {
             WorkingDirectory = AppContext.BaseDirectory,
@@ -76,7 +77,7 @@ internal sealed class WatchedProcess : IDisposable
         _deadline.Dispose();
     }
 
-    private async Task UntilAsync(Func<Task<bool>> isDone)
+    public async Task UntilAsync(Func<Task<bool>> isDone)
     {
         using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         while (!await isDone())

@@ -19,12 +19,14 @@ internal sealed class DevCommand : ICliVerb
         Option<int> nodes = Number("--nodes", "How many nodes to start.", 3, ClusterLayout.MaxNodes);
         Option<int> port = Number("--port", "The first node's Dike port. The others count up.", AddressSetting.DefaultPort, MaxPort);
         Option<int> httpPort = Number("--http-port", "The same for HTTP, if the host is a web app.", 5100, MaxPort);
+        Option<int> patience = Number("--deploy-seconds", "How long 'deploy' waits for each node before it rolls back.", 60, 3600);
         var data = new Option<string>("--data") { HelpName = "DIR", Description = "Keeps the data here. By default it is deleted at the end." };
         var arguments = new Argument<string[]>("ARGUMENT") { Description = "After '--': arguments for the host." };
         Command = new Command("dev", $"Runs your host as a local cluster with merged logs. {DevCluster.Help}")
         {
-            project, nodes, data, port, httpPort, host, configuration, arguments,
+            project, nodes, data, port, httpPort, host, configuration, patience, arguments,
         };
+        ConnectionOptions.AddTls(Command);
         Command.SetAction((parsed, cancellationToken) => ClusterVerb.ReportAsync(terminal, async () =>
         {
             UnknownOptions.Refuse(parsed);
@@ -39,9 +41,13 @@ internal sealed class DevCommand : ICliVerb
             }
 
             string? kept = parsed.GetValue(data) is "" ? throw new UsageException("--data is empty. Name a directory.") : parsed.GetValue(data);
-            HostProgram program =
-                await HostProgram.BuildAsync(parsed.GetRequiredValue(project), parsed.GetRequiredValue(configuration), cancellationToken);
-            var options = new DevOptions(program, parsed.GetValue(arguments) ?? [], address, parsed.GetValue(port), parsed.GetValue(httpPort));
+            var options = new DevOptions(
+                parsed.GetRequiredValue(project), parsed.GetRequiredValue(configuration), parsed.GetValue(arguments) ?? [],
+                address, parsed.GetValue(port), parsed.GetValue(httpPort))
+            {
+                DeployTimeout = TimeSpan.FromSeconds(parsed.GetValue(patience)),
+                Client = timeout => ConnectionOptions.ClientOptions(parsed, timeout),
+            };
             await using var cluster = new DevCluster(terminal, options, kept);
             return await cluster.RunAsync(parsed.GetValue(nodes), new StreamReader(Console.OpenStandardInput()), cancellationToken);
         }));

@@ -6,7 +6,7 @@ namespace Dike.Cli.Contracts;
 /// <summary>What a deploy does between two builds of a machine: which code changes, and how the state migrates.</summary>
 internal static class BuildDiff
 {
-    private const string Migration = "migration";
+    public const string Migration = "migration";
 
     public static IEnumerable<ChangeDocument> Of(string machine, BuiltMachine older, BuiltMachine newer)
     {

@@ -5,39 +5,50 @@ namespace Dike.Cli.Dev;
 /// <summary>Runs the nodes of a local cluster, and the commands that the user types.</summary>
 internal sealed class DevCluster(Terminal terminal, DevOptions options, string? keptData) : IAsyncDisposable
 {
-    public const string Help = "Type kill N, stop N, start N, add, list or quit.";
+    public const string Help = "Type deploy, kill N, stop N, start N, add, list or quit.";
 
     private readonly TextWriter _log = TextWriter.Synchronized(terminal.Output);
     private readonly DirectoryInfo _data = keptData is null ? Directory.CreateTempSubdirectory("dike-dev-") : Directory.CreateDirectory(keptData);
     private readonly List<DevNode> _nodes = [];
+    private DevBuild? _build;
     private int _founders;
+    private bool _hasDeployed;
+
+    private BuildCopies Builds => field ??= new BuildCopies(options, _data.FullName);
 
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(int count, TextReader input, CancellationToken cancellationToken)
     {
+        _build = await Builds.BuildAsync(null, cancellationToken);
         Start(count);
+        var typed = new TypedCommands(input);
         var interrupted = Task.Delay(Timeout.Infinite, cancellationToken);
-        Task<string?>? line = Task.Run(input.ReadLine, CancellationToken.None);
+        Task<string[]?>? line = typed.ReadAsync();
         while (!cancellationToken.IsCancellationRequested)
         {
             Task[] exits = [.. _nodes.Where(node => node.IsRunning).Select(node => node.Exit)];
             if (exits.Length == 0 && !_nodes.Any(node => node.WasStopped))
             {
                 await terminal.Error.WriteLineAsync("All nodes have exited. Their logs above say why.");
-                return ExitCode.Failed;
+
+                // Ending would delete the data, which the next deploy can still use.
+                if (!_hasDeployed || line is null)
+                {
+                    return ExitCode.Failed;
+                }
             }
 
             if (await Task.WhenAny([interrupted, line ?? interrupted, .. exits]) == line)
             {
-                string[]? words = (await line)?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-                if (words is ["quit" or "exit"])
+                string[]? words = await line;
+                if (TypedCommands.IsQuit(words))
                 {
                     break;
                 }
 
                 // At the end of the input, as in a script's background job, the cluster runs until a signal.
-                await ExecuteAsync(words ?? []);
-                line = words is null ? null : Task.Run(input.ReadLine, CancellationToken.None);
+                await (words is ["deploy"] ? DeployAsync(Task.WhenAny(interrupted, typed.Quit)) : ExecuteAsync(words ?? []));
+                line = words is null ? null : typed.ReadAsync();
             }
         }
 
@@ -47,6 +58,7 @@ internal sealed class DevCluster(Terminal terminal, DevOptions options, string? 
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_nodes.Select(node => node.StopAsync(isPlanned: true)));
+        Builds.Dispose();
         if (keptData is null)
         {
             _data.Delete(recursive: true);
@@ -70,7 +82,10 @@ internal sealed class DevCluster(Terminal terminal, DevOptions options, string? 
 
     private DevNode Add()
     {
-        var node = new DevNode(_nodes.Count, options, _data.FullName, _log);
+        // Bootstrap needs the same 1, 3 or 5 seeds on each. A later node joins through any node before it.
+        int number = _nodes.Count;
+        IEnumerable<DevNode> seeds = _nodes.Where((_, index) => index < Math.Max(_founders, number));
+        var node = new DevNode(number, options, _data.FullName, _log) { Build = _build!, Seeds = seeds };
         node.RequireFreePorts();
         _nodes.Add(node);
         return node;
@@ -80,25 +95,55 @@ internal sealed class DevCluster(Terminal terminal, DevOptions options, string? 
     {
         if (!node.IsRunning)
         {
-            // Bootstrap needs the same 1, 3 or 5 seeds on each. A later node joins through any node before it.
-            node.Start(_nodes.Take(Math.Max(_founders, _nodes.IndexOf(node))));
+            node.Start();
         }
 
         _log.WriteLine($"{node}");
     }
 
+    private async Task DeployAsync(Task interrupted)
+    {
+        _hasDeployed = true;
+        using var stop = new CancellationTokenSource();
+        Task<DevBuild> deploy = new DevDeploy(_nodes, options, Say, stop.Token).RunAsync(Builds, _build!);
+        if (await Task.WhenAny(deploy, interrupted) != deploy)
+        {
+            await stop.CancelAsync();
+        }
+
+        try
+        {
+            _build = await deploy;
+            Builds.DeleteAllBut([_build, .. _nodes.Select(node => node.Build)]);
+        }
+        catch (OperationCanceledException)
+        {
+            Say("Interrupted.");
+        }
+#pragma warning disable CA1031 // No failure of a deploy may end the cluster, which would delete its data.
+        catch (Exception error)
+#pragma warning restore CA1031
+        {
+            Say($"Failed: {(error is IOException or UnauthorizedAccessException or UsageException or DikeException ? error.Message : error)}");
+        }
+
+        void Say(string text) => _log.WriteLine(string.Join('\n', text.Split('\n').Select(line => $"deploy > {line}")));
+    }
+
     private async Task ExecuteAsync(string[] words)
     {
-        DevNode? named = words is [_, string name] ? _nodes.Find(node => node.Name == name || $"{_nodes.IndexOf(node)}" == name) : null;
+        List<DevNode> named = words is [_, string name]
+            ? _nodes.FindAll(node => name == "all" || node.Name == name || $"{_nodes.IndexOf(node)}" == name)
+            : [];
         try
         {
             switch (words)
             {
-                case ["kill" or "stop", _] when named is not null:
-                    await named.StopAsync(isPlanned: words[0] == "stop");
+                case ["kill" or "stop", _] when named.Count > 0:
+                    await Task.WhenAll(named.Select(node => node.StopAsync(isPlanned: words[0] == "stop")));
                     break;
-                case ["start", _] when named is not null:
-                    Start(named);
+                case ["start", _] when named.Count > 0:
+                    named.ForEach(Start);
                     break;
                 case ["add"] when _nodes.Count == ClusterLayout.MaxNodes:
                     await _log.WriteLineAsync($"A cluster has at most {ClusterLayout.MaxNodes} nodes.");
@@ -110,7 +155,7 @@ internal sealed class DevCluster(Terminal terminal, DevOptions options, string? 
                     await _log.WriteLineAsync(string.Join('\n', _nodes));
                     break;
                 case not []:
-                    await _log.WriteLineAsync($"{Help} N is 0 to {_nodes.Count - 1}.");
+                    await _log.WriteLineAsync($"{Help} N is 0 to {_nodes.Count - 1}, or all.");
                     break;
             }
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -8,10 +9,25 @@ namespace Dike.Cli.Dev;
 /// <summary>One node of a local cluster. It keeps its addresses and data through restarts of its process.</summary>
 internal sealed class DevNode(int number, DevOptions options, string dataRoot, TextWriter log)
 {
+    public const string NamePrefix = "dike-";
+
+    /// <summary>What .NET's host logs once all its services have started.</summary>
+    public const string StartedLine = "Application started.";
+
     private const int SigTerm = 15;
+    private const int RemovedExitCode = 78;
+    private const int MaxErrorLines = 5;
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(15);
 
+    private readonly ConcurrentQueue<string> _errors = new();
     private Process? _process;
+    private volatile bool _hasStarted;
+
+    /// <summary>The build that it runs, or starts next.</summary>
+    public required DevBuild Build { get; set; }
+
+    /// <summary>Enumerated at each start.</summary>
+    public required IEnumerable<DevNode> Seeds { get; init; }
 
     public string Name { get; } = NameOf(number);
 
@@ -26,9 +42,18 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
 
     public bool WasStopped { get; private set; }
 
-    public static string NameOf(int number) => $"dike-{number}";
+    /// <summary>Whether it has exited because of 'dike nodes remove'.</summary>
+    public bool IsRemoved => !IsRunning && _process?.ExitCode == RemovedExitCode;
 
-    public override string ToString() => $"{Name}  {Address}  http://{Http}  {(IsRunning ? $"pid {_process!.Id}" : "down")}";
+    /// <summary>Stays false for a host without a web server and without the usual log.</summary>
+    public bool HasEverStarted { get; private set; }
+
+    /// <summary>The end of its standard error, without stack traces.</summary>
+    public string LastError => _errors.IsEmpty ? "Its log above says why." : string.Join('\n', _errors);
+
+    public static string NameOf(int number) => $"{NamePrefix}{number}";
+
+    public override string ToString() => $"{Name}  {Address}  http://{Http}  {(IsRunning ? $"pid {_process!.Id}" : "down")}  {Build}";
 
     /// <summary>A new node must not join another cluster that happens to listen at one of its seeds.</summary>
     /// <exception cref="IOException">A port is taken.</exception>
@@ -48,11 +73,11 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
         }
     }
 
-    public void Start(IEnumerable<DevNode> seeds)
+    public void Start()
     {
-        var start = new ProcessStartInfo("dotnet", [options.Program.Assembly, .. options.Arguments])
+        var start = new ProcessStartInfo("dotnet", [Build.Program.Assembly, .. options.Arguments])
         {
-            WorkingDirectory = options.Program.ContentRoot,
+            WorkingDirectory = Build.Program.ContentRoot,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -62,7 +87,7 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
                 ["Dike__Node__Listen"] = $"{Address}",
                 ["Dike__Node__Advertise"] = $"{Address}",
                 ["Dike__Node__DataDirectory"] = Path.Combine(dataRoot, Name),
-                ["Dike__Cluster__Seeds"] = string.Join(',', seeds.Select(seed => seed.Address)),
+                ["Dike__Cluster__Seeds"] = string.Join(',', Seeds.Select(seed => seed.Address)),
 
                 // Unlike ASPNETCORE_URLS, this overrides appsettings.json.
                 ["URLS"] = $"http://{Http}",
@@ -71,10 +96,43 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
         start.Environment.TryAdd("DOTNET_ENVIRONMENT", Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? "Development");
         start.Environment.TryAdd("Logging__Console__FormatterName", "simple");
         start.Environment.TryAdd("Logging__Console__FormatterOptions__SingleLine", "true");
+        if (Build.UsesCopiedSettings)
+        {
+            start.Environment["DOTNET_CONTENTROOT"] = Build.Folder;
+            string webRoot = Path.Combine(Build.Program.ContentRoot, "wwwroot");
+            if (Directory.Exists(webRoot))
+            {
+                start.Environment.TryAdd("ASPNETCORE_WEBROOT", webRoot);
+            }
+        }
+
+        Process process = HostProgram.Start(start);
         _process?.Dispose();
-        _process = HostProgram.Start(start);
+        _process = process;
+        _errors.Clear();
+        _hasStarted = false;
         WasStopped = false;
         Exit = WatchAsync(_process);
+    }
+
+    /// <summary>Whether the whole host has started, as its log or its HTTP port shows.</summary>
+    public async Task<bool> HasStartedAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasStarted && IsRunning)
+        {
+            try
+            {
+                using var probe = new TcpClient(Http.AddressFamily);
+                await probe.ConnectAsync(Http, cancellationToken);
+                NoteStart();
+            }
+            catch (SocketException)
+            {
+                // No web server listens yet.
+            }
+        }
+
+        return _hasStarted;
     }
 
     public async Task StopAsync(bool isPlanned)
@@ -88,6 +146,10 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
         if (isPlanned && !OperatingSystem.IsWindows() && !_process!.HasExited && Signal(_process.Id, SigTerm) == 0)
         {
             await Exit.WaitAsync(StopTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!_process.HasExited)
+            {
+                await log.WriteLineAsync($"{Name} has not stopped within {StopTimeout.TotalSeconds} s, and is killed.");
+            }
         }
 
         _process!.Kill(entireProcessTree: true);
@@ -99,7 +161,7 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
 
     private async Task WatchAsync(Process process)
     {
-        var output = Task.WhenAll(CopyAsync(process.StandardOutput), CopyAsync(process.StandardError));
+        var output = Task.WhenAll(CopyAsync(process.StandardOutput, isError: false), CopyAsync(process.StandardError, isError: true));
         await process.WaitForExitAsync();
 
         // A child of the host may keep the pipes open.
@@ -107,11 +169,29 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
         await log.WriteLineAsync($"{Name} exited with code {process.ExitCode}.");
     }
 
-    private async Task CopyAsync(StreamReader stream)
+    private void NoteStart()
+    {
+        HasEverStarted = true;
+        _hasStarted = true;
+    }
+
+    private async Task CopyAsync(StreamReader stream, bool isError)
     {
         while (await stream.ReadLineAsync() is { } line)
         {
             await log.WriteLineAsync($"{Name} | {line}");
+            if (line.Contains(StartedLine, StringComparison.Ordinal))
+            {
+                NoteStart();
+            }
+            else if (isError && line.TrimStart() is not ([] or ['a', 't', ' ', ..] or ['-', '-', '-', ' ', ..]))
+            {
+                _errors.Enqueue(line);
+                if (_errors.Count > MaxErrorLines)
+                {
+                    _errors.TryDequeue(out _);
+                }
+            }
         }
     }
 }

@@ -43,14 +43,17 @@ internal sealed record HostProgram(string Assembly, string ContentRoot)
         try
         {
             string[] arguments = ["build", project, "-c", configuration, "-t:Build", "-getProperty:TargetPath", $"-getResultOutputFile:{result}"];
-            using Process build = Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = Path.GetDirectoryName(project) });
+
+            // The build must not read what the user types for the cluster.
+            using Process build = Start(new("dotnet", arguments) { WorkingDirectory = Path.GetDirectoryName(project), RedirectStandardInput = true });
+            build.StandardInput.Close();
             await using (cancellationToken.Register(build.Kill))
             {
                 await build.WaitForExitAsync(CancellationToken.None);
             }
 
             string assembly = (await File.ReadAllTextAsync(result, cancellationToken)).Trim();
-            return build.ExitCode == 0 ? assembly : throw new IOException("The build failed, so no node was started. Fix the errors above.");
+            return build.ExitCode == 0 ? assembly : throw new IOException("The build failed, so no node was touched. Fix the errors above.");
         }
         finally
         {

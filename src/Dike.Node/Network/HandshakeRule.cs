@@ -11,6 +11,9 @@ namespace Dike.Node.Network;
 /// </summary>
 internal static class HandshakeRule
 {
+    /// <summary>The deploy of 'dike dev' looks for this text.</summary>
+    public const string CallsWouldFail = "would fail between the builds";
+
     /// <summary>Why a node refuses whoever sent <paramref name="hello"/>, or null.</summary>
     public static string? Refuse(Hello hello, LocalNode local)
     {
@@ -114,7 +117,7 @@ internal static class HandshakeRule
             let other = MachineSchema.Parse(hello.Contracts, machine)
             where own.IsStrict && other.IsStrict && own.Text != other.Text
             from conflict in new BuildComparison(isNew ? other : own, isNew ? own : other).Conflicts
-            select $"calls of {machine} would fail between the builds of nodes '{local.Identity.Name}' and '{hello.NodeName}'. Stop all nodes "
+            select $"calls of {machine} {CallsWouldFail} of nodes '{local.Identity.Name}' and '{hello.NodeName}'. Stop all nodes "
                 + $"before you start the new build, or change the build of '{(isNew ? local.Identity.Name : hello.NodeName)}': "
                 + conflict.TrimEnd('.');
         return refusals.FirstOrDefault();

@@ -7,7 +7,8 @@ namespace Dike.Node.Runtime;
 /// <summary>What is wrong with a node as a whole, and what to do, for its status, health checks and log. Safe from any thread.</summary>
 internal sealed class NodeDiagnosis(NodeParts parts)
 {
-    private const string HostWaits = " A call made while its host starts waits for that, so its web server may not listen yet. "
+    /// <summary>The deploy of 'dike dev' looks for this text.</summary>
+    public const string HostWaits = " A call made while its host starts waits for that, so its web server may not listen yet. "
         + "If the rollout waits for an HTTP probe, replace those nodes by hand, or move the call from StartAsync to a BackgroundService.";
 
     /// <summary>Longer than nodes need to find each other after a change of address.</summary>

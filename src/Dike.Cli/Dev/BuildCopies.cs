@@ -1,0 +1,93 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Dike.Cli.Dev;
+
+/// <summary>Builds the host and copies its output. A running assembly is locked on Windows, and elsewhere an overwritten one can crash.</summary>
+/// <param name="options">What to build.</param>
+/// <param name="dataRoot">The nodes' data, which is left out if it lies in the output directory.</param>
+internal sealed class BuildCopies(DevOptions options, string dataRoot) : IDisposable
+{
+    private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("dike-builds-");
+    private int _count;
+
+    /// <summary>Returns <paramref name="current"/> if no file has changed.</summary>
+    /// <exception cref="UsageException">The project is no program.</exception>
+    /// <exception cref="IOException">The build or the copy failed.</exception>
+    public async Task<DevBuild> BuildAsync(DevBuild? current, CancellationToken cancellationToken)
+    {
+        HostProgram program = await HostProgram.BuildAsync(options.Project, options.Configuration, cancellationToken);
+        string output = Path.GetDirectoryName(program.Assembly)!;
+        SortedDictionary<string, string> sources = new(StringComparer.Ordinal);
+        foreach (string file in FilesIn(output))
+        {
+            sources[Path.GetRelativePath(output, file)] = file;
+        }
+
+        // The build of a console project does not copy these.
+        foreach (string file in Directory.GetFiles(program.ContentRoot, DevBuild.SettingsFiles))
+        {
+            sources[Path.GetFileName(file)] = file;
+        }
+
+        string folder = Path.Combine(_root.FullName, Path.GetRandomFileName());
+        string hash = Copy(sources, folder, cancellationToken);
+        return hash == current?.Hash
+            ? current
+            : new DevBuild(++_count, program with { Assembly = Path.Combine(folder, Path.GetFileName(program.Assembly)) }, hash);
+    }
+
+    public void DeleteAllBut(IEnumerable<DevBuild> used)
+    {
+        foreach (string folder in Directory.GetDirectories(_root.FullName).Except(used.Select(build => build.Folder)))
+        {
+            TryDelete(folder);
+        }
+    }
+
+    public void Dispose() => TryDelete(_root.FullName);
+
+    /// <returns>The hash of all names and contents.</returns>
+    private static string Copy(SortedDictionary<string, string> sources, string folder, CancellationToken cancellationToken)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach ((string name, string source) in sources)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            string target = Path.Combine(folder, name);
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            try
+            {
+                File.Copy(source, target);
+            }
+            catch (FileNotFoundException)
+            {
+                // A running host may keep short-lived files beside its assembly.
+                continue;
+            }
+
+            using FileStream copy = File.OpenRead(target);
+            hash.AppendData([.. Encoding.UTF8.GetBytes(name), .. SHA256.HashData(copy)]);
+        }
+
+        return Convert.ToHexString(hash.GetCurrentHash());
+    }
+
+    private static void TryDelete(string folder)
+    {
+        try
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // On Windows, a virus scanner or a debugger may still hold a file. The copy then stays in the temporary directory.
+        }
+    }
+
+    private IEnumerable<string> FilesIn(string folder) =>
+        Directory.GetFiles(folder).Concat(Directory.GetDirectories(folder).Where(inner => !IsOwn(inner)).SelectMany(FilesIn));
+
+    private bool IsOwn(string folder) =>
+        folder == _root.FullName || folder.StartsWith(Path.Combine(dataRoot, DevNode.NamePrefix), StringComparison.Ordinal);
+}
