@@ -18,7 +18,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
           "Times": ["2025-01-31T09:30:00.0000000Z", "2025-01-31T00:00:00.0000000", "2025-01-31T09:30:00.0000000-02:00",
             "2025-01-31", "09:30:00.0000000", "-1.00:00:00"],
           "Others": ["00000001-0002-0003-0405-060708090a0b", "a/b", "1.2", {"any":[null]}, "AQI="],
-          "Sizes": {"zß": "Small", "a": 7},
+          "Sizes": {"zß": "Small", "a": "Large"},
           "Stacks": [[{"X": 1, "Y": null}, [1, 2]], [{"X": 2, "Y": 3}, null]],
           "Notes": [null, {"Text": null}, {"$type": "SignedNote", "Text": "\u001b", "Initial": "é"}],
           "Payment": {"$type": "Cash", "Amount": 2},
@@ -40,6 +40,16 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
     }
 
     [Fact]
+    public async Task Call_TakesNamesAsUsersWriteThem()
+    {
+        Assert.Equal(
+            "a=b|||ExtraLarge|01", await CallAsync(0, "k", "PlainAsync", "bytes=AQ==", "Text=a=b", "optional=", "time=null", "size=extra-large"));
+        Assert.Equal("text=a|||ExtraLarge|", await CallAsync(0, "k", "Plain", "--", "text=a", "", "null", "EXTRA_LARGE", ""));
+        Assert.Equal("7", await CallAsync(0, "k", "Unnamed"));
+        Assert.DoesNotMatch("Reset", await CallAsync(0, "k"));
+    }
+
+    [Fact]
     public async Task Call_EveryFormOfType_AgreesWithTheGeneratedClient()
     {
         var day = new DateOnly(2025, 1, 31);
@@ -49,7 +59,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
             ((Half)1.5, float.NaN, 1e300, -1.50m, true),
             (new(day, time, DateTimeKind.Utc), new(day, default), new(day, time, TimeSpan.FromHours(-2)), day, time, TimeSpan.FromDays(-1)),
             (new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), new("a/b", UriKind.Relative), new(1, 2), JsonElement.Parse("""{"any":[null]}"""), [1, 2]),
-            new() { ["zß"] = Size.Small, ["a"] = (Size)7 },
+            new() { ["zß"] = Size.Small, ["a"] = Size.Large },
             new() { [new(1, null)] = new([1, 2]), [new(2, 3)] = null },
             [null, new Note(null), new SignedNote("\e", 'é')],
             new Cash(2),
@@ -76,6 +86,16 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
     [InlineData(2, "such as 30s", "k", "Plain", "", "", "30", "Small", "")]
     [InlineData(2, "Small, Large", "k", "Plain", "", "", "30s", "Medium", "")]
     [InlineData(2, "bytes[0]: expected Byte", "k", "Plain", "", "", "30s", "Small", "[-1]")]
+    [InlineData(2, "Small, Large", "k", "Plain", "", "", "30s", "42", "")]
+    [InlineData(2, "Reset is an internal command", "k", "ResetAsync")]
+    [InlineData(2, "Remove the comma before the closing bracket. See line 1, byte 4.", "k", "Count", "[1,]")]
+    [InlineData(2, "The value is empty", "k", "Count", "")]
+    [InlineData(2, "closing bracket is missing", "k", "Count", "[[1]")]
+    [InlineData(2, "as in '{\"Integers\":...,", "k", "Keep", "integers=1")]
+    [InlineData(2, "second value for n", "k", "Add", "1", "n=2")]
+    [InlineData(2, "'txet=a' names none", "k", "Plain", "txet=a", "size=small")]
+    [InlineData(2, "follows a named value", "k", "Plain", "text=a", "b")]
+    [InlineData(2, "text: it is missing", "k", "Plain", "size=small")]
     [InlineData(2, "not null", "k", "Pay", "null")]
     [InlineData(2, "expected JSON", "k", "Pay", "[")]
     [InlineData(2, "as an array", "k", "Pay", "{}")]

@@ -18,6 +18,8 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
         await SameAsync(one => one.BookAsync(Guest), "Book", Id);
         await SameAsync(one => one.BookAsync(Guest, 1, "", Days.Mon | Days.Tue), "Book", $$"""{"value":"{{Id}}"}""", "1", "", "mon, tue");
         await SameAsync(one => one.PlaceAsync(new(Guest, new(1), new())), "Place", $$"""{"seat":{"row":1},"wishes":{},"guest":"{{Id}}"}""");
+        await SameAsync(one => one.BookAsync(Guest, days: Days.Mon | Days.Tue), "Book", Id, "days=3");
+        await SameAsync(one => one.TagAsync(1, "a"), "Tag", "tags=a", "first=1");
         await SameAsync(one => one.TagAsync(1), "Tag", "1");
         await SameAsync(one => one.TagAsync(1, "a"), "Tag", "1", "a");
         await SameAsync(one => one.TagAsync(1, "a", "b c"), "Tag", "1", "a", "b c");
@@ -35,6 +37,7 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
     [InlineData("expected Guid", "Book", "7")]
     [InlineData("guests[1].Value: expected Guid", "Invite", "{}", Id, "7")]
     [InlineData("None, Mon, Tue", "Book", Id, "1", "", "mon,")]
+    [InlineData("None, Mon, Tue", "Book", Id, "days=5")]
     [InlineData("'Row' is missing", "Book", Id, "1", "", "mon", "null", "{}")]
     [InlineData("in quotes", "Plan", "2026-03-04", "2026-03-04", "19:30", "2d")]
     [InlineData("'A' is missing", "Check", "{}")]

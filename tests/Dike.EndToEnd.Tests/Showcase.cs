@@ -14,6 +14,7 @@ internal sealed partial class Showcase
     {
         Small = -1,
         Large = 2,
+        ExtraLarge = 3,
     }
 
     [Command]
@@ -24,6 +25,12 @@ internal sealed partial class Showcase
 
     [Command]
     public int Count(HashSet<int> items) => items.Count;
+
+    [Query]
+    public Size Unnamed() => (Size)7;
+
+    [Command(Internal = true)]
+    public void Reset() => _sum = 0;
 
     [Query]
     public Everything? Kept() => _kept;

@@ -13,9 +13,13 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
     private readonly ArgumentWriter _writer = new(schema, warnings);
 
     /// <exception cref="UsageException">The values do not fit the parameters.</exception>
-    public byte[] Encode(ContractLine method, string[] values)
+    public byte[] Encode(ContractLine method, string[] values) => Encode(method, new CallWords(values, AllowsNames: false));
+
+    /// <exception cref="UsageException">The values do not fit the parameters.</exception>
+    public byte[] Encode(ContractLine method, CallWords words)
     {
         Layout arguments = new LayoutReader(schema, schema).Arguments(method);
+        string?[] values = words.InOrderOf(arguments.Members, warnings);
         string signature = $"{schema.Sheet.Machine}.{method.Name}{method.Fields[1]}";
         bool hasParams = schema.Notes(SchemaNote.Params).Contains(method.Name);
         if (values.Length > arguments.Members.Length && !hasParams)
@@ -28,8 +32,8 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
         try
         {
             return [.. arguments.Members.Take(count).SelectMany((parameter, index) => ArgumentWriter.At(parameter.Name, () =>
-                hasParams && index == arguments.Members.Length - 1 ? Params(parameter, [.. values.Skip(index)])
-                : index < values.Length ? Parameter(parameter, values[index], values.ElementAtOrDefault(index + 1))
+                hasParams && index == arguments.Members.Length - 1 ? Params(parameter, [.. values.Skip(index).OfType<string>()])
+                : values.ElementAtOrDefault(index) is { } value ? Parameter(parameter, value, values.ElementAtOrDefault(index + 1))
                 : _writer.DefaultOf(parameter) ?? throw new FormatException($"it {ArgumentWriter.NoDefault} The method is {signature}.")))];
         }
         catch (InvalidArgumentException error)
@@ -73,6 +77,12 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
 
         bool isPlain = inner.IsSimple || (inner.IsBytes && text is not ("null" or ['[' or '"', ..]))
             || (inner.IsWrapper && text.TrimStart() is not ("null" or ['{' or '[' or '"', ..]));
+        if (!isPlain && inner is { Form: LayoutForm.Class or LayoutForm.Struct, IsWrapper: false } && text.TrimStart() is not ("null" or ['{', ..]))
+        {
+            string members = string.Join(',', inner.Members.Select(one => $"\"{one.Name}\":..."));
+            throw new FormatException($"expected a JSON object, as in '{{{members}}}'.");
+        }
+
         JsonElement value = isPlain ? ArgumentWriter.Quoted(text) : JsonElement.Parse(text, new() { AllowDuplicateProperties = false });
         return value.ValueKind == JsonValueKind.Null && inner.Kind != "JsonElement"
             ? throw new FormatException($"expected {type.Type}, not null.")

@@ -15,7 +15,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
     private static readonly JsonSerializerOptions Layout = new(ReportJson.Readable.Options) { MaxDepth = WireType.MaxDepth };
 
     /// <returns>An <see cref="ExitCode"/>.</returns>
-    public async Task<int> RunAsync(string key, string? name, string[] values, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(string key, string? name, CallWords values, CancellationToken cancellationToken)
     {
         PublishedMachine machine = await PublishedMachine.FindAsync(client, options, cancellationToken);
         string[] signatures = [.. machine.Methods.Select(PublishedMachine.SignatureOf)];

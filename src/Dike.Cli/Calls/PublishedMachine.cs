@@ -15,7 +15,8 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
 
     public ContractSheet Sheet => schema.Sheet;
 
-    public IEnumerable<ContractLine> Methods => Sheet.Methods.Where(line => !IsEvent(line));
+    /// <summary>The methods that clients may call.</summary>
+    public IEnumerable<ContractLine> Methods => Sheet.Methods.Where(line => !IsEvent(line) && !IsInternal(line));
 
     public bool HasEvents => Sheet.Methods.Any(IsEvent);
 
@@ -45,9 +46,16 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
     public ContractLine Find(string name, bool mustBeQuery = false)
     {
         ContractLine[] choices = [.. Methods.Where(line => !mustBeQuery || line.Kind == LineKind.Query)];
-        return Names.Find(choices, one => one.Name, name) ?? throw new UsageException(
-            $"{Sheet.Machine} has no {(mustBeQuery ? "query" : "method")} '{name}'. Choose one of these:\n"
-            + string.Join('\n', choices.Select(SignatureOf)));
+        ContractLine? found = Names.Find(choices, one => one.Name, name) ?? Match([.. Sheet.Methods], name);
+        if (found is not null && choices.Contains(found))
+        {
+            return found;
+        }
+
+        string problem = found is not null && IsInternal(found)
+            ? $"{Sheet.Machine}.{found.Name} is an internal command or an effect, which clients cannot call."
+            : $"{Sheet.Machine} has no {(mustBeQuery ? "query" : "method")} '{name}'.";
+        throw new UsageException($"{problem} Choose one of these:\n{string.Join('\n', choices.Select(SignatureOf))}");
     }
 
     /// <summary>The channel that a generated client would use.</summary>
@@ -68,6 +76,12 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
             throw new UsageException(error.Message, error);
         }
     }
+
+    /// <summary>Also takes the name that the generated client has.</summary>
+    private static ContractLine? Match(ContractLine[] methods, string name) => Names.FindIdentifier(methods, one => one.Name, name)
+        ?? Names.FindIdentifier(methods, one => one.Name + "Async", name);
+
+    private bool IsInternal(ContractLine line) => schema.Notes(SchemaNote.Internal, line.Name).Any();
 
     private static bool IsEvent(ContractLine line) => line.Name.StartsWith(EventContract.Prefix, StringComparison.Ordinal);
 }

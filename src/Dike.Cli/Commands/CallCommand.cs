@@ -16,7 +16,7 @@ internal sealed class CallCommand : ICliVerb
         var ring = new Argument<string>("RING") { Description = "The ring, which by default has its machine's name." };
         var key = new Argument<string>("KEY") { Description = "The key." };
         var method = new Argument<string?>("METHOD") { Description = "A command or query. Omit it for a list.", Arity = ArgumentArity.ZeroOrOne };
-        var values = new Argument<string[]>("VALUE") { Description = "Plain text, or JSON for records and lists. Optional ones may be omitted." };
+        var values = new Argument<string[]>("VALUE") { Description = "Plain text, or JSON for records and lists. In order, or as name=value." };
         var stale = new Option<bool>("--stale") { Description = "Lets any replica answer a query, even without a quorum." };
         var once = new Option<string>("--idempotency-key") { HelpName = "TEXT", Description = "A repeat with this key gets the first result." };
         var json = new Option<bool>("--json") { Description = "Also writes a string or a missing result as JSON." };
@@ -36,7 +36,7 @@ internal sealed class CallCommand : ICliVerb
                 Consistency = parsed.GetValue(stale) ? Consistency.Stale : Consistency.Linearizable,
             };
             return new CallJob(terminal, client, options, parsed.GetValue(json))
-                .RunAsync(parsed.GetRequiredValue(key), parsed.GetValue(method), parsed.GetValue(values) ?? [], cancellationToken);
+                .RunAsync(parsed.GetRequiredValue(key), parsed.GetValue(method), CallWords.Of(parsed, values), cancellationToken);
         }
     }
 

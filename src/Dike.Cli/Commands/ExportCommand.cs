@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using Dike.Cli.Backup;
+using Dike.Cli.Calls;
 using Dike.Cli.Export;
 
 namespace Dike.Cli.Commands;
@@ -32,7 +33,7 @@ internal sealed class ExportCommand : ICliVerb
 
         Task<int> FromClusterAsync(ParseResult parsed, IDikeClient client, CancellationToken token) =>
             parsed.GetValue(_query) is [string query, .. string[] values]
-                ? JobOf(terminal, parsed, token).QueryAsync(client, query, values, parsed.GetValue(_skip))
+                ? JobOf(terminal, parsed, token).QueryAsync(client, query, values, parsed.GetValue(_skip), CallWords.Of(parsed, _query).AllowsNames)
                 : JobOf(terminal, parsed, token).StatesAsync(client);
 
         async Task<int> FromBackupAsync(ParseResult parsed, string backup, CancellationToken token)

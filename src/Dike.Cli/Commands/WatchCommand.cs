@@ -11,12 +11,12 @@ internal sealed class WatchCommand : ICliVerb
     {
         var key = new Argument<string>("KEY") { Description = "The key." };
         var name = new Argument<string>("QUERY") { Description = "The query." };
-        var values = new Argument<string[]>("VALUE") { Description = "Plain text, or JSON for records and lists. Optional ones may be omitted." };
+        var values = new Argument<string[]>("VALUE") { Description = "Plain text, or JSON for records and lists. In order, or as name=value." };
         Command = new Command("watch", "Prints a query's value, and then changed ones, as lines of JSON.") { key, name, values };
         Command.Printing(terminal, (parsed, machine, token) =>
         {
             ContractLine query = machine.Find(parsed.GetRequiredValue(name), mustBeQuery: true);
-            byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, parsed.GetValue(values) ?? []);
+            byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, CallWords.Of(parsed, values));
             return new LiveLines(machine).WatchAsync(parsed.GetRequiredValue(key), query, arguments, token);
         });
     }

@@ -22,7 +22,7 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, Cs
         return await FromBackupAsync(backup);
     }
 
-    public async Task<int> QueryAsync(IDikeClient client, string name, string[] values, bool skipsRejected)
+    public async Task<int> QueryAsync(IDikeClient client, string name, string[] values, bool skipsRejected, bool allowsNames = false)
     {
         // The nodes answer this only to an admin, so both kinds of export need the same role.
         var tools = ToolChannel.Of(client.Admin);
@@ -35,7 +35,7 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, Cs
         }
 
         ContractLine query = machine.Find(name, mustBeQuery: true);
-        byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, values);
+        byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, new CallWords(values, allowsNames));
         Layout layout = new LayoutReader(machine.Schema, machine.Schema).Result(query);
         return await WriteAsync(async rows =>
         {

@@ -59,11 +59,22 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
 
     private static string List(IEnumerable<string> names) => string.Join(", ", names);
 
-    private static byte[] EnumValue(Layout type, string text) =>
-        Names.Find(type.Members, one => one.Name, text)?.Id.ToString(CultureInfo.InvariantCulture) is { } number
-            ? ScalarWriter.Encode(type.Kind, number)
-            : text is [(>= '0' and <= '9') or '-', ..] ? ScalarWriter.Encode(type.Kind, text)
-            : throw new FormatException($"expected a number or one of {List(type.Members.Select(one => one.Name))}.");
+    private static byte[] EnumValue(Layout type, string text)
+    {
+        if (Names.FindIdentifier(type.Members, one => one.Name, text) is { } named)
+        {
+            return ScalarWriter.Encode(type.Kind, named.Id.ToString(CultureInfo.InvariantCulture));
+        }
+
+        return Int128.TryParse(text, CultureInfo.InvariantCulture, out Int128 number) && IsDefined(type, number)
+            ? ScalarWriter.Encode(type.Kind, text)
+            : throw new FormatException($"expected one of {List(type.Members.Select(one => one.Name).DefaultIfEmpty("the whole numbers"))}.");
+    }
+
+    /// <summary>An enum without names serves as a typed number.</summary>
+    private static bool IsDefined(Layout type, Int128 number) => type.Members is [] || (type.IsFlags
+        ? type.Members.Aggregate(number, (rest, flag) => rest & ~(Int128)flag.Id) == 0
+        : type.Members.Any(one => (Int128)one.Id == number));
 
     private static byte[] Enum(Layout type, string text) => type.IsFlags
         ? text.Split([',', '|'], StringSplitOptions.TrimEntries).Select(flag => EnumValue(type, flag))
@@ -130,7 +141,8 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
         Dictionary<string, JsonElement> given = [];
         foreach (JsonProperty property in properties)
         {
-            if (Names.Find(type.Members, one => one.Name, property.Name) is not { } member || !given.TryAdd(member.Name, property.Value))
+            if (Names.FindIdentifier(type.Members, one => one.Name, property.Name) is not { } member
+                || !given.TryAdd(member.Name, property.Value))
             {
                 throw BadMember(type, property.Name, "is unknown or repeated.");
             }

@@ -55,7 +55,9 @@ internal static class IndexValues
 
     private static BigInteger NumberOf(string[] values, string name) =>
         BigInteger.TryParse(
-            Names.Find(values, value => value.Split('=')[0], name)?.Split('=')[^1] ?? name, CultureInfo.InvariantCulture, out BigInteger number)
+            Names.FindIdentifier(values, value => value.Split('=')[0], name)?.Split('=')[^1] ?? name,
+            CultureInfo.InvariantCulture,
+            out BigInteger number)
             ? number
             : throw new FormatException($"expected one of {string.Join(", ", values)}, but got {SettingText.Quote(name)}.");
 }
