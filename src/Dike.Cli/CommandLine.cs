@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Dike.Cli.Help;
 
 namespace Dike.Cli;
 
@@ -20,9 +21,10 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default)
     {
+        var help = new HelpOption { Action = new HelpText() };
+
         // A RootCommand is named after the assembly, which cannot be "dike" beside Dike.dll. Only it knows the [suggest] of shell completion.
-        Command root = arguments is [['[', ..], ..] ? new RootCommand() : new Command("dike") { new HelpOption(), new VersionOption() };
-        root.Description = "Dike: replicated state machines for .NET.";
+        Command root = arguments is [['[', ..], ..] ? new RootCommand() : new Command("dike") { help, new VersionOption() };
         foreach (ICliVerb verb in verbs)
         {
             root.Subcommands.Add(verb.Command);

@@ -1,5 +1,4 @@
 using Dike.Cli;
-using Dike.Cli.Commands;
 
 namespace Dike.EndToEnd.Tests;
 
@@ -12,7 +11,7 @@ internal static class Tool
         await using StringWriter output = new(), error = new();
         using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var terminal = new Terminal(output, error, isOutputSeen: false, isErrorSeen: false);
-        var program = new CommandLine(terminal, [new CallCommand(terminal), new DevCommand(terminal), .. new ClusterCommands(terminal).Verbs]);
+        var program = new CommandLine(terminal, Verbs.All(terminal));
 
         int actual = await program.RunAsync(arguments, deadline.Token);
 

@@ -19,7 +19,7 @@ internal sealed class CertsCommand(Terminal terminal) : ICliVerb
         var days = new Option<int>("--days") { HelpName = "COUNT", Description = "How long they are valid.", DefaultValueFactory = _ => 365 };
         OptionNumbers.Require(days, 1, CertsJob.AuthorityDays);
         var command = new Command(
-            "certs", "Creates a CA and certificates for a trial of TLS. Never overwrites a file. Exit code 0: done; 1: failed; 2: wrong usage.")
+            "certs", "Creates certificates for a trial of TLS, with the directory's CA or a new one for ten years. Never overwrites a file.")
         {
             directory, nodes, admins, clients, days,
         };

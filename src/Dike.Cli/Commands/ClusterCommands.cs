@@ -131,7 +131,7 @@ internal sealed class ClusterCommands(Terminal terminal)
 
     private Command RecoverPartition(Argument<int> partition)
     {
-        var yes = new Option<bool>("--yes") { Description = "Does it. Without this it only says what may be lost." };
+        var yes = new Option<bool>("--yes") { Description = "Recovers the partition. Without it, only the possible loss is shown." };
         return Orders(
             new("recover-partition", "Makes a partition that has lost its quorum continue from its best replica.") { _ring, partition, yes },
             (job, parsed, waits) => job.RecoverAsync(parsed.GetRequiredValue(_ring), parsed.GetValue(partition), parsed.GetValue(yes), waits));

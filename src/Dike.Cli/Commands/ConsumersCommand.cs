@@ -28,7 +28,7 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
         Order(new("pause", "Stops a consumer. Its events are kept for it."), ConsumerAction.Pause),
         Order(new("resume", "Lets a paused or removed consumer continue."), ConsumerAction.Resume),
         Order(Remove(), ConsumerAction.Remove),
-        Order(new("skip", "Makes a consumer pass over its next event in one partition, for good.") { _event }, ConsumerAction.Skip),
+        Order(new("skip", "Permanently skips a consumer's next event in one partition.") { _event }, ConsumerAction.Skip),
         Order(new("rewind", "Moves a paused consumer back, so that it gets retained events again.") { _to }, ConsumerAction.Rewind),
         Order(new("accept-gap", "Ends the warning that a consumer has missed events."), ConsumerAction.AcceptGap),
     };
@@ -91,7 +91,7 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
         return notes.OfType<string>().Select(note => $"Ring '{before.Ring}': {note}");
     }
 
-    private Command List() => new Command("list", "Shows state, lag and errors. Exit code 1: a partition did not answer.") { _ring, _json }
+    private Command List() => new Command("list", "Shows state, lag and errors.") { _ring, _json }
         .Connected(terminal, OutboxCommand.ListSeconds, async (parsed, client, token) =>
         {
             DikeConsumerReport report = await client.Admin.GetConsumersAsync(parsed.GetValue(_ring), token);

@@ -19,14 +19,14 @@ internal sealed class ContractCommand : ICliVerb
         var deploy = new Option<bool>("--deploy") { Description = "Exits with 1 only if nodes may refuse the deploy. Needs two assemblies." };
         var show = new Command("show", "Prints the contracts of all machines, as lines of a contract file.") { path, json };
         var diff = new Command(
-            "diff", "Prints every change, and for assemblies what a deploy does. Exit code 0: none is incompatible; 1: some are; 2: wrong usage.")
+            "diff", "Prints every change, and for assemblies what a deploy does.")
         {
             older, newer, json, deploy,
         };
         show.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json)).Show(parsed.GetRequiredValue(path)));
         diff.SetAction(parsed => new ContractJob(terminal, parsed.GetValue(json))
             .Diff(parsed.GetRequiredValue(older), parsed.GetValue(newer), parsed.GetValue(deploy)));
-        Command = new Command("contract", "Shows and compares what machines write and read.") { show, diff };
+        Command = new Command("contract", "Shows the machines' methods and stored types, and compares two builds.") { show, diff };
     }
 
     public Command Command { get; }

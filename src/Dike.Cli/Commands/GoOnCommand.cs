@@ -10,8 +10,13 @@ internal sealed class GoOnCommand(Terminal terminal) : ICliVerb
     public Command Command { get; } = SlotVerb.Make(
         terminal,
         "go-on",
-        "Says what would be lost if a group that has had no leader since a majority of it crashed (durability Buffered or Memory) went on without its missing members, and, if the slot is given, has it do so.",
+        "Resumes a group that waits for all its members after a crash (durability Buffered or Memory). Can lose data. "
+            + "Without SLOT, it only shows what would be lost.",
         SlotOrderKind.GoOn,
-        new Argument<long?>("SLOT") { Description = "The last slot of the log, as this verb names it without the slot. If the log ends elsewhere by now, nothing is done.", Arity = ArgumentArity.ZeroOrOne },
+        new Argument<long?>("SLOT")
+        {
+            Description = "The last slot, as the preview prints it. If the log has changed since, nothing is done.",
+            Arity = ArgumentArity.ZeroOrOne,
+        },
         "what only the missing members hold is lost, answered commands included.");
 }

@@ -31,7 +31,7 @@ internal sealed class LogCommand : ICliVerb
         OptionNumbers.Require(rows, 1, int.MaxValue);
         var command = new Command(
             "inspect",
-            "Shows whose directory it is, its documents, segments, groups and snapshots. A running node does not mind. Exit code 0: done; 1: damage was found, or the run was interrupted; 2: wrong usage, or no data directory.")
+            "Lists the directory's node, documents, segments, groups and snapshots. The node may be running.")
         {
             directory, group, segment, rows, json,
         };
@@ -56,7 +56,7 @@ internal sealed class LogCommand : ICliVerb
         Option<bool> json = NewJson();
         var command = new Command(
             "verify",
-            "Reads everything, checks every checksum, and says what a start would do. The node must be stopped, and cannot start meanwhile. Exit code 0: clean, a torn tail included; 1: damage was found, or the run was interrupted; 2: wrong usage, no data directory, or one in use.")
+            "Verifies all checksums, and reports whether the node would start. The node must be stopped, and cannot start meanwhile.")
         {
             directory, json,
         };

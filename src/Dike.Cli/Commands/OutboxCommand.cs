@@ -81,7 +81,7 @@ internal sealed class OutboxCommand(Terminal terminal) : ICliVerb
             DefaultValueFactory = _ => DefaultRows,
         };
         OptionNumbers.Require(rows, 0, ListOutbox.MostItems);
-        var command = new Command("list", "Shows entries, and the totals of each ring. Exit code 1: a partition did not answer.");
+        var command = new Command("list", "Shows entries, and the totals of each ring.");
         Array.ForEach<Option>([.. Selectors, rows, _json], command.Add);
         return command.Connected(terminal, ListSeconds, async (parsed, client, token) =>
         {

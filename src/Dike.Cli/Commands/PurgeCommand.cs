@@ -23,7 +23,7 @@ internal sealed class PurgeCommand(Terminal terminal) : ICliVerb, IProgress<stri
     {
         var minutes = new Option<int>("--max-minutes") { HelpName = "COUNT", Description = "When it gives up.", DefaultValueFactory = _ => 60 };
         OptionNumbers.Require(minutes, 1, int.MaxValue);
-        var command = new Command("purge", "Removes erased data, and damaged files that were set aside, from all nodes. Exit code 1: not complete.")
+        var command = new Command("purge", "Removes erased data, and damaged files that were set aside, from all nodes.")
         {
             minutes,
         };

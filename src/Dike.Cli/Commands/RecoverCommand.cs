@@ -12,16 +12,19 @@ internal sealed class RecoverCommand : ICliVerb
     /// <param name="terminal">The streams.</param>
     public RecoverCommand(Terminal terminal)
     {
-        var directory = new Argument<string>("DIR") { Description = "The data directory of a stopped node (Dike:Node:DataDirectory), the only one that goes on." };
-        var isUnsafe = new Option<bool>("--unsafe") { Description = "Must be said: what only the other nodes had is lost." };
-        var apply = new Option<bool>("--apply") { Description = "Does it. Without this it is only said what would be done and what may be lost." };
-        var beginsAnew = new Option<bool>("--empty-lost") { Description = "Partitions of which this node has no replica begin anew with nothing. Without this they stay closed for good." };
+        var directory = new Argument<string>("DIR") { Description = "The data directory of the surviving node (Dike:Node:DataDirectory)." };
+        var isUnsafe = new Option<bool>("--unsafe") { Description = "Required. Confirms that what only the other nodes had is lost." };
+        var apply = new Option<bool>("--apply") { Description = "Changes the directory. Without it, only the plan and its losses are shown." };
+        var beginsAnew = new Option<bool>("--empty-lost")
+        {
+            Description = "Restarts the partitions that this node lacks as empty ones. Otherwise they stay closed permanently.",
+        };
         var rows = new Option<int>("--rows") { HelpName = "COUNT", Description = "How many rows a table has at most, the last ones.", DefaultValueFactory = _ => DefaultRows };
         var json = new Option<bool>("--json") { Description = "Writes everything as one JSON document." };
         OptionNumbers.Require(rows, 1, int.MaxValue);
         Command = new Command(
             "recover",
-            "Has one node go on alone when a majority of the cluster is gone for good. Exit code 0: done, or said; 1: the data are damaged, or it was not finished: run it again; 2: wrong usage, or nothing to recover there.")
+            "Rebuilds a cluster from one stopped node, after a majority is permanently lost. Can lose data.")
         {
             directory, isUnsafe, apply, beginsAnew, rows, json,
         };

@@ -10,7 +10,7 @@ internal sealed class RetryCommand(Terminal terminal) : ICliVerb
     public Command Command { get; } = SlotVerb.Make(
         terminal,
         "retry",
-        "Has a replica that holds a slot in quarantine try it again, because something else has ended its process. One replica per call.",
+        "Runs a quarantined command again, on one replica per call. Use it if something else caused the crashes.",
         SlotOrderKind.Retry,
-        new Argument<long?>("SLOT") { Description = "The slot.", Arity = ArgumentArity.ExactlyOne });
+        new Argument<long?>("SLOT") { Description = "The command's place in the log, as event 2410 names it.", Arity = ArgumentArity.ExactlyOne });
 }

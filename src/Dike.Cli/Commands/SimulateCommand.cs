@@ -84,7 +84,7 @@ internal sealed class SimulateCommand : ICliVerb
     {
         Command = new Command(
             "simulate",
-            "Runs whole clusters with their clients under virtual time, each seed with its own faults. Exit code 0: clean; 1: a seed failed, too many did not count, none passed some rare branch of the core, or the run was interrupted; 2: wrong usage.")
+            "Runs whole clusters with their clients under virtual time, each seed with its own faults.")
         {
             _seeds, _from, _nodes, _profile, _without, _plan, _trace, _shrink, _noShrink, _shrinkRuns, _keepGoing, _figures, _parallel, _json,
             SimulateWorkloadCommand.Membership(terminal),

@@ -10,7 +10,7 @@ internal sealed class SkipCommand(Terminal terminal) : ICliVerb
     public Command Command { get; } = SlotVerb.Make(
         terminal,
         "skip",
-        "Says what a slot of a group's log holds, and has its command count as rejected on all replicas: the way out where it ends every process that applies it.",
+        "Rejects a logged command that crashes every node that runs it, so that its partition continues. Prints the command first.",
         SlotOrderKind.Skip,
-        new Argument<long?>("SLOT") { Description = "The slot.", Arity = ArgumentArity.ExactlyOne });
+        new Argument<long?>("SLOT") { Description = "The command's place in the log, as event 2410 names it.", Arity = ArgumentArity.ExactlyOne });
 }

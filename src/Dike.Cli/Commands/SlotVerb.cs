@@ -19,11 +19,11 @@ internal static class SlotVerb
         Option<string[]> nodes = ConnectionOptions.Nodes();
         var group = new Argument<int>("GROUP") { Description = "The group's number, as the node's log names it; 0 is the directory." };
         Option<TimeSpan> timeout = ConnectionOptions.Timeout(DefaultSeconds);
-        var json = new Option<bool>("--json") { Description = "Writes what came of it as a JSON document." };
-        var isUnsafe = new Option<bool>("--unsafe") { Description = $"Must be said: {danger}" };
+        var json = new Option<bool>("--json") { Description = "Writes the result as a JSON document." };
+        var isUnsafe = new Option<bool>("--unsafe") { Description = $"Required. Confirms that {danger}" };
         Require(group, 0);
         Require(slot, danger is null ? 1 : 0);
-        var command = new Command(name, $"{description} Exit code 0: done; 1: not possible, or not done in time; 2: wrong usage.")
+        var command = new Command(name, description)
         {
             nodes, group, slot, timeout, json,
         };

@@ -22,7 +22,7 @@ internal sealed class StatusCommand(Terminal terminal) : ICliVerb
         OptionNumbers.Require(rows, 1, MaxRows);
         var command = new Command(
             "status",
-            "Asks every node about itself and its replicas; needs no quorum. Exit code 0: all is well; 1: a node does not answer or has no space, a group has no leader, or a replica has a problem; 2: wrong usage.")
+            "Shows the nodes, their replicas, and each problem with its remedy. Needs no quorum.")
         {
             nodes, timeout, rows, json,
         };

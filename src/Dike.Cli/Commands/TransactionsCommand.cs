@@ -44,7 +44,7 @@ internal sealed class TransactionsCommand(Terminal terminal) : ICliVerb
         };
         var json = new Option<bool>("--json") { Description = "Writes all of them as a JSON document." };
         OptionNumbers.Require(rows, 1, int.MaxValue);
-        var command = new Command("transactions", "Lists transactions that hold locks, and what they wait for. Exit code 1: the list is incomplete.")
+        var command = new Command("transactions", "Lists transactions that hold locks, and what they wait for.")
         {
             rows, json,
         };

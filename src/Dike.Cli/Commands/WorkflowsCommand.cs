@@ -13,7 +13,7 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
     public Command Command => field ??= new("workflows", "Lists, shows, retries and cancels the instances of workflows.")
     {
         List(),
-        ForInstance(new("show", "Shows an instance's steps, and what it waits for. Exit code 1: the key has none."), ShowAsync),
+        ForInstance(new("show", "Shows an instance's steps, and what it waits for."), ShowAsync),
         Retry(),
         Cancel(),
     };
@@ -45,7 +45,7 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
         var limit = new Option<int>("--limit") { HelpName = "N", Description = "The most instances to list.", DefaultValueFactory = _ => 100 };
         OptionNumbers.Require(limit, 0, 1_000_000);
         return Connected(
-            new("list", "Lists instances, and counts all by status. Exit code 1: the list is incomplete.") { ring, status, limit },
+            new("list", "Lists instances, and counts all by status.") { ring, status, limit },
             (parsed, client, token) => new WorkflowListJob(terminal, parsed.GetValue(status), parsed.GetValue(limit), parsed.GetValue(_json))
                 .RunAsync(client, parsed.GetValue(ring), token));
     }
