@@ -145,6 +145,10 @@ internal static partial class NodeLog
         + "The groups of its shard stand still on this node. If it never returns, kill the process: its next starts search for the slot")]
     public static partial void HandlerHangs(ILogger logger, string node, string machine, string method, string key, Slot slot, int group, string ring, int partition, TimeSpan duration);
 
+    [LoggerMessage(2418, LogLevel.Warning, "Node {Node}: {Machine}.{Method} on key '{Key}' of ring {Ring} has run for {Duration}, "
+        + "and the groups of its shard wait. The handler is slow, or the host is busy. If it hangs, event 2407 follows")]
+    public static partial void HandlerIsSlow(ILogger logger, string node, string machine, string method, string key, string ring, TimeSpan duration);
+
     [LoggerMessage(2401, LogLevel.Error, "Node {Node} does not open {Groups} groups of ring {Ring}: its machine '{Machine}' is not registered here "
         + "(registered: {Known}). Register it and restart the node. {Advice}")]
     public static partial void UnknownMachine(ILogger logger, string node, string ring, string machine, string known, int groups, string advice);

@@ -1,15 +1,20 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Replicated;
 using Dike.Node.Shards;
+using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;
 
-/// <summary>Looks once per heartbeat interval whether a handler of this node does not return, and names it in the log when it has run for the election timeout.</summary>
+/// <summary>Checks the running handlers once per heartbeat interval, and logs one first as slow and later as hung.</summary>
 internal sealed class HandlerPatrol(string node, RunningHandler[] running, TimeSpan interval, TimeSpan electionTimeout, ILogger logger)
     : IAsyncDisposable
 {
-    private readonly HandlerWatch[] _watches = [.. running.Select(one => new HandlerWatch(one, (int)Math.Ceiling(electionTimeout / interval)))];
+    /// <summary>In election timeouts. On a busy host, the JIT compiler alone can hold a handler's first call for several.</summary>
+    private const int HungAfter = 20;
+
+    private readonly HandlerWatch[] _slow = Watch(running, electionTimeout / interval);
+    private readonly HandlerWatch[] _hung = Watch(running, HungAfter * electionTimeout / interval);
     private readonly ManualResetEvent _stop = new(false);
     private Task _looking = Task.CompletedTask;
 
@@ -24,16 +29,35 @@ internal sealed class HandlerPatrol(string node, RunningHandler[] running, TimeS
         _stop.Dispose();
     }
 
+    /// <summary>One check of all handlers.</summary>
+    public void LookOnce()
+    {
+        // An operator can do nothing about a slow command of Dike's own directory.
+        foreach (HandlerCall call in Overdue(_slow).Where(call => call.Group.Group != GroupId.Directory))
+        {
+            NodeLog.HandlerIsSlow(logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Group.Ring, electionTimeout);
+        }
+
+        foreach (HandlerCall call in Overdue(_hung))
+        {
+            NodeLog.HandlerHangs(
+                logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring, call.Group.Partition,
+                HungAfter * electionTimeout);
+        }
+    }
+
+    private static HandlerWatch[] Watch(RunningHandler[] handlers, double looks) =>
+        [.. handlers.Select(one => new HandlerWatch(one, (int)Math.Ceiling(looks)))];
+
+    private static IEnumerable<HandlerCall> Overdue(HandlerWatch[] watches) => watches.Select(watch => watch.Look()).OfType<HandlerCall>();
+
+    private static string MethodOf(HandlerCall call) => call.Machine.Find(call.Method)?.Name ?? call.Method.ToString("x8", null);
+
     private void Look()
     {
         while (!_stop.WaitOne(interval))
         {
-            foreach (HandlerCall call in _watches.Select(watch => watch.Look()).OfType<HandlerCall>())
-            {
-                string method = call.Machine.Find(call.Method)?.Name ?? call.Method.ToString("x8", null);
-                NodeLog.HandlerHangs(
-                    logger, node, call.Machine.Name, method, call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring, call.Group.Partition, electionTimeout);
-            }
+            LookOnce();
         }
     }
 }

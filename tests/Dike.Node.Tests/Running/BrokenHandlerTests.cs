@@ -9,18 +9,18 @@ namespace Dike.Node.Tests.Running;
 public sealed class BrokenHandlerTests
 {
     [Fact]
-    public async Task Hang_AHandlerDoesNotReturn_NamedInTheLogWithKeyAndSlot()
+    public async Task Hang_AHandlerDoesNotReturn_NamedInTheLogWithItsKey()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
         await cluster.Client.Tally("k").AddAsync(5);
 
         Task<long> hanging = cluster.Client.Tally("stuck").HangAsync();
-        await Eventually.TrueAsync(() => cluster.Logs[0].Count(2407) > 0, "the word that a handler hangs");
+        await Eventually.TrueAsync(() => cluster.Logs[0].Count(2418) > 0, "the word that a handler is slow");
         Hanging.Release();
 
         Assert.Equal(0, await hanging);
-        Assert.Matches(@"Tally\.Hang on key 'stuck', at slot \d+ of group 1 ", cluster.Logs[0].Single(2407).Text);
+        Assert.Matches(@"Tally\.Hang on key 'stuck' of ring Tally ", cluster.Logs[0].Single(2418).Text);
     }
 
     /// <summary>Stopping a node whose group has halted is no end to trust: the next start would apply the same command again, and the next.</summary>

@@ -1,6 +1,8 @@
 using Dike.Node.Replicated;
+using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Node.Tests.Groups;
+using Dike.Node.Tests.Running;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -43,6 +45,25 @@ public sealed class HandlerWatchTests
         }
 
         Assert.All(Enumerable.Range(0, 5 * Patience), _ => Assert.Null(_watch.Look()));
+    }
+
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(1, 1)]
+    public async Task Patrol_WarnsOnlyOfTheApplication_AndIsCriticalAfterTenSeconds(int group, int warnings)
+    {
+        using var logs = new RecordingLoggers();
+        await using var patrol = new HandlerPatrol("a", [_running], TimeSpan.FromSeconds(0.5), TimeSpan.FromSeconds(0.5), logs.CreateLogger(""));
+        _running.Enter(Call(7) with { Group = Group with { Group = new GroupId(group) } });
+
+        for (int look = 0; look < 20; look++)
+        {
+            patrol.LookOnce();
+        }
+
+        Assert.Equal((warnings, 0), (logs.Count(2418), logs.Count(2407)));
+        patrol.LookOnce();
+        Assert.Matches($"on key 'k', at slot 7 of group {group} .* for 00:00:10", logs.Single(2407).Text);
     }
 
     [Fact]
