@@ -23,7 +23,7 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         if (response is not null && exception is CommandRejectedException rejection)
         {
             response.Problem.Type = "urn:dike:rejection:" + Uri.EscapeDataString(rejection.RejectionCode);
-            response.Problem.Detail = rejection.RejectionMessage ?? response.Problem.Detail;
+            response.Problem.Detail = rejection.RejectionMessage ?? $"The request was rejected: {rejection.RejectionCode}.";
             response.Problem.Extensions["rejectionCode"] = rejection.RejectionCode;
             if (options.RejectionStatusCodes.TryGetValue(rejection.RejectionCode, out int status))
             {

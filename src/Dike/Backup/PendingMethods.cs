@@ -30,6 +30,6 @@ internal sealed record PendingMethods(string Machine, ImmutableArray<string> Com
     public string? FindConflict(MachineContract? contract) => contract?.Methods
         .Where(method => (method.IsEffect ? Commands : Effects).Contains(method.Name))
         .Select(method => $"The backup has pending calls of {Machine}.{method.Name} as {(method.IsEffect ? "a command" : "an effect")}, "
-            + "which it no longer is. Restore with the build that was backed up.")
+            + "which it is not in this build. Restore with the build that was backed up.")
         .FirstOrDefault();
 }

@@ -153,8 +153,7 @@ internal static class Fail
     }
 
     public static ContractMismatchException Mismatch(PendingCall call, Outcome outcome, string message, NodeLink link, string code = "") => new(
-        $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. {Words(outcome)} "
-        + "Build caller and nodes from the same version of the machine.",
+        $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. {Words(outcome)} {AdviceOnMismatch(message)}",
         call.RetryId,
         outcome)
     {
@@ -318,6 +317,12 @@ internal static class Fail
         commandId,
         outcome,
         cause);
+
+    /// <summary>Nodes give these causes one status, so only their text tells them apart.</summary>
+    private static string AdviceOnMismatch(string message) =>
+        message.EndsWith("which clients cannot call.", StringComparison.Ordinal) ? "Call a public command."
+        : message.Contains("bytes, at most", StringComparison.Ordinal) ? "Pass less per call."
+        : "If a deploy is running, wait for its end. Otherwise build caller and nodes from the same version of the machine.";
 
     private static string Unsent(CommandId id, Outcome outcome) => outcome == Outcome.NotApplied ? "Nothing was sent." : Fate(id, outcome);
 

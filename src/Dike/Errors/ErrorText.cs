@@ -31,7 +31,7 @@ internal static class ErrorText
     public static string Words(Outcome outcome) => outcome switch
     {
         Outcome.NotApplied => "It was not applied and never will be.",
-        Outcome.Refused => "It was decided and refused, the state is unchanged.",
+        Outcome.Refused => "Nothing was changed.",
         Outcome.Applied => "It was applied.",
         Outcome.Unknown => "It may have been applied, or may still be.",
     };

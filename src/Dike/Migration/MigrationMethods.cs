@@ -158,7 +158,7 @@ internal static class MigrationMethods
         let earlier = new LayoutMember(name, @from.Id, @from.Place, known.Old)
         where Choose(earlier, to, isStrict: true).Method is null && planner.IsSilent(known.Old, to)
         where known.Old.Matches(to.Layout) || !to.Migrations.Any(one => Takes(one, name))
-        select $"{site.Name} no longer has a method for {name} as {Site.Spell(known.Old.Type)}, which {known.Name} has converted, so an older "
+        select $"{site.Name} has no method for {name} as {Site.Spell(known.Old.Type)}, which {known.Name} has converted, so an older "
             + $"backup would be read in the wrong unit. Keep {known.Name}"
             + (name == to.Name ? "; it may throw, to refuse such data." : $", or also delete [RenamedFrom(\"{name}\")].");
 }

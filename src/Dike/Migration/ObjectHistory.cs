@@ -31,7 +31,7 @@ internal static class ObjectHistory
             bool isReplaced = to.Methods.Any(one => !one.IsReverse && one.Gives.Members.IntersectBy(names, output => output.Name).Any());
             if (names.Length > 0 && !isEarlier && !isReplaced && method.Takes.Members.All(IsTaken))
             {
-                yield return $"{SchemaNote.MemberOf(to.Label, names[0])} no longer has the method {method.Method.Name}, so an older backup would "
+                yield return $"{SchemaNote.MemberOf(to.Label, names[0])} lacks the method {method.Method.Name}, so an older backup would "
                     + "get a wrong value for it. Keep that method; it may throw, to refuse such data.";
             }
         }

@@ -45,7 +45,7 @@ public sealed class BuildDiffTests : IDisposable
     [InlineData("int _a;", "decimal _a;", "refuse, if the state has such data: _a changes from int to decimal, which may change its unit", 1)]
     [InlineData("[Command] public void Sell(int p) { }", "[Command] public void Sell(decimal p) { }", "refuse, unless all nodes stop first", 1)]
     [InlineData("[Command] public void Tick() { }", "", "refuse, if such a call or event is stored: This build lacks Tick", 1)]
-    [InlineData("long _a; [Migrate(nameof(_a))] static long F(int old) => old * 2;", "long _a;", "refuse: _a no longer has a method", 1)]
+    [InlineData("long _a; [Migrate(nameof(_a))] static long F(int old) => old * 2;", "long _a;", "refuse: _a has no method", 1)]
     public void The_last_line_says_what_the_deploy_does(string before, string after, string action, int exitCode)
     {
         (int code, string output) = Diff(Build(Source(before)), Build(Source(after)), judgesDeploy: true);

@@ -64,7 +64,7 @@ public sealed class ConflictTests
         [
             "[Command] public void A(int n) { }",
             "[Command] public void A() { }",
-            "first give it a default value",
+            "has no parameter n. If it is new, pass it only after the deploy. To drop it, first give it a default value",
             "[Command] public void A(int n = 0) { }",
         ],
         ["Split"] =

@@ -34,6 +34,14 @@ public sealed class ProblemDetailsTests
     }
 
     [Fact]
+    public async Task Rejection_WithoutAMessage_NamesItsCode()
+    {
+        Answer answer = await AskAsync(() => Task.FromResult(Reply.Reject<int>("sold-out").Value), "Production");
+
+        Assert.Equal("The request was rejected: sold-out.", answer["detail"]);
+    }
+
+    [Fact]
     public async Task FaultsOfTheApp_Are500_AndShowTheirMessageOnlyInDevelopment()
     {
         await using var cluster = await DikeTestCluster.StartAsync(

@@ -30,7 +30,7 @@ internal static class CallCheck
     {
         if (contract.Find(call.Method) is not { } method)
         {
-            return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node. Build caller and node from the same contract.";
+            return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node.";
         }
 
         if (method.IsEffect || (method.IsInternal && !isDelivered))

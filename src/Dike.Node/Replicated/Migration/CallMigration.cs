@@ -59,7 +59,7 @@ internal sealed class CallMigration
             if (table.Type.Contract.Find(tag) is { } method && method.IsEffect != isEffect)
             {
                 throw new MigrationException(
-                    $"{table.Type.Contract.Name}.{method.Name} has pending calls as {(isEffect ? "an effect" : "a command")}, which it no longer is. "
+                    $"{table.Type.Contract.Name}.{method.Name} has pending calls as {(isEffect ? "an effect" : "a command")}, but is not one here. "
                     + "Keep it until none is pending, and give the new method another name.");
             }
         }
@@ -230,7 +230,7 @@ internal sealed class CallMigration
         uint command = item.Ask!.ReplyMethod;
         ConvertStep(new(command, item.Key, default), "pending reply", converter: null);
         return ReplyLayout.Of(_contract, command) is not null ? item : throw new MigrationException(
-            $"{_contract.Name}.{_contract.Find(command)!.Name} waits for a reply on key '{ErrorText.ShortKey(item.Key)}', and no longer takes one "
+            $"{_contract.Name}.{_contract.Find(command)!.Name} waits for a reply on key '{ErrorText.ShortKey(item.Key)}', but does not take one "
             + "AskResult. Keep it until 'dike outbox list' shows no such request, and give the new method another name.");
     }
 
