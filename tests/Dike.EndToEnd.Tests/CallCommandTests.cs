@@ -91,7 +91,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
     [InlineData(2, "Remove the comma before the closing bracket. See line 1, byte 4.", "k", "Count", "[1,]")]
     [InlineData(2, "The value is empty", "k", "Count", "")]
     [InlineData(2, "closing bracket is missing", "k", "Count", "[[1]")]
-    [InlineData(2, "as in '{\"Integers\":...,", "k", "Keep", "integers=1")]
+    [InlineData(2, "\"Integers\":...,", "k", "Keep", "integers=1")]
     [InlineData(2, "second value for n", "k", "Add", "1", "n=2")]
     [InlineData(2, "'txet=a' names none", "k", "Plain", "txet=a", "size=small")]
     [InlineData(2, "follows a named value", "k", "Plain", "text=a", "b")]
@@ -105,6 +105,19 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
     [InlineData(2, "payments[0].Amount: expected Decimal", "k", "Pay", """[{"$type":"Cash","amount":null}]""")]
     public async Task Call_BadInput_SaysWhatAndWhere(int exitCode, string message, params string[] arguments) =>
         Assert.Contains(message, await CallAsync(exitCode, arguments), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task CallThatNoBuildTakes_IsNotBlamedOnVersions()
+    {
+        PublishedMachine machine = await PublishedMachine.FindAsync(cluster.Node.Client, new() { Ring = "Showcase" }, Token);
+        MethodContract reset = PublishedMachine.ContractOf(machine.Sheet.Find(LineKind.Command, "Reset")!);
+
+        ContractMismatchException refusal =
+            await Assert.ThrowsAsync<ContractMismatchException>(() => machine.Open("k").CallAsync<byte[]>(reset, [], CallJob.WriteRaw, Token));
+
+        Assert.Matches("Call a public command.$", refusal.Message);
+        Assert.Matches("Pass less per call.$", await CallAsync(1, "k", "Plain", new string('x', 8 << 20), "", "null", "Small", ""));
+    }
 
     [Fact]
     public async Task Call_NamesARing()

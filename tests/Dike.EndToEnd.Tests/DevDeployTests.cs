@@ -5,12 +5,11 @@ using static Dike.EndToEnd.Tests.EditedApp;
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>The word <c>deploy</c> of <c>dike dev</c>. Each call adds 1 under the original build, and 2 under the edited one.</summary>
-public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IDisposable
+public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IAsyncDisposable
 {
     private readonly string _host = Loopback.OfItsOwn().Split(':')[0];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly TemporaryDirectory _folder = new();
-    private readonly TemporaryDirectory _temporary = new();
     private WatchedProcess? _dev;
 
     private WatchedProcess Dev => _dev!;
@@ -34,7 +33,7 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, ID
 
         Write(_folder, Doubling);
         _folder.Write("wwwroot/page.txt", "the new page");
-        await DeployAsync("code of .*Add.*=> migrate.*dike-0 on build 2.*only vote.*dike-1 on.*1 of 1 used partitions have switched.*Done: all");
+        await DeployAsync("code of .*Add.*=> hand over.*dike-0 on build 2.*only vote.*dike-1 on.*1 of 1 used partitions have switched.*Done: all");
         Assert.Equal(("4", "the new page"), (await AddAsync(), await GetAsync("page.txt")));
 
         _folder.Write("appsettings.json", "{ broken");
@@ -89,6 +88,25 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, ID
         Assert.Equal("2", await AddAsync());
     }
 
+    [Theory]
+    [InlineData(1, "hang service")]
+    [InlineData(3, "throw dike-2")]
+    public async Task FailureAfterAMigration_KeepsTheDataForTheNextDeploy(int nodes, string fault)
+    {
+        await StartOriginalAsync(nodes);
+        await app.InstallAsync(_folder, Converting, fault);
+        await DeployAsync("Safe: the machine is new.*=> migrate.*The rollback has stopped too.*The data is kept");
+        if (nodes > 1)
+        {
+            Assert.Equal("3", await AddAsync());
+        }
+
+        await app.InstallAsync(_folder, Converting);
+        await DeployAsync("Done: all nodes run build 3");
+
+        Assert.Equal(nodes > 1 ? "5" : "3", await AddAsync());
+    }
+
     [Fact]
     public async Task OneNode_KeepsItsData_ThroughARefusalAndAnExit()
     {
@@ -123,12 +141,19 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, ID
         Assert.Equal("3", await AddAsync());
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
-        _dev?.Dispose();
-        _http.Dispose();
-        _folder.Dispose();
-        _temporary.Dispose();
+        using (_folder)
+        using (_http)
+        using (_dev)
+        {
+            // A killed tool would leave its data and copies behind.
+            if (_dev is not null)
+            {
+                await Dev.Input.WriteLineAsync("quit");
+                Assert.Equal(0, await Dev.ExitAsync());
+            }
+        }
     }
 
     private async Task StartOriginalAsync(int nodes, params string[] options)
@@ -143,12 +168,7 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, ID
     {
         _dev?.Dispose();
         string[] place = ["--host", _host, "--port", "17700", "--http-port", "15700"];
-
-        // A killed tool leaves its data and copies in its temporary directory.
-        _dev = new WatchedProcess(
-            ["Dike.Cli.dll", "dev", "--project", project, "--nodes", $"{nodes}", .. place, .. options],
-            new() { ["TMPDIR"] = _temporary.Path },
-            minutes: 10);
+        _dev = new WatchedProcess(["Dike.Cli.dll", "dev", "--project", project, "--nodes", $"{nodes}", .. place, .. options], minutes: 10);
         return Task.WhenAll(Enumerable.Range(0, nodes).Select(node => Dev.ServesAsync(_http, $"http://{_host}:{15700 + node}/")));
     }
 

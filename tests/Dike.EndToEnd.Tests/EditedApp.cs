@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.RegularExpressions;
 
 namespace Dike.EndToEnd.Tests;
 
@@ -10,6 +11,17 @@ public sealed class EditedApp : IDisposable
     public const string RenamedField = "class Till { long _total; [Command] public long Add(int n) => _total += n; }";
     public const string RenamedParameter = "class Till { long _sum; [Command] public long Add(int by) => _sum += by; }";
     public const string RenamedClass = "class Safe { long _sum; [Command] public long Add(int n) => _sum += n; }";
+
+    /// <summary>Cannot be rolled back, and adds a machine.</summary>
+    public const string Converting = """
+        class Till
+        {
+            string _sum = "";
+            [Command] public long Add(int n) => (_sum += new string('x', 2 * n)).Length;
+            [Migrate(nameof(_sum))] static string Draw(long old) => new string('x', (int)old);
+        }
+        [StateMachine] public sealed partial
+        """ + " " + RenamedClass;
 
     private readonly ConcurrentDictionary<string, TemporaryDirectory> _built = new();
 
@@ -24,6 +36,7 @@ public sealed class EditedApp : IDisposable
     internal static void Write(TemporaryDirectory project, string machine)
     {
         string generator = Path.Combine(SampleProcess.Root, "generators", "Dike.Generators", "bin", WatchedProcess.Configuration, "netstandard2.0");
+        IEnumerable<string> names = Regex.Matches(machine, @"(?<=class )\w+").Select(match => match.Value);
         string libraries = AppContext.BaseDirectory;
         project.Write("App.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
@@ -40,11 +53,11 @@ public sealed class EditedApp : IDisposable
 
             Fault.At("main");
             var builder = WebApplication.CreateBuilder(args);
-            builder.AddDike(dike => dike.AddStateMachine<{{machine.Split(' ')[1]}}>(machine => machine.Partitions = 2));
+            builder.AddDike(dike => dike{{string.Concat(names.Select(name => $".AddStateMachine<{name}>(one => one.Partitions = 2)"))}});
             builder.Services.AddHostedService<Fault>();
             var app = builder.Build();
             app.MapStaticAssets();
-            app.MapGet("/", () => app.Configuration["Greeting"]);
+            app.MapGet("/", () => app.Configuration["Greeting"] ?? "");
             app.MapGet("/exit", () => app.Lifetime.StopApplication());
             app.Run();
 

@@ -45,7 +45,7 @@ internal sealed class DevDeploy(IReadOnlyList<DevNode> all, DevOptions options, 
         string? stuck = await RollBackAsync(current, next);
 
         // The cause comes last, or the logs of the restarts would push it off the screen.
-        say(failure);
+        say($"Cause: {failure}");
         if (stuck is null)
         {
             say($"Failed: all nodes run build {current.Number} again, with their data. Fix the cause and type 'deploy'.");

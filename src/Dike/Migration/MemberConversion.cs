@@ -272,8 +272,8 @@ internal sealed class MemberConversion
         string rename = added.Length == 0 ? "" : $"For a rename, add {attributes} to {holder}. ";
         if (_to.Form == LayoutForm.Arguments)
         {
-            return $"{_site.Name} has no parameter {lost[0].Name}. {rename}"
-                + "If it is new, pass it only after the deploy. To drop it, first give it a default value, and stop passing it.";
+            return $"{_site.Name} has no parameter {lost[0].Name}. {(rename is "" ? "If it is new, pass it only after the deploy. " : rename)}"
+                + "To drop it, first give it a default value, and stop passing it.";
         }
 
         string[] full = [.. lost.Select(one => SchemaNote.MemberOf(_from.Label, one.Name))];
