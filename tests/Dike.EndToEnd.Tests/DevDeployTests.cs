@@ -101,7 +101,7 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IA
             Assert.Equal("3", await AddAsync());
         }
 
-        await app.InstallAsync(_folder, Converting);
+        await app.InstallAsync(_folder, Converting.Replace("2 * n", "n + n", StringComparison.Ordinal));
         await DeployAsync("Done: all nodes run build 3");
 
         Assert.Equal(nodes > 1 ? "5" : "3", await AddAsync());

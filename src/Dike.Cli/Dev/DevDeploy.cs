@@ -81,7 +81,12 @@ internal sealed class DevDeploy(IReadOnlyList<DevNode> all, DevOptions options, 
     /// <returns>Why a node cannot run the build, or null.</returns>
     private async Task<string?> RollAsync(DevBuild target)
     {
-        List<DevNode> pending = [.. Nodes.Where(node => node.Build.Number != target.Number || node.Build.UsesCopiedSettings || !node.IsRunning)];
+        // After an unfinished deploy, nodes with the older build only vote. They go first, because the others cannot be spared yet.
+        List<DevNode> pending =
+        [
+            .. Nodes.Where(node => node.Build.Number != target.Number || node.Build.UsesCopiedSettings || !node.IsRunning)
+                .OrderBy(node => node.Build.Number),
+        ];
         while (pending.Count > 0)
         {
             // Nodes that are down go first and together, because one alone may have no quorum.
