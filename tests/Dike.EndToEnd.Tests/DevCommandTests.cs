@@ -6,7 +6,7 @@ namespace Dike.EndToEnd.Tests;
 
 public sealed class DevCommandTests : IDisposable
 {
-    private static readonly string Assembly = WatchedProcess.Sample("WebCounter");
+    private static readonly string Assembly = WatchedProcess.Sample("WebCounter", Path.Combine("tests", "Apps"));
 
     private readonly string _host = Loopback.OfItsOwn().Split(':')[0];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });

@@ -38,7 +38,8 @@ internal sealed class WatchedProcess : IDisposable
 
     public StreamWriter Input => _process.StandardInput;
 
-    public static string Sample(string name) => Path.Combine(SampleProcess.Root, "samples", name, "bin", Configuration, "net10.0", $"{name}.dll");
+    public static string Sample(string name, string folder = "samples") =>
+        Path.Combine(SampleProcess.Root, folder, name, "bin", Configuration, "net10.0", $"{name}.dll");
 
     public Task PrintsAsync(string text) => UntilAsync(() => Task.FromResult(Output.Contains(text, StringComparison.Ordinal)));
 

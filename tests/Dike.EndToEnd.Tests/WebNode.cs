@@ -19,7 +19,7 @@ internal sealed class WebNode(string name) : IDisposable
     public void Start(string seeds, string partitions = "4")
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        string folder = Path.Combine(SampleProcess.Root, "samples", "WebCounter", "bin", configuration, "net10.0");
+        string folder = Path.Combine(SampleProcess.Root, "tests", "Apps", "WebCounter", "bin", configuration, "net10.0");
         _process?.Dispose();
         _process = Process.Start(new ProcessStartInfo("dotnet", ["WebCounter.dll"])
         {
