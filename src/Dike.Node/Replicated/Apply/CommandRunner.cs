@@ -407,7 +407,8 @@ internal sealed class CommandRunner
     private GroupHaltedException FoundTooLate() => new(
         _at.Slot,
         $"commands that were not checked have left a state of key '{PlainText.Escape(_key)}' that cannot be restored: {_undo.Failure!.Message} Neither its types nor the proofs of the build allow that: "
-        + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. Before you restart, read 'When a proof was wrong' in docs/reference/rollback.md.",
+        + "look for an heir that a generator writes, for reflection, or for a query or reply delegate that changes the state. "
+        + "Before you restart, read 'When a proof was wrong' in docs/reference/rollback.md.",
         _undo.Failure);
 
     private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement, ChangeLog? log = null)
