@@ -59,7 +59,7 @@ internal sealed class ImportTarget
         RingRoute? ring = Names.Find(table.Rings, one => one.Name, options.Ring);
         MachineSchema schema = tools.Contract(ring?.Machine ?? options.Ring)
             ?? throw Missing($"The node has no machine for a ring '{options.Ring}'. The rings", table.Rings.Select(one => one.Name));
-        ContractLine[] commands = [.. schema.Sheet.Methods.Where(line => line.Kind == LineKind.Command && !SchemaNote.IsEvent(line.Name))];
+        ContractLine[] commands = [.. schema.Sheet.Methods.Where(line => line.Kind == LineKind.Command && BuildComparison.IsCallable(schema, line))];
         ContractLine command = Names.Find(commands, one => one.Name, options.Command)
             ?? throw Missing($"{schema.Sheet.Machine} has no command '{options.Command}'. Its commands", commands.Select(one => one.Name));
         return new ImportTarget(tools, ring?.Name ?? options.Ring, schema, command);

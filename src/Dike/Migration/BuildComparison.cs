@@ -31,7 +31,7 @@ internal sealed class BuildComparison(MachineSchema older, MachineSchema newer)
         select $"{gone.Name} is gone, and {added.Name} has its signature. For a rename, keep the wire name with [{gone.Kind}(\"{gone.Name}\")]. "
             + $"Otherwise add \"{SchemaNote.MethodPrefix}{gone.Name}\" to [StateMachine(Removed = [...])].";
 
-    private static bool IsCallable(MachineSchema schema, ContractLine method) =>
+    public static bool IsCallable(MachineSchema schema, ContractLine method) =>
         !SchemaNote.IsEvent(method.Name) && !schema.Notes(SchemaNote.Internal, method.Name).Any();
 
     private static string SignatureOf(ContractLine method) =>

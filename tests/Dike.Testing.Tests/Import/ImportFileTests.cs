@@ -6,6 +6,14 @@ public sealed class ImportFileTests : ImportTest
 {
     private static readonly PatronCard Zoe = new("Zoë", Credit: 1234.5m, Born: new(1990, 3, 25), IsActive: true);
 
+    [Fact]
+    public async Task InternalCommand_IsNotOffered()
+    {
+        DikeException error = await Assert.ThrowsAsync<DikeConfigurationException>(() => ImportAsync("key\na", Visits with { Command = "Unblock" }));
+
+        Assert.DoesNotContain("Unblock", error.Message.Split("Its commands")[1], StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("key,name,credit,born,isActive\n007,Zoë,1234.5,1990-03-25,true")]
     [InlineData("Our key patrons\r\n;;;;;\r\nKEY;Name;Credit;BORN;Is Active;\r\n\r\n007;Zoë;1.234,50;25.03.1990;TRUE;\r\n;;;;;\r\n")]

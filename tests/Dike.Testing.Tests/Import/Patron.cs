@@ -31,6 +31,9 @@ public sealed partial class Patron
         return step;
     }
 
+    [Command(Internal = true)]
+    internal void Unblock() => _isBlocked = false;
+
     [Query]
     public PatronCard? Card() => _card;
 
