@@ -113,6 +113,7 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IA
         await StartOriginalAsync(1);
         await app.InstallAsync(_folder, RenamedField);
         await DeployAsync("Rolling back.*RenamedFrom.*Failed: all nodes run build 1");
+        await GetAsync("write");
         await GetAsync("exit");
         await Dev.PrintsAsync("All nodes have exited");
 
@@ -120,6 +121,10 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IA
         await DeployAsync("have switched.*Done: all");
 
         Assert.Equal("3", await AddAsync());
+        await Dev.Input.WriteLineAsync("quit");
+        Assert.Equal(0, await Dev.ExitAsync());
+        Assert.Single(Directory.GetFiles(_temporary.Path, "App.dll", SearchOption.AllDirectories));
+        Assert.True(File.Exists(Regex.Match(Dev.Output, "Kept (.*own.db)").Groups[1].Value));
     }
 
     [Theory]

@@ -58,6 +58,7 @@ public sealed class EditedApp : IDisposable
             var app = builder.Build();
             app.MapStaticAssets();
             app.MapGet("/", () => app.Configuration["Greeting"] ?? "");
+            app.MapGet("/write", () => File.WriteAllText(Path.Combine(AppContext.BaseDirectory, "own.db"), "rows"));
             app.MapGet("/exit", () => app.Lifetime.StopApplication());
             app.Run();
 

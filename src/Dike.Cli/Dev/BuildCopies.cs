@@ -6,9 +6,11 @@ namespace Dike.Cli.Dev;
 /// <summary>Builds the host and copies its output. A running assembly is locked on Windows, and elsewhere an overwritten one can crash.</summary>
 /// <param name="options">What to build.</param>
 /// <param name="dataRoot">The nodes' data, which is left out if it lies in the output directory.</param>
-internal sealed class BuildCopies(DevOptions options, string dataRoot) : IDisposable
+/// <param name="log">Told of a copy that is kept.</param>
+internal sealed class BuildCopies(DevOptions options, string dataRoot, TextWriter log) : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("dike-builds-");
+    private readonly Dictionary<string, (string Path, DateTime Written)[]> _copied = [];
     private int _count;
 
     /// <summary>Returns <paramref name="current"/> if no file has changed.</summary>
@@ -32,6 +34,7 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot) : IDispos
 
         string folder = Path.Combine(_root.FullName, Path.GetRandomFileName());
         string hash = Copy(sources, folder, cancellationToken);
+        _copied[folder] = StampsOf(folder);
         return hash == current?.Hash
             ? current
             : new DevBuild(++_count, program with { Assembly = Path.Combine(folder, Path.GetFileName(program.Assembly)) }, hash);
@@ -41,11 +44,18 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot) : IDispos
     {
         foreach (string folder in Directory.GetDirectories(_root.FullName).Except(used.Select(build => build.Folder)))
         {
-            TryDelete(folder);
+            TryDelete(folder, recursive: true);
         }
     }
 
-    public void Dispose() => TryDelete(_root.FullName);
+    public void Dispose()
+    {
+        DeleteAllBut([]);
+        TryDelete(_root.FullName, recursive: false);
+    }
+
+    private static (string Path, DateTime Written)[] StampsOf(string folder) =>
+        [.. Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(file => (file, File.GetLastWriteTimeUtc(file)))];
 
     /// <returns>The hash of all names and contents.</returns>
     private static string Copy(SortedDictionary<string, string> sources, string folder, CancellationToken cancellationToken)
@@ -73,11 +83,17 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot) : IDispos
         return Convert.ToHexString(hash.GetCurrentHash());
     }
 
-    private static void TryDelete(string folder)
+    private void TryDelete(string folder, bool recursive)
     {
         try
         {
-            Directory.Delete(folder, recursive: true);
+            if (_copied.TryGetValue(folder, out var stamps) && StampsOf(folder).Except(stamps).FirstOrDefault().Path is { } written)
+            {
+                log.WriteLine($"Kept {written}, which the app wrote beside its assembly. The next build does not see it, so store it elsewhere.");
+                return;
+            }
+
+            Directory.Delete(folder, recursive);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

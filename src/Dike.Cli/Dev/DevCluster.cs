@@ -14,7 +14,7 @@ internal sealed class DevCluster(Terminal terminal, DevOptions options, string? 
     private int _founders;
     private bool _hasDeployed;
 
-    private BuildCopies Builds => field ??= new BuildCopies(options, _data.FullName);
+    private BuildCopies Builds => field ??= new BuildCopies(options, _data.FullName, _log);
 
     /// <returns>An <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(int count, TextReader input, CancellationToken cancellationToken)
