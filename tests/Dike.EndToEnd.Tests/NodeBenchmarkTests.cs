@@ -6,7 +6,8 @@ namespace Dike.EndToEnd.Tests;
 /// <summary>The benchmarks of one node's storage and of the generator as processes: small sizes have all their figures, and leave nothing.</summary>
 public sealed class NodeBenchmarkTests
 {
-    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(3);
+    /// <summary>Only ends a hang. Beside the clusters of the full tier, a benchmark may get a tenth of a core.</summary>
+    private static readonly TimeSpan Bound = TimeSpan.FromMinutes(10);
 
     public static TheoryData<string, string[]> Verbs => new()
     {
