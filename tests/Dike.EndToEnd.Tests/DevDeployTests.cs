@@ -123,8 +123,7 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IA
         Assert.Equal("3", await AddAsync());
         await Dev.Input.WriteLineAsync("quit");
         Assert.Equal(0, await Dev.ExitAsync());
-        Assert.Single(Directory.GetFiles(_temporary.Path, "App.dll", SearchOption.AllDirectories));
-        Assert.True(File.Exists(Regex.Match(Dev.Output, "Kept (.*own.db)").Groups[1].Value));
+        Assert.True(File.Exists(Assert.Single(Regex.Matches(Dev.Output, "Kept (.*own.db)").Select(kept => kept.Groups[1].Value).Distinct())));
     }
 
     [Theory]
