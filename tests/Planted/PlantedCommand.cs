@@ -29,7 +29,7 @@ internal static class PlantedCommand
         };
         Option<bool> alone = new("--simulator-alone") { Description = "Runs tests only where the simulator does not run the part." };
         Option<bool> check = new("--check") { Description = "Only says whether every bug still fits the source; runs nothing." };
-        Option<int> limit = new("--limit") { Description = "How many seconds one process may run.", DefaultValueFactory = _ => 300 };
+        Option<int> limit = new("--limit") { Description = "How many seconds one process may run.", DefaultValueFactory = _ => 900 };
         Option<bool> json = new("--json") { Description = "The report as one JSON document." };
         Option<string> repository = new("--repository") { Description = "The top of the repository.", DefaultValueFactory = _ => Environment.CurrentDirectory };
         seeds.Validators.Add(result => Require(result, seeds, value => value > 0));

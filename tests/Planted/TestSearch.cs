@@ -25,14 +25,17 @@ internal sealed class TestSearch(TestRunner run)
                 _failing.Add(name, failing);
             }
 
-            IReadOnlyCollection<string>? failed = await run(bug, program, cancellationToken);
+            // One failure is enough, and each further one may wait for its timeout.
+            TestProgram untilFailure = program with { Arguments = [.. program.Arguments, "-stopOnFail", .. Filter("-method-", failing)] };
+            IReadOnlyCollection<string>? failed = await run(bug, untilFailure, cancellationToken);
             if (failed is null)
             {
                 return $"{program.Project} (did not end)";
             }
 
             string[] caught = [.. failed.Where(test => !failing.Contains(test))];
-            if (caught.Length > 0 && await run(bug, program, cancellationToken) is { } again && caught.FirstOrDefault(again.Contains) is { } confirmed)
+            TestProgram alone = program with { Arguments = [.. Filter("-method", caught)] };
+            if (caught.Length > 0 && await run(bug, alone, cancellationToken) is { } again && caught.FirstOrDefault(again.Contains) is { } confirmed)
             {
                 // Twice, because the tests of sockets and threads may fail on a busy machine without any bug.
                 return confirmed;
@@ -41,4 +44,7 @@ internal sealed class TestSearch(TestRunner run)
 
         return null;
     }
+
+    private static IEnumerable<string> Filter(string option, IEnumerable<string> tests) =>
+        tests.SelectMany(test => new[] { option, test.Split('(')[0] });
 }
