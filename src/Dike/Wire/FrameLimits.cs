@@ -25,8 +25,6 @@ internal static class FrameLimits
 
     public const int MaxNodes = 4096;
 
-    public const int MaxRings = 4096;
-
     public const int MaxPartitions = 4096;
 
     /// <summary>Members of a group: the API allows 5; a change of members may show both configurations.</summary>

@@ -31,7 +31,7 @@ internal sealed record Routes(long Correlation, RoutingTable Table) : Frame
             nodes.Add(new NodeRoute(reader.String(FrameLimits.MaxNameBytes), reader.String(FrameLimits.MaxAddressBytes)));
         }
 
-        ImmutableArray<RingRoute>.Builder rings = ImmutableArray.CreateBuilder<RingRoute>(reader.Count(3 * MinTextBytes, FrameLimits.MaxRings));
+        ImmutableArray<RingRoute>.Builder rings = ImmutableArray.CreateBuilder<RingRoute>(reader.Count(3 * MinTextBytes));
         for (int left = rings.Capacity; left > 0; left--)
         {
             rings.Add(ReadRing(ref reader));

@@ -72,6 +72,15 @@ public sealed class FrameCodecPropertyTests
         Frames.Seeded().Sample(frame => FrameAssert.Same(frame, FrameCodec.Read(frame.Kind, FrameCodecGoldenTests.Encode(frame))));
 
     [Fact]
+    public void Routes_WithThousandsOfRings_AreRead()
+    {
+        var rings = Enumerable.Range(1, 5000).Select(group => new RingRoute($"r{group}", "M", [new PartitionRoute(group, ["a"], null)]));
+        var routes = new Routes(1, new RoutingTable(1, [], [.. rings]));
+
+        FrameAssert.Same(routes, FrameCodec.Read(FrameKind.Routes, FrameCodecGoldenTests.Encode(routes)));
+    }
+
+    [Fact]
     public void CallerSchema_EndsACall_AfterItsFlag()
     {
         var plain = (Call)SampleFrames.Of(FrameKind.Call) with { Extras = null };
