@@ -63,6 +63,20 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
         Assert.Matches(pattern, warnings.ToString());
     }
 
+    [Theory]
+    [InlineData("'tags=a' is read as a name", "1", "tags=a")]
+    [InlineData("^$", "first=1", "tags=a")]
+    [InlineData("^$", "1", "a")]
+    public void NamedValue_ThatCouldBeText_IsNoted(string pattern, params string[] words)
+    {
+        var schema = MachineSchema.Parse(IBookings.Contract, "Bookings");
+        using var warnings = new StringWriter();
+
+        new CallArguments(schema, warnings).Encode(schema.Sheet.Find(LineKind.Command, "Tag")!, new CallWords(words, AllowsNames: true));
+
+        Assert.Matches(pattern, warnings.ToString());
+    }
+
     [Fact]
     public void Defaults_BesidePackables_ArePublishedOutsideTheSchema()
     {

@@ -27,6 +27,11 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
             throw new UsageException($"{signature} takes one value per parameter, but got {values.Length}. {UseQuotes}");
         }
 
+        if (warnings is not null && words.Words.Except(values).FirstOrDefault() is { } named && FitsByPosition(method, words))
+        {
+            warnings.WriteLine($"Note: '{named}' is read as a name and a value. {CallWords.AsText}");
+        }
+
         // The node supplies appended parameters at the end.
         int count = Math.Max(values.Length, arguments.RequiredMembers);
         try
@@ -39,6 +44,20 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
         catch (InvalidArgumentException error)
         {
             throw new UsageException(error.Message, error);
+        }
+    }
+
+    /// <summary>Whether a script may have meant each word as a whole value.</summary>
+    private bool FitsByPosition(ContractLine method, CallWords words)
+    {
+        try
+        {
+            new CallArguments(schema).Encode(method, words with { AllowsNames = false });
+            return true;
+        }
+        catch (UsageException)
+        {
+            return false;
         }
     }
 

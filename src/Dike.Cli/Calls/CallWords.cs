@@ -10,7 +10,7 @@ namespace Dike.Cli.Calls;
 /// <param name="AllowsNames">False on a command line with <c>--</c>, so that a script can pass any string.</param>
 internal sealed record CallWords(string[] Words, bool AllowsNames)
 {
-    private const string AsText = "To pass it as text, put the values after a separate '--'.";
+    public const string AsText = "To pass it as text, put the values after a separate '--'.";
 
     public static CallWords Of(ParseResult parsed, Argument<string[]> values) =>
         new(parsed.GetValue(values) ?? [], parsed.Tokens.All(token => token.Type != TokenType.DoubleDash));
