@@ -126,6 +126,18 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IA
         Assert.True(File.Exists(Assert.Single(Regex.Matches(Dev.Output, "Kept (.*own.db)").Select(kept => kept.Groups[1].Value).Distinct())));
     }
 
+    [Fact]
+    public async Task FileBesideTheAssembly_IsThereForTheNextRun()
+    {
+        await StartOriginalAsync(1);
+        await GetAsync("write");
+
+        await Dev.Input.WriteLineAsync("quit");
+
+        Assert.Equal(0, await Dev.ExitAsync());
+        Assert.Equal(["rows"], File.ReadLines(Path.Combine(_folder.Path, "own.db")));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

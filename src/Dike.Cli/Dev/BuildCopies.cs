@@ -12,6 +12,7 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot, TextWrite
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("dike-builds-");
     private readonly Dictionary<string, (string Path, DateTime Written)[]> _copied = [];
     private int _count;
+    private string _output = "";
 
     /// <summary>Returns <paramref name="current"/> if no file has changed.</summary>
     /// <exception cref="UsageException">The project is no program.</exception>
@@ -19,11 +20,11 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot, TextWrite
     public async Task<DevBuild> BuildAsync(DevBuild? current, CancellationToken cancellationToken)
     {
         HostProgram program = await HostProgram.BuildAsync(options.Project, options.Configuration, cancellationToken);
-        string output = Path.GetDirectoryName(program.Assembly)!;
+        _output = Path.GetDirectoryName(program.Assembly)!;
         SortedDictionary<string, string> sources = new(StringComparer.Ordinal);
-        foreach (string file in FilesIn(output))
+        foreach (string file in FilesIn(_output))
         {
-            sources[Path.GetRelativePath(output, file)] = file;
+            sources[Path.GetRelativePath(_output, file)] = file;
         }
 
         // The build of a console project does not copy these.
@@ -87,9 +88,15 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot, TextWrite
     {
         try
         {
-            if (_copied.TryGetValue(folder, out var stamps) && StampsOf(folder).Except(stamps).FirstOrDefault().Path is { } written)
+            // Only a lone build's files can go back, because two builds may each have changed their own copy.
+            // After a deletion none go back: a database must not meet its own old log file.
+            if (_copied.TryGetValue(folder, out var stamps) && _count == 1 && stamps.All(stamp => File.Exists(stamp.Path)))
             {
-                log.WriteLine($"Kept {written}, which the app wrote beside its assembly. The next build does not see it, so store it elsewhere.");
+                WriteBack(folder, stamps);
+            }
+            else if (stamps is not null && StampsOf(folder).Except(stamps).FirstOrDefault().Path is { } written)
+            {
+                log.WriteLine($"Kept {written}, which the app wrote beside its assembly. Other builds do not see it, so store it elsewhere.");
                 return;
             }
 
@@ -97,7 +104,22 @@ internal sealed class BuildCopies(DevOptions options, string dataRoot, TextWrite
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // On Windows, a virus scanner or a debugger may still hold a file. The copy then stays in the temporary directory.
+            // On Windows, a virus scanner or a debugger may still hold a file.
+            if (recursive)
+            {
+                log.WriteLine($"Kept {folder}: {error.Message}");
+            }
+        }
+    }
+
+    /// <summary>Gives the next run the files that the app wrote beside its assembly.</summary>
+    private void WriteBack(string folder, (string Path, DateTime Written)[] stamps)
+    {
+        foreach ((string file, _) in StampsOf(folder).Except(stamps))
+        {
+            string original = Path.Combine(_output, Path.GetRelativePath(folder, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(original)!);
+            File.Copy(file, original, overwrite: true);
         }
     }
 
