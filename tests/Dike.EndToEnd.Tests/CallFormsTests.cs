@@ -64,15 +64,15 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
     }
 
     [Theory]
-    [InlineData("'tags=a' is read as a name", "1", "tags=a")]
-    [InlineData("^$", "first=1", "tags=a")]
+    [InlineData("'text=a' is read as a name", "1", "text=a")]
+    [InlineData("^$", "n=1", "text=a")]
     [InlineData("^$", "1", "a")]
     public void NamedValue_ThatCouldBeText_IsNoted(string pattern, params string[] words)
     {
-        var schema = MachineSchema.Parse(IBookings.Contract, "Bookings");
+        var schema = MachineSchema.Parse("M command Put | 00000001 | (n: Byte; text: String) | void\n", "M");
         using var warnings = new StringWriter();
 
-        new CallArguments(schema, warnings).Encode(schema.Sheet.Find(LineKind.Command, "Tag")!, new CallWords(words, AllowsNames: true));
+        new CallArguments(schema, warnings).Encode(schema.Sheet.Methods.Single(), new CallWords(words, AllowsNames: true));
 
         Assert.Matches(pattern, warnings.ToString());
     }

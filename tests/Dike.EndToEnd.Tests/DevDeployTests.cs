@@ -164,9 +164,13 @@ public sealed class DevDeployTests(EditedApp app) : IClassFixture<EditedApp>, IA
         using (_dev)
         {
             // A killed tool would leave its data and copies behind.
-            if (_dev is not null)
+            if (_dev is { HasExited: false })
             {
                 await Dev.Input.WriteLineAsync("quit");
+            }
+
+            if (_dev is not null)
+            {
                 Assert.Equal(0, await Dev.ExitAsync());
             }
         }

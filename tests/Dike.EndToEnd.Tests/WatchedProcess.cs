@@ -36,6 +36,8 @@ internal sealed class WatchedProcess : IDisposable
 
     public string Output => string.Join('\n', _lines.OfType<string>());
 
+    public bool HasExited => _process.HasExited;
+
     public StreamWriter Input => _process.StandardInput;
 
     public static string Sample(string name, string folder = "samples") =>
