@@ -4,6 +4,7 @@ using Dike.Cli;
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>Three processes with mixed stores are rolled out and back by <c>dike_caught_up</c> alone, while their links drop.</summary>
+[Collection(nameof(WholeMachine))]
 public sealed class HealthDrivenRolloutTests() : WalletDeploy(TimeSpan.FromMinutes(20))
 {
     private const int Pairs = 3;

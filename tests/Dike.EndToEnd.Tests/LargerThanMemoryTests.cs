@@ -4,6 +4,7 @@ using Dike.Benchmarks.Deploys;
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>Real processes on RocksDB, with incompressible state of five times their heap limit.</summary>
+[Collection(nameof(WholeMachine))]
 public sealed class LargerThanMemoryTests() : WalletDeploy(TimeSpan.FromMinutes(20))
 {
     private const int HeapLimit = 128 << 20;

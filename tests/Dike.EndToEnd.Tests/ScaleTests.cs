@@ -4,6 +4,7 @@ using System.Text.Json;
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>Node processes join and leave under load. The program fails if a command is lost or doubled, or the cluster ends up uneven.</summary>
+[Collection(nameof(WholeMachine))]
 public sealed class ScaleTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
