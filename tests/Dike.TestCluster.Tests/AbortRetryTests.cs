@@ -18,6 +18,8 @@ public sealed class AbortRetryTests
             IdempotencyKey = hasKeys ? $"once{caller}" : null,
         })));
 
+        // A reply can precede the participant's commit, and 32 waiting commits leave no room for the query.
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
         var balances = await cluster.Client.AccountPartitions(new() { Ring = "narrow" }).BalanceAsync().Select(one => one.Result).ToListAsync();
         Assert.Equal(Enumerable.Repeat(1L, 80), balances);
     }
