@@ -46,8 +46,8 @@ public sealed class LimitOptions
     public int MaxIdempotencyBytes { get; set; } = 64 << 20;
 
     /// <summary>
-    /// The memory of one group's pending messages, effects and dead letters at which it refuses clients' commands. Each takes about 400 bytes
-    /// besides its keys and arguments. The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB.
+    /// The memory of one group's pending messages, effects and dead letters at which it refuses transactions, and commands that add
+    /// such work. Each takes about 400 bytes besides its keys and arguments. The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB.
     /// </summary>
     public int MaxOutboxBytes { get; set; } = 64 << 20;
 
