@@ -1,5 +1,5 @@
-# Sourced by .ci/run and .ci/full. Builds a clean checkout with the linter on and warnings as errors, and runs the README's test command.
-# The caller adds its own checks and ends with `finish`.
+# Sourced by .ci/run and .ci/full. Builds a clean checkout with the linter on and warnings as errors.
+# The caller runs the README's test command with `run_tests`, adds its own checks and ends with `finish`.
 # Needs bash, git and the .NET SDK that global.json names, and on older systems a C compiler for the tests of LMDB.
 # Installs the last two, and Chromium for the dashboard's test, where the system's package manager has them.
 set -euo pipefail
@@ -55,20 +55,25 @@ DOTNET_TieredPGO=0 DOTNET_gcServer=0 DOTNET_gcConcurrent=0 DOTNET_GCgen0size=0x1
     dotnet build --no-restore --verbosity quiet -warnaserror || give_up "The build failed."
 echo "Built in $((SECONDS - start)) s."
 
-start=$SECONDS
-status=0
-$test_command --no-build 2>&1 | tee "$scratch/tests.txt" || status=$?
-echo "Tested in $((SECONDS - start)) s."
+passed=0
+failed=0
 
 # The runner closes with a summary of all test projects: its last figures count.
 count() { sed -nE "s/^ *$1: ([0-9]+).*/\1/p" "$scratch/tests.txt" | tail -n 1; }
-passed=$(count succeeded)
-failed=$(count failed)
-passed=${passed:-0}
-failed=${failed:-0}
 
-# A test process that crashes may leave no failed test in the summary.
-[ "$status" -eq 0 ] || [ "$failed" -gt 0 ] || failed=1
+run_tests() {
+    local start=$SECONDS status=0
+    $test_command --no-build 2>&1 | tee "$scratch/tests.txt" || status=$?
+    echo "Tested in $((SECONDS - start)) s."
+
+    passed=$(count succeeded)
+    failed=$(count failed)
+    passed=${passed:-0}
+    failed=${failed:-0}
+
+    # A test process that crashes may leave no failed test in the summary.
+    [ "$status" -eq 0 ] || [ "$failed" -gt 0 ] || failed=1
+}
 
 # check NAME COMMAND...: counts the command as one test.
 check() {
