@@ -38,5 +38,8 @@ internal static class FeatureLevels
     /// <summary>Schedules, failed timers as dead letters, cancelled effects, chains of messages, and consumers that park or rewind.</summary>
     public const int Background = 6;
 
-    public const int Newest = Background;
+    /// <summary>Batches carry a secret, from which commands and workflows derive their ids by a keyed hash.</summary>
+    public const int KeyedIds = 7;
+
+    public const int Newest = KeyedIds;
 }
