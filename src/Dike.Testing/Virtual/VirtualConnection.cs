@@ -9,11 +9,18 @@ namespace Dike.Testing.Virtual;
 internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess process, string remote, TransportLimits limits, TimeSpan latency)
     : IConnection
 {
+    /// <summary>One in so many reads waits for all frames that are under way.</summary>
+    private const int BurstOdds = 3;
+
     // Null marks the end of the stream.
     private readonly ConcurrentQueue<(FrameKind Kind, ReadOnlyMemory<byte> Body)?> _inbox = new();
     private readonly TaskCompletionSource _completion = new();
     private IFrameReceiver? _receiver;
     private bool _isClosed;
+
+    // How many frames the next read takes, and how many of those have arrived.
+    private int _burst;
+    private int _arrived;
 
     public VirtualConnection? Peer { get; set; }
 
@@ -89,32 +96,71 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
     private void Enqueue((FrameKind Kind, ReadOnlyMemory<byte> Body)? frame)
     {
         _inbox.Enqueue(frame);
-        process.Post(process.Loop.Jitter(latency), DeliverOldest);
+        process.Post(process.Loop.Jitter(latency), Arrive);
     }
 
-    private void DeliverOldest()
+    /// <summary>A busy reader of a socket finds many frames at once, and its node handles them in one turn. No frame is read early.</summary>
+    private void Arrive()
     {
         HasGap |= network.IsCut(Peer!.Process.Host, process.Host);
-        if (!_inbox.TryDequeue(out (FrameKind Kind, ReadOnlyMemory<byte> Body)? next) || HasGap || _isClosed)
+        if (_arrived == 0)
         {
-            return;
+            int underWay = _inbox.Count;
+            _burst = underWay > 1 && process.Loop.NextRandom() % BurstOdds == 0 ? underWay : 1;
         }
 
-        if (next is not { } frame)
+        _arrived++;
+        if (_arrived == _burst)
+        {
+            _arrived = 0;
+            Read(_burst);
+        }
+    }
+
+    private void Read(int count)
+    {
+        bool hasRead = false;
+        bool hasEnded = false;
+        for (int left = count; left > 0; left--)
+        {
+            if (!_inbox.TryDequeue(out (FrameKind Kind, ReadOnlyMemory<byte> Body)? next) || HasGap || hasEnded || _isClosed)
+            {
+                continue;
+            }
+
+            if (next is { } frame)
+            {
+                hasRead |= TryHandOver(frame.Kind, frame.Body.Span);
+            }
+            else
+            {
+                hasEnded = true;
+            }
+        }
+
+        if (hasRead)
+        {
+            _receiver!.OnRead();
+        }
+
+        if (hasEnded)
         {
             Abort("the other end closed the connection");
-            return;
         }
+    }
 
+    private bool TryHandOver(FrameKind kind, ReadOnlySpan<byte> body)
+    {
         try
         {
-            _receiver!.OnFrame(this, frame.Kind, frame.Body.Span);
-            _receiver.OnRead();
+            _receiver!.OnFrame(this, kind, body);
+            return true;
         }
         catch (InvalidFrameException error)
         {
             IsHostile = true;
             Abort(error.Message);
+            return false;
         }
     }
 }
