@@ -19,7 +19,7 @@ public sealed class UndoTests
             public Reply<long> Do(byte what, CommandContext context)
             {
                 Runs++;
-                seen.Add(context.Random.NextInt64() ^ context.Time.Ticks ^ context.Index ^ context.Key.Length ^ what);
+                seen.Add(context.Random.NextInt64(long.MaxValue) ^ context.Time.Ticks ^ context.Index ^ context.Key.Length ^ what);
                 context.After(this, TimeSpan.FromDays(1)).Do(what);
                 if (what % 2 == 1 && waiting.TryPeek(out Deferred<long> first) && !context.Complete(first, 1)) waiting.Dequeue();
                 if (what == 2) { Reply<long> later = Reply.Defer<long>(out Deferred<long> ticket); waiting.Enqueue(ticket); return later; }
@@ -244,7 +244,7 @@ public sealed class UndoTests
                 """).Load(),
             "M"));
         replica.Apply(new BatchHeader(1, 500, Seed: 1, long.MaxValue, MaxTimers: 5), Do(1), Do(2), LogEntry.RaiseVersion(0, 2), Do(3));
-        replica.Apply(new BatchHeader(2, 400, Seed: 2, long.MaxValue, MaxTimers: 5), Do(4));
+        replica.Apply(new BatchHeader(2, 400, Seed: 2, long.MaxValue, MaxTimers: 5) { Secret = new IdSecret(7) }, Do(4));
         replica.Apply(new BatchHeader(2, 600, Seed: 3, long.MaxValue, MaxTimers: 9), LogEntry.FireTimer(new TimerId(500, Slot.First, 0), default), Do(5));
         string before = replica.State();
 

@@ -43,7 +43,7 @@ public sealed partial class Account
     public Reply<string> Statement() => Reply.From(async reply => await reply.Services.GetRequiredService<Func<Task<string>>>()());
 
     [Command]
-    public long Draw(CommandContext context) => context.Random.NextInt64();
+    public long Draw(CommandContext context) => context.Random.NextInt64(long.MaxValue);
 
     [Command]
     public long Visit() => _balance = ++_visits;

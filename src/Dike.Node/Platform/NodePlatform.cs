@@ -38,8 +38,11 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <summary>Starts the user's code of an effect. <paramref name="abandoned"/> is cancelled if the node stops waiting for it.</summary>
     public virtual Task RunEffectAsync(Func<Task> attempt, CancellationToken abandoned) => RunAsync(attempt);
 
-    /// <summary>A cheap random number, for jitter and seeds.</summary>
+    /// <summary>A cheap random number, for jitter and nonces.</summary>
     public virtual ulong NextRandom() => unchecked((ulong)Random.Shared.NextInt64(long.MinValue, long.MaxValue));
+
+    /// <summary>Random bits that cannot be predicted, for the seed and the secret of a batch.</summary>
+    public virtual UInt128 NextSecret() => SecretSource.Next();
 
     public virtual Guid NewGuid() => Guid.NewGuid();
 

@@ -118,6 +118,7 @@ internal static class NodeComposition
     private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host) => tuned with
     {
         ClusterLevel = () => host.Features.Active,
+        NextSecret = options.Platform.NextSecret,
         Switches = new(SwitchBytes),
         Barrier = new DeployBarrier { IsRescue = host.IsRescue },
         SavesBeforeAnswering = options.SavesBeforeAnswering,

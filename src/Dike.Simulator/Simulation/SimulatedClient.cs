@@ -39,7 +39,7 @@ internal sealed class SimulatedClient : IClientShell
         _random = random;
         ImmutableArray<string> endpoints = [.. world.Membership.Members.Select(member => $"{member.Node}:1")];
         var settings = new ClientSettings(endpoints, CallTimeout, home is null ? 64 : GroupClient.MaxInFlight, 16 << 20, "simulation");
-        _core = new ClientCore(settings, this, () => (ulong)_random.NextInt64());
+        _core = new ClientCore(settings, this, () => _random.NextUInt64());
     }
 
     public int Index => _index;

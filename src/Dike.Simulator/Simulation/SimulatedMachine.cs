@@ -25,7 +25,8 @@ internal sealed partial class SimulatedMachine
     public Reply<long> Add(long n, CommandContext context)
     {
         // What a machine draws must be equal on all replicas: it is part of the state, so a difference shows in the state's hash.
-        _draws = (_draws * 31) ^ (ulong)context.Random.NextInt64() ^ (ulong)context.Time.UtcTicks;
+        _draws = (_draws * 31) ^ (ulong)context.Random.NextInt64(long.MaxValue) ^ (ulong)context.Time.UtcTicks;
+        _draws ^= BitConverter.ToUInt64(context.NewGuid().ToByteArray());
         _value = unchecked(_value + n);
         AnswerAll(context);
         return Reply.With(_value);

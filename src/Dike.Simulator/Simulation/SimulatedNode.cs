@@ -259,7 +259,7 @@ internal sealed class SimulatedNode
     public Moment Now()
     {
         Clock.NoteRead();
-        return new Moment(Clock.UtcTicks, Clock.MonotonicMs, (ulong)_random.NextInt64());
+        return new Moment(Clock.UtcTicks, Clock.MonotonicMs, _random.NextUInt64());
     }
 
     private void OnSynced(ulong start, LogPosition position)

@@ -14,9 +14,11 @@ internal sealed class SimulatedPlatform(NodeClock clock, DeterministicRandom ran
 
     public override TaskScheduler Scheduler { get; } = new EventScheduler(schedule);
 
-    public override ulong NextRandom() => (ulong)random.NextInt64();
+    public override ulong NextRandom() => random.NextUInt64();
 
     public override ulong NextId() => NextRandom();
+
+    public override UInt128 NextSecret() => new(NextRandom(), NextRandom());
 
     private sealed class WallClock(NodeClock clock) : TimeProvider
     {

@@ -106,7 +106,7 @@ internal sealed class SimulatedProcess : IServiceProvider
 
     private void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end)
     {
-        Client ??= new SimulatedClient(_world, -1, new DeterministicRandom((ulong)_world.Random.NextInt64(), 0), _node);
+        Client ??= new SimulatedClient(_world, -1, new DeterministicRandom(_world.Random.NextUInt64(), 0), _node);
         Client.Begin(request with { Arguments = _world.Network.SpoilGroupCall(request.Arguments) }, end);
     }
 

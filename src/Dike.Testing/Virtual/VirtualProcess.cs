@@ -50,6 +50,8 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     public override ulong NextRandom() => loop.NextRandom();
 
+    public override UInt128 NextSecret() => new(NextId(), NextId());
+
     public override Guid NewGuid() => new([.. BitConverter.GetBytes(NextId()), .. BitConverter.GetBytes(NextId())]);
 
     public override Task RunEffectAsync(Func<Task> attempt, CancellationToken abandoned) => Attempts!.RunAsync(this, attempt, abandoned);

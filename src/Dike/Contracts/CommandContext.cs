@@ -1,5 +1,3 @@
-using System.Buffers.Binary;
-
 namespace Dike;
 
 /// <summary>
@@ -56,7 +54,7 @@ public sealed partial class CommandContext
     /// <summary>The identity under which the caller sent the command. One that was scheduled has an identity of its own, which no caller can have.</summary>
     public CommandId CommandId { get; }
 
-    /// <summary>Random numbers seeded from the group's log and the slot.</summary>
+    /// <summary>Random numbers, independent of those of other commands. They can be predicted, unlike <see cref="NewGuid"/>.</summary>
     public DeterministicRandom Random => _random ??= CreateRandom();
 
     /// <summary>The commands that this one has scheduled so far, in its order, for unit tests.</summary>
@@ -73,7 +71,7 @@ public sealed partial class CommandContext
     /// <summary>A context with the given values, for unit tests of handlers.</summary>
     /// <param name="key">The key. Default: "key".</param>
     /// <param name="time">Log time. Default: the Unix epoch.</param>
-    /// <param name="seed">The seed of <see cref="Random"/>. Default: 1.</param>
+    /// <param name="seed">The seed of <see cref="Random"/> and <see cref="NewGuid"/>. Default: 1.</param>
     /// <param name="index">The slot, 1 or more. Default: 1.</param>
     /// <param name="partition">The partition, 0 or more. Default: 0.</param>
     /// <param name="version">The machine version, 1 or more. Default: 1.</param>
@@ -97,19 +95,6 @@ public sealed partial class CommandContext
         ArgumentOutOfRangeException.ThrowIfNegative(partition);
         ArgumentOutOfRangeException.ThrowIfLessThan(version, 1);
         return new CommandContext(kind, partition, key, index, version, time ?? DateTimeOffset.UnixEpoch, seed, commandId);
-    }
-
-    /// <summary>A new GUID (version 4 layout), equal on every replica.</summary>
-    /// <returns>128 bits drawn from <see cref="Random"/>.</returns>
-    /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
-    public Guid NewGuid()
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt64BigEndian(bytes, Random.NextUInt64());
-        BinaryPrimitives.WriteUInt64BigEndian(bytes[8..], Random.NextUInt64());
-        bytes[6] = (byte)((bytes[6] & 0x0F) | 0x40);
-        bytes[8] = (byte)((bytes[8] & 0x3F) | 0x80);
-        return new Guid(bytes, bigEndian: true);
     }
 
     /// <summary>

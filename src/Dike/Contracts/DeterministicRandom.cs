@@ -52,10 +52,33 @@ public sealed class DeterministicRandom
         return (int)(min + (long)NextBelow((ulong)((long)max - min)));
     }
 
-    /// <summary>Any 64-bit number.</summary>
+    /// <summary>Any 64-bit number. Half of them are negative, unlike those of <see cref="System.Random.NextInt64()"/>.</summary>
     /// <returns>A number uniformly distributed over all of <see cref="long"/>.</returns>
     /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
+    [Obsolete(
+        "NextInt64() is negative half the time, unlike System.Random's. Call NextInt64(long.MaxValue) for a number from 0, "
+        + "or NextInt64(long.MinValue, long.MaxValue) for either sign.",
+        DiagnosticId = "DIKE0200")]
     public long NextInt64() => (long)NextUInt64();
+
+    /// <summary>A number from 0 up to, but not including, <paramref name="max"/>.</summary>
+    /// <param name="max">1 or more.</param>
+    /// <returns>A uniformly distributed number.</returns>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="max"/> is less than 1.</exception>
+    /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
+    public long NextInt64(long max) => NextInt64(0, max);
+
+    /// <summary>A number from <paramref name="min"/> up to, but not including, <paramref name="max"/>.</summary>
+    /// <param name="min">The smallest result.</param>
+    /// <param name="max">One more than the greatest result; greater than <paramref name="min"/>.</param>
+    /// <returns>A uniformly distributed number.</returns>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="max"/> is not greater than <paramref name="min"/>.</exception>
+    /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
+    public long NextInt64(long min, long max)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(max, min);
+        return unchecked(min + (long)NextBelow((ulong)(max - min)));
+    }
 
     /// <summary>A number from 0 up to, but not including, 1, with 53 random bits.</summary>
     /// <returns>A uniformly distributed number.</returns>

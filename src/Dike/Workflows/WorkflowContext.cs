@@ -8,7 +8,10 @@ public class WorkflowContext
     internal WorkflowContext(WorkflowReplay replay, string key)
     {
         Replay = replay;
-        _chance = new CommandContext("", 0, key, (long)(replay.History.Seed >> 64), 1, default, (ulong)replay.History.Seed, default);
+        _chance = new CommandContext("", 0, key, (long)(replay.History.Seed >> 64), 1, default, (ulong)replay.History.Seed, default)
+        {
+            Secret = replay.History.Secret,
+        };
     }
 
     /// <summary>The key of this instance.</summary>
@@ -28,8 +31,8 @@ public class WorkflowContext
 
     internal WorkflowReplay Replay { get; }
 
-    /// <summary>A new GUID.</summary>
-    /// <returns>128 bits drawn from <see cref="Random"/>.</returns>
+    /// <summary>A new GUID, which no other instance or round gets. It cannot be computed from other ids, so it may go into a link.</summary>
+    /// <returns>122 bits of a keyed hash, whose key only this round's history holds.</returns>
     public Guid NewGuid() => _chance.NewGuid();
 
     /// <summary>Sleeps.</summary>

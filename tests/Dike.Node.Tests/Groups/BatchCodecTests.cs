@@ -9,6 +9,8 @@ public sealed class BatchCodecTests
 {
     private static readonly BatchHeader Header = new(3, 0x08DE48_0000000000, 0x1122334455667788, TimeSpan.FromHours(1).Ticks, 65_536);
 
+    private static readonly BatchHeader Keyed = Header with { Secret = new IdSecret(new UInt128(0xA1A2A3A4A5A6A7A8, 0xB1B2B3B4B5B6B7B8)) };
+
     private static readonly LogEntry Command = new(
         LogEntryKind.Command, 0, new CommandId(0x08DE47_0000000000, 0xAABBCCDDEEFF0011, 9), 7, new Holder(0x0102030405060708, 2), 0xDEADBEEF, "schlüssel", new byte[] { 1, 2, 3 });
 
@@ -17,6 +19,28 @@ public sealed class BatchCodecTests
     [Fact]
     public void Encode_EveryKindOfEntry_GivesTheGoldenBytes() =>
         GoldenFile.Matches("Groups/LogBatch.hex", BatchCodec.Encode(Header, [Command, LogEntry.StateCheck(0x1234), LogEntry.RaiseVersion(2, 3), LogEntry.Skip(0x56789A), Timer, LogEntry.TakeSnapshot(0x987654)]));
+
+    [Fact]
+    public void BatchWithASecret_HasTheGoldenBytes_AndNeverShowsTheSecret()
+    {
+        byte[] payload = BatchCodec.Encode(Keyed, [Command, LogEntry.Skip(9)]);
+        GoldenFile.Matches("Groups/LogBatchWithSecret.hex", payload);
+
+        LogBatch batch = BatchCodec.Decode(payload);
+        Assert.Equal(Keyed, batch.Header);
+        Assert.Equal(Command.Key, BatchCodec.CommandAt(payload, batch.Entries[0].Offset).Key);
+        Assert.Equal(LogEntry.Skip(9), batch.Entries[1]);
+        Assert.DoesNotContain($"{Keyed.Secret!.Value}", $"{batch.Header}", StringComparison.Ordinal);
+        Assert.All(Enumerable.Range(0, payload.Length), length => Refused(payload[..length]));
+    }
+
+    [Fact]
+    public void SkippedSlot_InABatchWithASecret_IsSeen()
+    {
+        var batch = new EntryBatch(new Slot(9), 1, EntryKind.Commands, BatchCodec.Encode(Keyed, [LogEntry.Skip(7)]));
+
+        Assert.Equal(new Slot(7), BatchCodec.SkippedSlot(batch));
+    }
 
     [Fact]
     public void Decode_WhatEncodeWrote_GivesItBack()
@@ -58,9 +82,9 @@ public sealed class BatchCodecTests
     public void Decode_UnknownFormatVersion_IsRefused()
     {
         byte[] payload = BatchCodec.Encode(Header, [Command]);
-        payload[0] = 3;
+        payload[0] = 4;
 
-        Assert.Contains("format version 3", Refused(payload), StringComparison.Ordinal);
+        Assert.Contains("format version 4", Refused(payload), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal abstract class Trail
     [Command]
     public Reply Walk(long step, CommandContext context)
     {
-        _steps.Add(step ^ context.Index ^ context.Random.NextInt64());
+        _steps.Add(step ^ context.Index ^ context.Random.NextInt64(long.MaxValue));
         return step < 0 ? Reply.Reject("lost") : Reply.Done;
     }
 

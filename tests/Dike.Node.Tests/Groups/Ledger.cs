@@ -92,7 +92,7 @@ internal sealed class Ledger : IStateMachine<Ledger>
                 return;
             case Draw:
                 call.EndOfArguments();
-                machine.Value = call.Context.Random.NextInt64() ^ call.Context.Time.UtcTicks;
+                machine.Value = call.Context.Random.NextInt64(long.MaxValue) ^ call.Context.Time.UtcTicks;
                 call.Complete(machine.Value, Encode);
                 return;
             case >= AppendLater and <= AddFromLater:

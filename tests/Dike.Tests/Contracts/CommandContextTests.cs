@@ -31,7 +31,7 @@ public sealed class CommandContextTests
         DeterministicRandom random = context.Random;
         context.Freeze();
 
-        Assert.Throws<InvalidOperationException>(() => random.NextInt64());
+        Assert.Throws<InvalidOperationException>(() => random.NextInt64(long.MaxValue));
         Assert.Throws<InvalidOperationException>(() => context.NewGuid());
         Assert.Throws<InvalidOperationException>(context.Forget);
         Assert.Equal(("k", DateTimeOffset.UnixEpoch.AddDays(1)), (context.Key, context.Time));

@@ -5,6 +5,20 @@ namespace Dike.Tests.Contracts;
 public sealed class DeterministicRandomTests
 {
     // Computed by a second implementation of the published algorithms; replicas of different builds must agree on them for good.
+    [Theory]
+    [InlineData(0, long.MaxValue)]
+    [InlineData(long.MinValue, long.MaxValue)]
+    [InlineData(-3, 4)]
+    public void NextInt64_WithBounds_FillsBothHalvesOfItsRange(long min, long max)
+    {
+        var random = new DeterministicRandom(7, 1);
+        long[] drawn = [.. Enumerable.Range(0, 1000).Select(_ => min == 0 ? random.NextInt64(max) : random.NextInt64(min, max))];
+
+        Assert.All(drawn, number => Assert.InRange(number, min, max - 1));
+        Assert.InRange(drawn.Count(number => number < (min / 2) + (max / 2)), 400, 600);
+        Assert.Throws<ArgumentOutOfRangeException>(() => random.NextInt64(max, max));
+    }
+
     [Fact]
     public void NextUInt64_Vectors_StayForGood()
     {

@@ -268,7 +268,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
         if (_entries.Count == 0)
         {
-            _batchBytes = BatchCodec.HeaderBytes;
+            _batchBytes = BatchCodec.HeaderBytes + IdSecret.Bytes;
         }
 
         _entries.Add(entry);
@@ -277,6 +277,17 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         {
             _batch.Add(pending);
         }
+    }
+
+    /// <summary>The secret is drawn apart from the seed, because random numbers and the ids of events give the seed away.</summary>
+    private BatchHeader DrawHeader()
+    {
+        ulong seed = (ulong)options.NextSecret();
+        bool hasSecret = Math.Max(applier.Tables.Level, options.ClusterLevel()) >= FeatureLevels.KeyedIds;
+        return new BatchHeader(versions.Named(applier.Version.Number), _logTime, seed, options.SessionExpiry.Ticks, options.MaxTimers)
+        {
+            Secret = hasSecret ? new IdSecret(options.NextSecret()) : null,
+        };
     }
 
     private void CloseBatch(Moment now, GroupOutputs outputs)
@@ -289,8 +300,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         long previous = Math.Max(_logTime, applier.LogTime);
         _logTime = LogTimeAt(now);
         Invariant.Require(_logTime >= previous, $"{_logTime} after {previous}");
-        var header = new BatchHeader(versions.Named(applier.Version.Number), _logTime, now.Entropy, options.SessionExpiry.Ticks, options.MaxTimers);
-        byte[] payload = BatchCodec.Encode(header, CollectionsMarshal.AsSpan(_entries));
+        byte[] payload = BatchCodec.Encode(DrawHeader(), CollectionsMarshal.AsSpan(_entries));
         Slot first = replica.Propose(_entries.Count, EntryKind.Commands, payload, outputs.Paxos);
         foreach (PendingCommand pending in _batch)
         {

@@ -15,6 +15,9 @@ internal sealed record GroupOptions
     /// <summary>The cluster's active feature level. Only a leader reads it, to propose it: nodes learn of it at different slots.</summary>
     public Func<int> ClusterLevel { get; init; } = static () => 0;
 
+    /// <summary>Other random bits at each call, for the seed and the secret of a batch. Constant where a group runs without a node.</summary>
+    public Func<UInt128> NextSecret { get; init; } = static () => UInt128.Zero;
+
     /// <summary>See <see cref="SwitchPause"/>. Null where a group runs without a node.</summary>
     public InFlightBudget? Switches { get; init; }
 

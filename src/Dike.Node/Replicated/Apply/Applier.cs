@@ -285,7 +285,7 @@ internal sealed class Applier
             BeginBatch(header);
         }
 
-        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed));
+        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed, header.Secret));
     }
 
     private void BeginBatch(BatchHeader header)
@@ -295,7 +295,7 @@ internal sealed class Applier
         Invariant.Require(LogTime >= previous, $"{LogTime} after {previous}");
         Sessions.Expire(LogTime, header.SessionExpiry);
 
-        // The groups of a node share the seed of a turn.
+        // In the logs of 0.4, the groups of a node share the seed of a turn.
         Outbox.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);
         Events.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);
     }

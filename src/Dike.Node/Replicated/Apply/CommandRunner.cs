@@ -246,6 +246,7 @@ internal sealed class CommandRunner
         Contract = _type.Contract,
         Sender = (_held as OutboxItem)?.Sender,
         Level = Level(),
+        Secret = _at.Header.Secret,
     };
 
     private CommandOutcome RunOnNew(in LogEntry entry)
@@ -512,6 +513,7 @@ internal sealed class CommandRunner
         Group = _description.Group.Value,
         Contract = _type.Contract,
         Sender = (command.Held as OutboxItem)?.Sender,
+        Secret = command.Stretch.Secret,
     };
 
     private CommandOutput TakeOutput() => CommandOutput.Of(_scratch.ContextIfUsed, _type.Contract.Scope, _at);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
 using Dike.Paxos;
@@ -14,6 +15,7 @@ namespace Dike.Node.Replicated;
 /// <remarks>
 /// <code>
 /// UInt16 format version = 2 | Int32 machine version | Int64 log time | UInt64 seed | Int64 session expiry | Int32 most timers | UInt32 entries
+/// format version 3 has UInt128 secret before the number of entries
 /// per entry: Byte kind
 ///   Command:    Int64 session start | UInt64 session nonce | UInt64 sequence | UInt64 answered up to
 ///               | UInt64 holder's incarnation | UInt64 holder's boot | UInt32 method | String key | Bytes arguments
@@ -35,7 +37,10 @@ internal static class BatchCodec
 {
     public const ushort FormatVersion = 2;
 
-    /// <summary>The bytes of a payload before its first entry.</summary>
+    /// <summary>Needs <see cref="FeatureLevels.KeyedIds"/>.</summary>
+    public const ushort FormatWithSecret = 3;
+
+    /// <summary>The bytes of a payload without a secret before its first entry.</summary>
     public const int HeaderBytes = sizeof(ushort) + sizeof(int) + sizeof(long) + sizeof(ulong) + sizeof(long) + sizeof(int) + sizeof(uint);
 
     /// <summary>The bytes of a command besides its key and arguments.</summary>
@@ -72,15 +77,27 @@ internal static class BatchCodec
     /// </summary>
     public static Slot? SkippedSlot(EntryBatch batch)
     {
-        bool canBe = batch is { Kind: EntryKind.Commands, Count: 1, Payload.Length: HeaderBytes + SkipSlotBytes }
-            && batch.Payload.Span[HeaderBytes] == (byte)LogEntryKind.SkipSlot;
+        bool canBe = OnlyEntryOf(batch) is { Length: SkipSlotBytes } entry && entry[0] == (byte)LogEntryKind.SkipSlot;
         return canBe ? new Slot(Decode(batch.Payload).Entries[0].SkippedSlot) : null;
+    }
+
+    /// <summary>The bytes of a batch's entry, from its kind on, if it has just one. Otherwise none.</summary>
+    public static ReadOnlySpan<byte> OnlyEntryOf(EntryBatch batch)
+    {
+        if (batch is not { Kind: EntryKind.Commands, Count: 1, Payload.Length: > HeaderBytes })
+        {
+            return [];
+        }
+
+        ReadOnlySpan<byte> payload = batch.Payload.Span;
+        int start = HeaderBytes + (BinaryPrimitives.ReadUInt16LittleEndian(payload) == FormatWithSecret ? IdSecret.Bytes : 0);
+        return payload[Math.Min(start, payload.Length)..];
     }
 
     public static byte[] Encode(BatchHeader header, ReadOnlySpan<LogEntry> entries)
     {
         Invariant.Require(entries.Length > 0);
-        int size = HeaderBytes;
+        int size = HeaderBytes + (header.Secret is null ? 0 : IdSecret.Bytes);
         foreach (ref readonly LogEntry entry in entries)
         {
             size += SizeOf(entry);
@@ -88,12 +105,7 @@ internal static class BatchCodec
 
         var output = new ArrayBufferWriter<byte>(size);
         var writer = new WireWriter(output);
-        writer.UInt16(FormatVersion);
-        writer.Int32(header.MachineVersion);
-        writer.Int64(header.LogTime);
-        writer.UInt64(header.Seed);
-        writer.Int64(header.SessionExpiry);
-        writer.Int32(header.MaxTimers);
+        WriteHeader(writer, header);
         writer.UInt32((uint)entries.Length);
         foreach (ref readonly LogEntry entry in entries)
         {
@@ -125,18 +137,7 @@ internal static class BatchCodec
     public static LogBatch Decode(ReadOnlyMemory<byte> payload, LogEntry[]? room = null, IKnownStrings? keys = null)
     {
         var reader = new WireReader(payload.Span);
-        ushort format = reader.UInt16();
-        if (format != FormatVersion)
-        {
-            throw new InvalidFrameException($"the batch has format version {format}, this build reads version {FormatVersion}");
-        }
-
-        var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32());
-        if (header.MachineVersion < 1 || header.LogTime < 0 || header.LogTime > DateTime.MaxValue.Ticks || header.SessionExpiry <= 0 || header.MaxTimers < 0)
-        {
-            throw new InvalidFrameException($"the batch's header {header} lies outside its ranges");
-        }
-
+        BatchHeader header = ReadHeader(ref reader);
         int count = reader.Count(MinEntryBytes);
         LogEntry[] entries = room?.Length >= count ? room : new LogEntry[count];
         for (int i = 0; i < count; i++)
@@ -191,6 +192,40 @@ internal static class BatchCodec
     {
         var reader = new WireReader(payload.Span[offset..]);
         return ReadCommand(ref reader, payload);
+    }
+
+    private static void WriteHeader(WireWriter writer, in BatchHeader header)
+    {
+        writer.UInt16(header.Secret is null ? FormatVersion : FormatWithSecret);
+        writer.Int32(header.MachineVersion);
+        writer.Int64(header.LogTime);
+        writer.UInt64(header.Seed);
+        writer.Int64(header.SessionExpiry);
+        writer.Int32(header.MaxTimers);
+        if (header.Secret is { } secret)
+        {
+            writer.UInt128(secret.Value);
+        }
+    }
+
+    private static BatchHeader ReadHeader(ref WireReader reader)
+    {
+        ushort format = reader.UInt16();
+        if (format is not (FormatVersion or FormatWithSecret))
+        {
+            throw new InvalidFrameException($"the batch has format version {format}, this build reads {FormatVersion} and {FormatWithSecret}");
+        }
+
+        var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32())
+        {
+            Secret = format == FormatWithSecret ? new IdSecret(reader.UInt128()) : null,
+        };
+        if (header is not { MachineVersion: >= 1, LogTime: >= 0, SessionExpiry: > 0, MaxTimers: >= 0 } || header.LogTime > DateTime.MaxValue.Ticks)
+        {
+            throw new InvalidFrameException($"the batch's header {header} lies outside its ranges");
+        }
+
+        return header;
     }
 
     private static WireWriter WriteCommand(WireWriter writer, in LogEntry entry)

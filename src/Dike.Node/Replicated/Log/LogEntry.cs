@@ -119,7 +119,11 @@ internal readonly record struct LogEntry(
 /// <param name="Seed">The seed of the random numbers of its commands.</param>
 /// <param name="SessionExpiry">How long a session without commands is kept, in ticks of log time.</param>
 /// <param name="MaxTimers">How many timers the group may have; its commands cannot set more.</param>
-internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ulong Seed, long SessionExpiry, int MaxTimers);
+internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ulong Seed, long SessionExpiry, int MaxTimers)
+{
+    /// <summary>What its commands derive their ids from. Needs <see cref="FeatureLevels.KeyedIds"/>, and is null below it.</summary>
+    public IdSecret? Secret { get; init; }
+}
 
 /// <summary>A decoded payload.</summary>
 /// <param name="Header">What all entries share.</param>

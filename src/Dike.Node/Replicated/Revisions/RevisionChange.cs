@@ -24,8 +24,7 @@ internal sealed record RevisionChange(RevisionChangeKind Kind, Slot Base, Revisi
 {
     /// <summary>The change in a batch, or null.</summary>
     public static RevisionChange? In(EntryBatch batch) =>
-        batch is { Kind: EntryKind.Commands, Count: 1, Payload.Length: > BatchCodec.HeaderBytes }
-        && batch.Payload.Span[BatchCodec.HeaderBytes] == (byte)LogEntryKind.Revision
+        BatchCodec.OnlyEntryOf(batch) is [(byte)LogEntryKind.Revision, ..]
             ? Decode(BatchCodec.Decode(batch.Payload).Entries[0].Arguments.Span)
             : null;
 

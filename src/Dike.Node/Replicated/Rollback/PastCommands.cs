@@ -19,7 +19,8 @@ internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStre
 /// <param name="Version">The active version.</param>
 /// <param name="LogTime">The log time in ticks, which may be ahead of the batch's own.</param>
 /// <param name="Seed">The seed of their random numbers.</param>
-internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed);
+/// <param name="Secret">The secret of their ids, if the batch has one.</param>
+internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed, IdSecret? Secret = null);
 
 /// <summary>
 /// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted, or only where they stand in it. Owned by the <see cref="UndoPoints"/>,
@@ -59,7 +60,7 @@ internal struct PastCommands()
         }
 
         // Member by member: the JIT copies a whole struct with a reference into the heap by `rep movs`, which is slow to start.
-        _stretches[_count++] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed);
+        _stretches[_count++] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed, stretch.Secret);
         _latest = stretch.First;
         Bytes += stretch.Batch.Payload.Length;
         Slots = (int)(stretch.Batch.Last.Value + 1 - _first.Value);

@@ -8,6 +8,8 @@ using System.Text;
 using Dike.Compatibility;
 using Dike.Migration;
 using Dike.Node.Stored;
+using Dike.Wire;
+using Dike.Workflows;
 using MemoryPack;
 
 namespace Dike.Node.Replicated;
@@ -98,6 +100,9 @@ internal abstract class MachineType
     public virtual void RequireCode(string key, ReadOnlySpan<byte> state)
     {
     }
+
+    /// <summary>The feature level that a state from a backup needs, in this build's layout. Only a workflow's history needs one.</summary>
+    public virtual int LevelOf(ReadOnlySpan<byte> state) => FeatureLevels.Initial;
 
     public abstract object Create();
 
@@ -223,6 +228,18 @@ internal sealed class MachineType<T> : MachineType
         {
             throw new MigrationException(refusal);
         }
+    }
+
+    public override int LevelOf(ReadOnlySpan<byte> state)
+    {
+        // Generated code of 0.4 gives access to its engine in no other way.
+        if (T.FindRefusal?.Target is WorkflowEngine<T> engine && TryImport(state, out object? machine, out _)
+            && engine.Code.Read((T)machine).Rules >= WorkflowRules.KeyedIds)
+        {
+            return FeatureLevels.KeyedIds;
+        }
+
+        return FeatureLevels.Initial;
     }
 
     public override object Create() => T.Create();

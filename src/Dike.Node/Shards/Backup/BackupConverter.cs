@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Dike.Backup;
 using Dike.Migration;
+using Dike.Node.Directory;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -12,7 +13,7 @@ namespace Dike.Node.Shards.Backup;
 /// Converts the items of a backup to the layout of this build. It runs before they are logged, so a refusal changes nothing, and a replay of the
 /// restore needs no migration that a later build may lack. The same backup and build give the same bytes, so a restore can continue.
 /// </summary>
-internal sealed class BackupConverter(StateMachineCollection machines)
+internal sealed class BackupConverter(StateMachineCollection machines, FeatureGate features)
 {
     private const int MinPageBytes = 1024;
 
@@ -104,6 +105,7 @@ internal sealed class BackupConverter(StateMachineCollection machines)
         {
             ReadOnlyMemory<byte> state = partition.States is { } states ? states.Convert(key, body.Span) : body;
             partition.Table.Type.RequireCode(key, state.Span);
+            RequireLevel(partition.Table.Type, key, state.Span);
             Add(partition, new(kind, key, state));
         }
         else if (kind == BackupItemKind.FeedHead || partition.Calls is null)
@@ -123,6 +125,15 @@ internal sealed class BackupConverter(StateMachineCollection machines)
             ?.Restore(partition.Table, key, ref reader, item.Span, Slot.First) != true)
         {
             throw new InvalidFrameException($"An item has the unknown kind {(byte)kind}.");
+        }
+    }
+
+    /// <summary>A cluster that is held at a level may have nodes of an earlier release, or return to one, which could not read the state.</summary>
+    private void RequireLevel(MachineType type, string key, ReadOnlySpan<byte> state)
+    {
+        if (features.Active < FeatureLevels.Newest && features.Refuse(type.LevelOf(state)) is { } reason)
+        {
+            throw new MigrationException($"The workflow {type.Contract.Name} '{PlainText.Escape(key)}' began at a later feature level. {reason}");
         }
     }
 

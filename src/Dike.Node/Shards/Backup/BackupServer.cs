@@ -18,7 +18,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private readonly RunningBackups _running = new(setup, groups);
     private readonly Queue<BackupRequest> _waiting = new();
-    private readonly RunningConversion _conversion = new(setup.Machines);
+    private readonly RunningConversion _conversion = new(setup.Machines, setup.Features);
 
     public BackupFences Fences { get; } = new();
 

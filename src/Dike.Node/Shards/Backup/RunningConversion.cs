@@ -1,10 +1,11 @@
 using Dike.Migration;
+using Dike.Node.Directory;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Backup;
 
 /// <summary>Answers <see cref="BackupAction.Convert"/> for one restore at a time. A repeated piece gets the same answer.</summary>
-internal sealed class RunningConversion(StateMachineCollection machines)
+internal sealed class RunningConversion(StateMachineCollection machines, FeatureGate features)
 {
     private const int IdleMs = 10 * 60_000;
 
@@ -24,7 +25,7 @@ internal sealed class RunningConversion(StateMachineCollection machines)
             return request.Interrupted("the node restarted, or another restore began. Run it again");
         }
 
-        _converter = call.Number == 0 ? new BackupConverter(machines) : _converter;
+        _converter = call.Number == 0 ? new BackupConverter(machines, features) : _converter;
         _last = (call.Id, call.Number, nowMs, Convert(request, _converter!));
         return _last.Value.Answer;
     }

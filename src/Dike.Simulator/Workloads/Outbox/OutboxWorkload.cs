@@ -149,6 +149,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         audit.CheckMessages(MayBounce);
         audit.CheckRequests();
         audit.CheckSchedules();
+        audit.CheckDraws(await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).DrawsAsync())).ConfigureAwait(true));
         audit.CheckEffects(_requests, firstRequest);
         foreach ((int index, (int[] entries, Outcome outcome)) in _calls.Index())
         {

@@ -34,6 +34,7 @@ internal abstract class PurseBase
     protected const int Change = 1_000_000;
 
     private readonly List<Posting> _postings = [];
+    private readonly List<string> _draws = [];
 
     protected bool IsOpen { get; private set; }
 
@@ -64,6 +65,17 @@ internal abstract class PurseBase
     [Query]
     public Posting[] Postings() => [.. _postings];
 
+    /// <summary>The GUIDs and random numbers of its commands, transactions, messages and timers.</summary>
+    [Query]
+    public string[] Draws() => [.. _draws];
+
+    protected void Draw(CommandContext context)
+    {
+        _draws.Add($"{context.NewGuid()}");
+        _draws.Add($"{context.NewGuid()}");
+        _draws.Add(context.Random.NextInt64(long.MaxValue).ToString(CultureInfo.InvariantCulture));
+    }
+
     protected void Post(PostingKind kind, int entry, string other) => _postings.Add(new Posting(kind, entry, other));
 
     protected void PostTime(PostingKind kind, int entry, CommandContext context) =>
@@ -74,6 +86,7 @@ internal abstract class PurseBase
     protected bool PostRenewal(int entry, CommandContext context)
     {
         PostTime(PostingKind.Renewed, entry, context);
+        Draw(context);
         return context.Random.Next(5) == 0
             ? throw new InvalidOperationException("unlucky")
             : _postings.Count(one => one.Kind == PostingKind.Renewed && one.Entry == entry) >= Renewals;
@@ -119,6 +132,7 @@ internal sealed partial class Purse : PurseBase
         context.Send<Purse>(to).Credit(-entry, mayBounce: false);
         Post(PostingKind.Sent, entry, to);
         Post(PostingKind.Sent, -entry, to);
+        Draw(context);
         return End(entry);
     }
 
@@ -127,6 +141,7 @@ internal sealed partial class Purse : PurseBase
     {
         Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
+        Draw(context);
         return End(entry);
     }
 
@@ -153,6 +168,7 @@ internal sealed partial class Purse : PurseBase
     public Reply Credit(int entry, bool mayBounce, CommandContext context)
     {
         string sender = context.Sender!.Key;
+        Draw(context);
         Post(PostingKind.Received, entry, sender);
         if (entry is > 0 and < Change && entry % 3 == 0)
         {
@@ -199,6 +215,7 @@ internal sealed partial class WidePurse : PurseBase
         context.Send<WidePurse>(to).Credit(-entry, mayBounce: false);
         Post(PostingKind.Sent, entry, to);
         Post(PostingKind.Sent, -entry, to);
+        Draw(context);
         return End(entry);
     }
 
@@ -207,6 +224,7 @@ internal sealed partial class WidePurse : PurseBase
     {
         Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
+        Draw(context);
         return End(entry);
     }
 
@@ -233,6 +251,7 @@ internal sealed partial class WidePurse : PurseBase
     public Reply Credit(long entry, bool mayBounce, CommandContext context)
     {
         string sender = context.Sender!.Key;
+        Draw(context);
         Post(PostingKind.Received, (int)entry, sender);
         if (entry is > 0 and < Change && entry % 3 == 0)
         {

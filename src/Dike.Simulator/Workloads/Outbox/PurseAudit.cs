@@ -79,6 +79,14 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
         static long TimeOf(Posting posting) => long.Parse(posting.Other, CultureInfo.InvariantCulture);
     }
 
+    /// <summary>No GUID, random number or id of an effect or request comes twice, in one key or in two.</summary>
+    public void CheckDraws(string[][] draws)
+    {
+        IEnumerable<string> ids = All(PostingKind.Started).Concat(All(PostingKind.Asked)).Select(posting => posting.Other);
+        string? repeated = draws.SelectMany(ofKey => ofKey).Concat(ids).CountBy(value => value).FirstOrDefault(one => one.Value > 1).Key;
+        run.Require(repeated is null, $"{repeated} was drawn twice.");
+    }
+
     public void CheckCall(int[] entries, Outcome outcome)
     {
         int[] times = [.. entries.Select(entry => All(PostingKind.Called).Count(one => one.Entry == entry))];

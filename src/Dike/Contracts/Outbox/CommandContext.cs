@@ -182,8 +182,8 @@ public sealed partial class CommandContext
     }
 
     /// <summary>
-    /// Indexes repeat when a backup is restored twice, and groups can share a seed, so neither alone would do. Only earlier effects of the same
-    /// method count, so that an edited handler which replays the command gets the same id.
+    /// Indexes repeat when a backup is restored twice, and groups shared seeds in the logs of 0.4, so neither alone would do. Only earlier effects
+    /// of the same method count, so that an edited handler which replays the command gets the same id.
     /// </summary>
     private Guid NextEffectId(MethodContract method) =>
         NextId(method, $"{_requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id}");
@@ -191,6 +191,6 @@ public sealed partial class CommandContext
     private Guid NextId(MethodContract method, string previous)
     {
         string origin = string.Create(CultureInfo.InvariantCulture, $"{_seed} {Index} {Time.UtcTicks} {Group} {method.Tag} {previous} {Key}");
-        return IdFrom(origin);
+        return IdFrom(origin, Secret);
     }
 }

@@ -1,6 +1,3 @@
-using System.IO.Hashing;
-using System.Text;
-
 namespace Dike;
 
 // What a workflow needs to write a request at one point of a replay, and to make it only if the replay holds.
@@ -12,15 +9,6 @@ public sealed partial class CommandContext
         var scratch = new CommandContext("", 0, "", 1, 1, default, 0, default);
         action(scratch);
         return scratch.Requests[0];
-    }
-
-    /// <summary>A hash in the layout of version 4, which alone some services take as an idempotency key.</summary>
-    internal static Guid IdFrom(string origin)
-    {
-        byte[] id = XxHash128.Hash(Encoding.UTF8.GetBytes(origin));
-        id[6] = (byte)((id[6] & 0x0F) | 0x40);
-        id[8] = (byte)((id[8] & 0x3F) | 0x80);
-        return new Guid(id, bigEndian: true);
     }
 
     /// <summary>An id that no command at another slot, or in another group, has.</summary>

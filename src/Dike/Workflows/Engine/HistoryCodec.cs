@@ -8,6 +8,10 @@ namespace Dike.Workflows;
 internal static class HistoryCodec
 {
     private const byte Format = 1;
+
+    /// <summary>As format 1, but the rules (1) and the secret (16) come first.</summary>
+    private const byte FormatWithRules = 2;
+
     private const byte NoCancel = 0xFF;
     private const int MaxKeptBytes = 256 << 10;
 
@@ -19,7 +23,7 @@ internal static class HistoryCodec
         ArrayBufferWriter<byte> buffer = s_buffer ?? new();
         buffer.ResetWrittenCount();
         var writer = new WireWriter(buffer);
-        writer.Byte(Format);
+        WriteRules(writer, history);
         writer.Byte((byte)history.Phase);
         writer.String(history.Pin);
         writer.UInt128(history.Seed);
@@ -63,13 +67,11 @@ internal static class HistoryCodec
         }
 
         var reader = new WireReader(bytes.AsSpan());
-        if (reader.Byte() != Format)
-        {
-            throw new InvalidFrameException("a later release of Dike has written this workflow's history");
-        }
-
+        (WorkflowRules rules, IdSecret? secret) = ReadRules(ref reader);
         var history = new WorkflowHistory
         {
+            Rules = rules,
+            Secret = secret,
             Phase = (WorkflowPhase)reader.Byte(),
             Pin = Text(ref reader),
             Seed = reader.UInt128(),
@@ -92,6 +94,40 @@ internal static class HistoryCodec
         }
 
         return history;
+    }
+
+    private static void WriteRules(WireWriter writer, WorkflowHistory history)
+    {
+        if ((history.Rules == WorkflowRules.Initial) != (history.Secret is null))
+        {
+            throw new InvalidOperationException($"Invariant broken: the secret of a round does not fit its rules, {history.Rules}.");
+        }
+
+        if (history.Secret is null)
+        {
+            writer.Byte(Format);
+            return;
+        }
+
+        writer.Byte(FormatWithRules);
+        writer.Byte((byte)history.Rules);
+        writer.UInt128(history.Secret.Value);
+    }
+
+    private static (WorkflowRules Rules, IdSecret? Secret) ReadRules(ref WireReader reader)
+    {
+        byte format = reader.Byte();
+        if (format == Format)
+        {
+            return (WorkflowRules.Initial, null);
+        }
+
+        if (format != FormatWithRules || (WorkflowRules)reader.Byte() != WorkflowRules.KeyedIds)
+        {
+            throw new InvalidFrameException("a later release of Dike has written this workflow's history");
+        }
+
+        return (WorkflowRules.KeyedIds, new IdSecret(reader.UInt128()));
     }
 
     private static void Write(WireWriter writer, StoredStep step)

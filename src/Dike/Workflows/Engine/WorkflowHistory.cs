@@ -18,6 +18,11 @@ internal sealed class WorkflowHistory
     /// <summary>Of the random numbers and the steps' ids of this round.</summary>
     public UInt128 Seed { get; set; }
 
+    public WorkflowRules Rules { get; set; } = WorkflowRules.Initial;
+
+    /// <summary>Of the GUIDs and the steps' ids of this round. Null under <see cref="WorkflowRules.Initial"/>.</summary>
+    public IdSecret? Secret { get; set; }
+
     public long StartedAt { get; set; }
 
     public long ChangedAt { get; set; }

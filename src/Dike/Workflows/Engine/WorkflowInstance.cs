@@ -44,6 +44,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.Error = null;
         history.StartedAt = Now;
         history.Seed = BinaryPrimitives.ReadUInt128BigEndian(context.UniqueId().ToByteArray(bigEndian: true));
+        history.Secret = context.NewSecret();
+        history.Rules = history.Secret is null ? WorkflowRules.Initial : WorkflowRules.KeyedIds;
         if (!history.IsCancelPending)
         {
             history.Cancel = null;

@@ -182,7 +182,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     /// <summary>An instance that is restored from a backup repeats the same calls under the same ids, so services can ignore them.</summary>
     private Guid IdOf(LiveStep step) =>
-        CommandContext.IdFrom(Invariant($"{history.Seed} {step.Index} {step.Type.Name} {step.Stored.Arguments.Hash}"));
+        CommandContext.IdFrom(Invariant($"{history.Seed} {step.Index} {step.Type.Name} {step.Stored.Arguments.Hash}"), history.Secret);
 
     /// <returns>Null after a fault. The task then never completes.</returns>
     private LiveStep? Add(WorkflowTask task, WorkflowStepType type, string key, string? ring)

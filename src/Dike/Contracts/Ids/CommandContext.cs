@@ -1,0 +1,42 @@
+using System.IO.Hashing;
+using System.Text;
+
+namespace Dike;
+
+// The ids that a command draws.
+public sealed partial class CommandContext
+{
+    private long _draws;
+
+    /// <summary>Null in a unit test, and below <see cref="Wire.FeatureLevels.KeyedIds"/>. GUIDs then come from <see cref="Random"/>.</summary>
+    internal IdSecret? Secret { get; init; }
+
+    /// <summary>
+    /// A new GUID (version 4 layout), equal on every replica. No other command gets it, in any key, ring or restored cluster.
+    /// It cannot be computed from other ids or from <see cref="Random"/>, so it may go into a link.
+    /// </summary>
+    /// <remarks>The GUIDs of a context from <see cref="ForTest"/> follow from its seed and index alone.</remarks>
+    /// <returns>122 bits of a keyed hash, whose key only the group's log holds.</returns>
+    /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
+    public Guid NewGuid()
+    {
+        if (Secret is null)
+        {
+            return IdSecret.ToGuid(new UInt128(Random.NextUInt64(), Random.NextUInt64()));
+        }
+
+        if (_frozen)
+        {
+            throw new InvalidOperationException("The command has been applied: call NewGuid() in the handler, and capture the value.");
+        }
+
+        return Secret.DrawGuid(_seed, Index, _draws++);
+    }
+
+    /// <summary>A secret for the ids of a workflow's round, or null if this command has none.</summary>
+    internal IdSecret? NewSecret() => Secret?.DrawSecret(_seed, Index, _draws++);
+
+    /// <summary>An id in the layout of version 4 that follows from its origin, and from the secret if there is one.</summary>
+    internal static Guid IdFrom(string origin, IdSecret? secret) =>
+        secret?.GuidOf(origin) ?? IdSecret.ToGuid(XxHash128.HashToUInt128(Encoding.UTF8.GetBytes(origin)));
+}

@@ -1,0 +1,14 @@
+namespace Dike.Workflows;
+
+/// <summary>
+/// The rules under which a round of a workflow began. Every step replays the whole round, so a changed rule applies only to new rounds.
+/// Ordinals of the history's format: never reused.
+/// </summary>
+internal enum WorkflowRules : byte
+{
+    /// <summary>GUIDs come from the round's random numbers.</summary>
+    Initial = 1,
+
+    /// <summary>GUIDs and the steps' ids come from the round's secret. Needs <see cref="Wire.FeatureLevels.KeyedIds"/>.</summary>
+    KeyedIds = 2,
+}
