@@ -20,6 +20,9 @@ public sealed class MemoryWatchTests
             // The leader writes its snapshots last, and sets states aside while it waits for the follower's.
             seen = world;
             Repeat(world, () => world.Nodes[(world.Observer.LeaderOf(1) + 1) % 3].Pause(world.Time.Now + 400_000, FaultKind.Pause));
+
+            // Memory is sampled, so commands must wait for a quorum for longer than the time between two samples.
+            world.Time.At(MiddleUs + 1, () => world.Nodes[(world.Observer.LeaderOf(1) + 2) % 3].Pause(MiddleUs + 900_000, FaultKind.Pause));
         });
 
         Assert.Null(result.Failure);
