@@ -11,7 +11,10 @@ public sealed class ReleasedTypesTests
     private const BindingFlags Members = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static;
 
     private static readonly string[] Packages =
-        ["Dike", "Dike.AspNetCore", "Dike.Node", "Dike.Paxos", "Dike.Storage", "Dike.Storage.Lmdb", "Dike.Storage.RocksDb", "Dike.Testing"];
+    [
+        "Dike", "Dike.AspNetCore", "Dike.Backup.S3", "Dike.Node", "Dike.OpenApi", "Dike.Paxos",
+        "Dike.Storage", "Dike.Storage.Lmdb", "Dike.Storage.RocksDb", "Dike.Testing",
+    ];
 
     private static readonly Type[] Types = [.. Packages.SelectMany(name => Assembly.Load(name).GetExportedTypes())];
     private static readonly string[] Released = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "Data", "released-types.txt"));
