@@ -17,6 +17,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
     [InlineData("46062e8-single.zip")]
     [InlineData("502be2a-single.zip")]
     [InlineData("ed5e1bf-single.zip")]
+    [InlineData("3a05a94-single.zip")]
     public async Task Grow_ToThreeAndFiveNodes_KeepsTheDataWithoutTheFirstNode(string archive)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);

@@ -20,6 +20,8 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("502be2a-killed.zip")]
     [InlineData("ed5e1bf-stopped.zip")]
     [InlineData("ed5e1bf-killed.zip")]
+    [InlineData("3a05a94-stopped.zip")]
+    [InlineData("3a05a94-killed.zip")]
     public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertDataAsync);
 
     [SampledTheory]
@@ -27,6 +29,8 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("502be2a-grown-killed.zip")]
     [InlineData("ed5e1bf-grown-stopped.zip")]
     [InlineData("ed5e1bf-grown-killed.zip")]
+    [InlineData("3a05a94-grown-stopped.zip")]
+    [InlineData("3a05a94-grown-killed.zip")]
     public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertGrownAsync);
 
     public async ValueTask DisposeAsync()

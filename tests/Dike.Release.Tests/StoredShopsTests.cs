@@ -16,6 +16,9 @@ public sealed class StoredShopsTests : IAsyncDisposable
     [InlineData("ed5e1bf-shops-disk-stopped.zip", true)]
     [InlineData("ed5e1bf-shops-disk-killed.zip", true)]
     [InlineData("ed5e1bf-shops-memory-killed.zip", false)]
+    [InlineData("3a05a94-shops-disk-stopped.zip", true)]
+    [InlineData("3a05a94-shops-disk-killed.zip", true)]
+    [InlineData("3a05a94-shops-memory-killed.zip", false)]
     public async Task Start_DataOfARelease_OpensWholeAndDoesItsPendingWork(string archive, bool isOnDisk)
     {
         await ZipFile.ExtractToDirectoryAsync(PathOf(archive), _directory, Token);
@@ -37,10 +40,12 @@ public sealed class StoredShopsTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("ed5e1bf-shops-backup.dikebak")]
-    public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file)
+    [InlineData("ed5e1bf-shops-backup.dikebak", 3)]
+    [InlineData("3a05a94-shops-backup.dikebak", 4)]
+    public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file, byte format)
     {
-        Assert.Equal("DIKEBAK\x03"u8.ToArray(), (await File.ReadAllBytesAsync(PathOf(file), Token))[..8]);
+        byte[] header = [.. "DIKEBAK"u8, format];
+        Assert.Equal(header, (await File.ReadAllBytesAsync(PathOf(file), Token))[..8]);
         var outside = new Outside();
         DikeTestClusterOptions options = new DikeTestClusterOptions { Services = outside }
             .AddStateMachine<Account>().AddStateMachine<Shop>(ShopNodes.KeepEvents).AddStateMachine<Till>().AddStateMachine<Fare>()
@@ -59,6 +64,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
 
     [Theory]
     [InlineData("ed5e1bf-former-backup.dikebak")]
+    [InlineData("3a05a94-former-backup.dikebak")]
     public async Task Restore_BackupOfFormerMachines_MigratesAsTheReleaseDid(string file)
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartFromBackupAsync(

@@ -24,6 +24,8 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     [InlineData("502be2a-subclass-killed.zip", BalanceIfStored)]
     [InlineData("ed5e1bf-subclass-stopped.zip", BalanceIfStored)]
     [InlineData("ed5e1bf-subclass-killed.zip", BalanceIfStored)]
+    [InlineData("3a05a94-subclass-stopped.zip", BalanceIfStored)]
+    [InlineData("3a05a94-subclass-killed.zip", BalanceIfStored)]
     public async Task Start_LogOfARelease_KeepsItsResultsAndTakesNewSubclasses(string archive, int balance)
     {
         await ExtractAsync(archive);

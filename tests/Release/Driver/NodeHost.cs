@@ -12,6 +12,9 @@ internal static class NodeHost
     /// <summary>A failed effect, a dead letter, a waiting message and a paused consumer, which the shops cause on purpose.</summary>
     private static readonly int[] OutboxEvents = [2510, 2511, 2512, 2513];
 
+    /// <summary>Also a failed timer, which is how a failed workflow shows too.</summary>
+    private static readonly int[] ClubEvents = [.. OutboxEvents, 2501];
+
     /// <summary>The version of Dike in this process, and the one that compiled the machine library.</summary>
     public static string Versions =>
         $"Dike {typeof(DikeClient).Assembly.GetName().Version}, " +
@@ -43,6 +46,12 @@ internal static class NodeHost
             ShopNodes.Configure(options, setup);
         }
 #endif
+#if CLUBS
+        if (setup.HasFlag(NodeSetup.Clubs))
+        {
+            ClubNodes.Configure(options, setup);
+        }
+#endif
 
         return options;
     }
@@ -50,7 +59,8 @@ internal static class NodeHost
     public static void SetInternal(DikeNodeOptions options, string name, object value) =>
         typeof(DikeNodeOptions).GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public)!.SetValue(options, value);
 
-    public static ProblemLog LogOf(NodeSetup setup, Action<string> report) => new(report, setup.HasFlag(NodeSetup.Shops) ? OutboxEvents : []);
+    public static ProblemLog LogOf(NodeSetup setup, Action<string> report) =>
+        new(report, setup.HasFlag(NodeSetup.Clubs) ? ClubEvents : setup.HasFlag(NodeSetup.Shops) ? OutboxEvents : []);
 
     /// <summary>Runs until standard input closes, so that a node never outlives its parent. Problems go to standard error.</summary>
     public static async Task RunAsync(NodeSetup setup, string directory, string address, string[] seeds)

@@ -16,4 +16,7 @@ internal enum NodeSetup
 
     /// <summary>Also runs the former builds of Till and Fare.</summary>
     FormerShops = 8,
+
+    /// <summary>Also runs Raffle with its consumer, Member, Pass, Trip, Visa and unique values. Needs release 0.4.</summary>
+    Clubs = 16,
 }

@@ -26,12 +26,23 @@ try
         ["write", "schemas", _, string file] => File.WriteAllTextAsync(file, BuildTexts.Schemas),
         ["write", "former-schemas", _, string file] => File.WriteAllTextAsync(file, BuildTexts.FormerSchemas),
         ["upgrade-shops", string directory, string first, .. { Length: > 0 } later] =>
-            RollingUpgrade.RunAsync(directory, first, later, ShopCaller.CreateAsync),
+            RollingUpgrade.RunAsync(directory, first, later, NodeSetup.Shops | NodeSetup.RocksDb, ShopCaller.CreateAsync),
+#endif
+#if CLUBS
+        ["write", "clubs-disk-stopped" or "clubs-disk-killed", string directory, string archive] =>
+            ClubData.WriteAsync(directory, archive, NodeSetup.RocksDb, kill: args[1] == "clubs-disk-killed"),
+        ["write", "clubs-memory-stopped" or "clubs-memory-killed", string directory, string archive] =>
+            ClubData.WriteAsync(directory, archive, NodeSetup.None, kill: args[1] == "clubs-memory-killed"),
+        ["write", "clubs-backup", string directory, string file] => ClubData.WriteBackupAsync(directory, file),
+        ["write", "club-hashes", _, string file] => File.WriteAllTextAsync(file, ClubTexts.CodeHashes),
+        ["record-end", string directory, string file] => ClubData.RecordEndAsync(directory, file),
+        ["upgrade-clubs", string directory, string first, .. { Length: > 0 } later] =>
+            RollingUpgrade.RunAsync(directory, first, later, NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.RocksDb, ClubCaller.CreateAsync),
 #endif
         ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
         _ => throw new ArgumentException(
             "Usage: node SETUP DIR ADDRESS SEED... | write KIND DIR FILE, with a kind that write-data names"
-            + " | upgrade[-shops] DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
+            + " | record-end DIR FILE | upgrade[-shops|-clubs] DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
     });
     return 0;
 }

@@ -8,17 +8,22 @@ internal static class RollingUpgrade
     /// <summary>Enough for several snapshots, so that a restarted node fetches one from a peer.</summary>
     private const int TransfersPerStep = 30;
 
-    /// <summary>With <paramref name="addShops"/>, the nodes also run the shops, and use RocksDB.</summary>
-    public static async Task RunAsync(string directory, string firstBuild, string[] laterBuilds, Func<IDikeClient, Task<ICaller[]>>? addShops = null)
+    /// <summary><paramref name="addCallers"/> makes the load for the further machines of <paramref name="setup"/>.</summary>
+    public static async Task RunAsync(
+        string directory,
+        string firstBuild,
+        string[] laterBuilds,
+        NodeSetup setup = NodeSetup.None,
+        Func<IDikeClient, Task<ICaller[]>>? addCallers = null)
     {
         Console.WriteLine($"client: {NodeHost.Versions}");
-        using var cluster = new ProcessCluster(directory) { Setup = addShops is null ? NodeSetup.None : NodeSetup.Shops | NodeSetup.RocksDb };
+        using var cluster = new ProcessCluster(directory) { Setup = setup };
         await using DikeClient client = await cluster.BootstrapAsync(firstBuild);
-        RingRoute ring = (await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 3)).Rings.Single();
+        RingRoute ring = (await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 3)).Rings.Single(one => one.Name == "Account");
 
         using var stop = new CancellationTokenSource();
         Caller[] accounts = [.. Enumerable.Range(0, Callers).Select(id => new Caller(client, id))];
-        ICaller[] callers = [.. accounts, .. addShops is null ? [] : await addShops(client)];
+        ICaller[] callers = [.. accounts, .. addCallers is null ? [] : await addCallers(client)];
         Task[] load = [.. callers.Select(caller => caller.RunAsync(() => stop.IsCancellationRequested))];
         await ProgressAsync(callers, load);
         foreach (string build in laterBuilds)

@@ -14,7 +14,7 @@ internal static class BuildTexts
 
     public static string FormerSchemas => SchemasOf(new StateMachineCollection().Add<FormerTill>().Add<FormerFare>());
 
-    private static string HashesOf<T>()
+    public static string HashesOf<T>()
         where T : class, IStateMachine<T> => $"# {typeof(T).Name}\n{T.CodeHashes.TrimEnd('\n')}\n";
 
     private static string SchemasOf(StateMachineCollection machines) =>

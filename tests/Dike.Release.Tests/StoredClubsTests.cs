@@ -1,0 +1,37 @@
+namespace Dike.Release.Tests;
+
+/// <summary>Opens what <see cref="ClubData"/> wrote when a release ran it, and compares the end with the one that the release has recorded.</summary>
+public sealed class StoredClubsTests : IDisposable
+{
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("dike-test-");
+
+    [Theory]
+    [InlineData("3a05a94-clubs-memory-stopped.zip")]
+    [InlineData("3a05a94-clubs-memory-killed.zip")]
+    [InlineData("3a05a94-clubs-disk-stopped.zip")]
+    [InlineData("3a05a94-clubs-disk-killed.zip")]
+    [InlineData("3a05a94-clubs-backup.dikebak")]
+    public async Task Open_DataOfARelease_KeepsWhatItDrewAndReachesItsRecordedEnd(string name)
+    {
+        string file = Path.Combine(AppContext.BaseDirectory, "Data", name);
+        string[] recorded = await File.ReadAllLinesAsync(ClubData.ReportOf(file), TestContext.Current.CancellationToken);
+        await using var clubs = new StoredClubs(_directory.FullName, file);
+
+        await clubs.OpenAsync();
+        AssertSameLines(recorded, await clubs.ReadAsync());
+
+        // The second start reads the release's records followed by this build's.
+        await clubs.RestartAsync();
+        AssertSameLines(recorded, await clubs.ReadAsync());
+    }
+
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    private static void AssertSameLines(string[] recorded, string[] actual)
+    {
+        // xUnit would show only the start of the first line that differs.
+        string[] differences = [.. recorded.Except(actual).Select(line => $"- {line}"), .. actual.Except(recorded).Select(line => $"+ {line}")];
+        Assert.True(differences.Length == 0, $"The release's report (-) and this build's (+) differ:\n{string.Join('\n', differences)}");
+        Assert.Equal(recorded, actual);
+    }
+}
