@@ -13,7 +13,7 @@ public sealed class StoredClubsTests : IDisposable
     [InlineData("3a05a94-clubs-backup.dikebak")]
     public async Task Open_DataOfARelease_KeepsWhatItDrewAndReachesItsRecordedEnd(string name)
     {
-        string file = Path.Combine(AppContext.BaseDirectory, "Data", name);
+        string file = PathOf(name);
         string[] recorded = await File.ReadAllLinesAsync(ClubData.ReportOf(file), TestContext.Current.CancellationToken);
         await using var clubs = new StoredClubs(_directory.FullName, file);
 
@@ -25,7 +25,13 @@ public sealed class StoredClubsTests : IDisposable
         AssertSameLines(recorded, await clubs.ReadAsync());
     }
 
+    [Fact]
+    public void Backup_OfTheClubs_HasTheNewestFormatOfItsRelease() =>
+        Assert.Equal("DIKEBAK\x04"u8.ToArray(), File.ReadAllBytes(PathOf("3a05a94-clubs-backup.dikebak"))[..8]);
+
     public void Dispose() => _directory.Delete(recursive: true);
+
+    private static string PathOf(string name) => Path.Combine(AppContext.BaseDirectory, "Data", name);
 
     private static void AssertSameLines(string[] recorded, string[] actual)
     {

@@ -40,12 +40,11 @@ public sealed class StoredShopsTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("ed5e1bf-shops-backup.dikebak", 3)]
-    [InlineData("3a05a94-shops-backup.dikebak", 4)]
-    public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file, byte format)
+    [InlineData("ed5e1bf-shops-backup.dikebak")]
+    [InlineData("3a05a94-shops-backup.dikebak")]
+    public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file)
     {
-        byte[] header = [.. "DIKEBAK"u8, format];
-        Assert.Equal(header, (await File.ReadAllBytesAsync(PathOf(file), Token))[..8]);
+        Assert.Equal("DIKEBAK\x03"u8.ToArray(), (await File.ReadAllBytesAsync(PathOf(file), Token))[..8]);
         var outside = new Outside();
         DikeTestClusterOptions options = new DikeTestClusterOptions { Services = outside }
             .AddStateMachine<Account>().AddStateMachine<Shop>(ShopNodes.KeepEvents).AddStateMachine<Till>().AddStateMachine<Fare>()
