@@ -1,5 +1,7 @@
 using Dike.Node;
 using Dike.Node.Replicated;
+using Dike.Paxos;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;
 
@@ -22,8 +24,7 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
     {
         if (ChangesMembership && BuildsOf(Seed)[^1].Contract.Version > 1)
         {
-            // Only the members hold a version back, so a replica that is leaving or joining may meet one that its build lacks.
-            run.Cluster.AllowStalls();
+            AllowStallsOfMovingReplicas(run.Cluster);
         }
 
         return _deployer.RunAsync(run);
@@ -60,6 +61,21 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
             int stored = book.Stamps.ElementAt(place - 1);
             run.Require(stored == stamp, $"Build {stamp} has answered place {place} of key {key}, and build {stored} has run it again.");
         }
+    }
+
+    /// <summary>
+    /// Only the members hold a version back, so a replica that joins or leaves may meet one that its build lacks.
+    /// A replica id is never used again, so a member that has had its id since before the first deploy has done neither.
+    /// </summary>
+    private static void AllowStallsOfMovingReplicas(VirtualCluster cluster)
+    {
+        HashSet<(int Group, ReplicaId Id)> before =
+            [.. cluster.Replicas.SelectMany(replica => replica.Members.Current.Select(member => (replica.Description.Group.Value, member.Id)))];
+        cluster.AllowStalls((_, replica) =>
+        {
+            ReplicaId id = replica.Members.Here.Id;
+            return !before.Contains((replica.Description.Group.Value, id)) || !replica.Members.IsMember(id);
+        });
     }
 
     private static bool IsPicky(int seed) => seed % 16 == 7;

@@ -112,7 +112,7 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
                 if (_builds[needed].Contract.Version < _builds[_target].Contract.Version)
                 {
                     // Other partitions may have activated the new version. They wait while this one is rescued.
-                    run.Cluster.AllowStalls();
+                    run.Cluster.AllowStalls((node, _) => node == stuck && _installed[node] == needed);
                 }
 
                 await DeployAsync(run, "rescue", needed, stuck).ConfigureAwait(false);

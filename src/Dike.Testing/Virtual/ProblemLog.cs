@@ -11,7 +11,7 @@ internal sealed class ProblemLog(ILoggerFactory inner, Action<string>? trace) : 
 
     public (string Text, Exception? Error)? First { get; set; }
 
-    /// <summary>Whether a replica may lack its group's version.</summary>
+    /// <summary>Whether some replicas may lack their group's version. The cluster then checks which ones do.</summary>
     public bool AllowsStalls { get; set; }
 
     /// <summary>Whether replicas may halt, for a test of a command that crashes them.</summary>

@@ -25,6 +25,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     private readonly List<VirtualNode> _everyNode;
     private readonly DeterministicRandom _evictions;
     private readonly DeterministicRandom _repeats;
+    private readonly List<Func<VirtualNode, GroupCore, bool>> _allowedStalls = [];
 
     public VirtualCluster(DikeTestClusterOptions options, int seed, TimeSpan latency)
     {
@@ -332,7 +333,12 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
         TaskScheduler.Default);
 
-    public void AllowStalls() => _problems.AllowsStalls = true;
+    /// <summary>Lets the replicas that meet a condition lack their group's version. Any other stall still fails the run.</summary>
+    public void AllowStalls(Func<VirtualNode, GroupCore, bool> condition)
+    {
+        _problems.AllowsStalls = true;
+        _allowedStalls.Add(condition);
+    }
 
     public void AllowHalts() => _problems.AllowsHalts = true;
 
@@ -343,9 +349,29 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             Fail(failure);
         }
 
+        if (_problems.AllowsStalls)
+        {
+            FailOnOtherStalls();
+        }
+
         if (_problems.First is var (text, error))
         {
             throw new DikeTestException(Seed, DivergenceReport.AddTo(text, Nodes), error);
+        }
+    }
+
+    /// <summary>Looks at the replicas, because a node can log a stall while it starts, when they cannot be reached yet.</summary>
+    private void FailOnOtherStalls()
+    {
+        foreach (VirtualNode node in _everyNode)
+        {
+            foreach (GroupCore replica in node.Replicas)
+            {
+                if (replica.StalledReason is { } reason && !_allowedStalls.Exists(isAllowed => isAllowed(node, replica)))
+                {
+                    Fail($"The replica of group {replica.Description.Group} on {node.Name} has stalled. {reason}");
+                }
+            }
         }
     }
 
