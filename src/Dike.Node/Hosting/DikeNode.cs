@@ -51,6 +51,8 @@ public sealed class DikeNode : IAsyncDisposable
 
     internal string AdvertisedAddress => _runtime.AdvertisedAddress;
 
+    internal NodeRuntime Runtime => _runtime;
+
     internal Guid ClusterId => _runtime.ClusterId;
 
     /// <summary>Null until the node belongs to a cluster.</summary>

@@ -35,10 +35,10 @@ internal class TicketList
         Invariant.Require(Count is > 0 and <= Capacity, $"{Count} tickets");
     }
 
-    public void Remove(object owner)
+    public void RemoveAll(Predicate<CallTicket> isGone)
     {
-        _several?.RemoveAll(ticket => ReferenceEquals(ticket.Owner, owner));
-        _only = ReferenceEquals(_only.Owner, owner) ? default : _only;
+        _several?.RemoveAll(isGone);
+        _only = isGone(_only) ? default : _only;
     }
 
     public void Clear() => (_only, _several) = (default, null);

@@ -21,6 +21,9 @@ internal sealed class Router(string node, ShardQueue queue, RingRequests rings, 
             case CancelPoll cancel:
                 OnCancel(sink, cancel.Correlation);
                 break;
+            case CancelCall cancel:
+                OnCancel(sink, cancel);
+                break;
             case GetRoutes ask:
                 sink.Answer(new Routes(ask.Correlation, routes()));
                 break;
@@ -69,6 +72,14 @@ internal sealed class Router(string node, ShardQueue queue, RingRequests rings, 
         {
             Dispatch.AnswerAndCount(node, ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
         }
+    }
+
+    private void OnCancel(IAnswerSink sink, CancelCall cancel)
+    {
+        queue.PostQuietly(new CallCanceled(cancel.Group, new CallTicket(sink, cancel.Correlation) { Budget = sink.Budget }));
+
+        // The call may get no other answer, and only an answer frees what the connection keeps to convert it.
+        sink.Answer(new CallResult(cancel.Correlation, CallStatus.Expired, Outcome.Unknown, 0, "", "", default));
     }
 
     private void OnCancel(IAnswerSink sink, long correlation)

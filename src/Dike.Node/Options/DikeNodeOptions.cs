@@ -139,6 +139,9 @@ public sealed class DikeNodeOptions
     /// <summary>After how many slots a snapshot is due. 1 or more, equal on all nodes.</summary>
     internal int SnapshotEverySlots { get; set; } = 65_536;
 
+    /// <inheritdoc cref="Groups.GroupOptions.SessionExpiry"/>
+    internal TimeSpan SessionExpiry { get; set; } = TimeSpan.FromHours(1);
+
     /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
     internal bool SavesAtRest { get; set; } = true;
 

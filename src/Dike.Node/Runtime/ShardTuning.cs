@@ -31,6 +31,7 @@ internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, lo
         MaxBatchBytes = ChunkBytes(options),
         MoveBytesPerTick = (long)(options.Cluster.MoveBytesPerSecond * options.HeartbeatInterval.TotalSeconds),
         SnapshotEverySlots = options.SnapshotEverySlots,
+        SessionExpiry = options.SessionExpiry,
     };
 
     /// <summary>A quarter of a frame, so that what was gathered and the largest single message behind it fit into one frame together.</summary>

@@ -10,7 +10,7 @@ internal static class AccessRules
     /// <summary>Null for a kind without a rule, which a test forbids.</summary>
     public static DikeRole? RoleFor(FrameKind kind) => kind switch
     {
-        FrameKind.Hello or FrameKind.Call or FrameKind.CancelPoll or FrameKind.GetRoutes => DikeRole.Client,
+        FrameKind.Hello or FrameKind.Call or FrameKind.CancelPoll or FrameKind.CancelCall or FrameKind.GetRoutes => DikeRole.Client,
 
         FrameKind.CreateRing or FrameKind.CompareReplicas or FrameKind.OrderSlot or FrameKind.GetStatus or FrameKind.ListOutbox => DikeRole.Admin,
         FrameKind.BackupCall or FrameKind.ListTransactions or FrameKind.ClusterOrder or FrameKind.ReadEvidence => DikeRole.Admin,
@@ -31,7 +31,7 @@ internal static class AccessRules
     public static DikeRole RoleFor(Call call) =>
         call.Group == GroupId.Directory.Value
         || call.Machine == DirectoryMachine.WireName
-        || call.Purpose is not (CallPurpose.Application or CallPurpose.Transaction or CallPurpose.OutboxOrder)
+        || call.Purpose is not (CallPurpose.Application or CallPurpose.Transaction or CallPurpose.OutboxOrder or CallPurpose.Release)
             ? DikeRole.Node
             : call.Purpose == CallPurpose.OutboxOrder ? DikeRole.Admin : DikeRole.Client;
 

@@ -109,6 +109,12 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
                 : "directory calls, deliveries and two-phase-commit messages need the role Node";
         }
 
+        if (call.Purpose == CallPurpose.Release)
+        {
+            // It names only sessions, whose ids their client alone knows.
+            return null;
+        }
+
         if (call.Purpose == CallPurpose.Transaction)
         {
             return RefuseTransaction(caller, call, ring);

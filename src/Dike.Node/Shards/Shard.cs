@@ -213,6 +213,9 @@ internal sealed class Shard
             case PollCanceled canceled:
                 Cancel(canceled, shared);
                 break;
+            case CallCanceled canceled:
+                Cancel(canceled, shared);
+                break;
             case OwnerGone gone:
                 Abandon(gone.Owner, shared);
                 break;
@@ -320,6 +323,15 @@ internal sealed class Shard
         if (_groups.Find(poll.Group) is { IsBlocked: false } host)
         {
             host.Step(static (core, ticket, _, outputs) => core.Watches.Cancel(ticket, outputs), poll.Ticket, now);
+        }
+    }
+
+    private void Cancel(CallCanceled call, in Moment now)
+    {
+        // A blocked group would keep every cancellation in memory. Its waits end by their deadlines.
+        if (_groups.Find(call.Group) is { IsBlocked: false } host)
+        {
+            host.Step(static (core, ticket, _, _) => core.Cancel(ticket), call.Ticket, now);
         }
     }
 

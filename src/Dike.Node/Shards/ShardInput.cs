@@ -36,6 +36,8 @@ internal sealed record CallReceived(CallTicket Ticket, Call Call) : ShardInput;
 
 internal sealed record PollCanceled(int Group, CallTicket Ticket) : ShardInput;
 
+internal sealed record CallCanceled(int Group, CallTicket Ticket) : ShardInput;
+
 internal sealed record ComparisonAsked(IAnswerSink Sink, CompareReplicas Request) : ShardInput;
 
 /// <summary>An operator wants something of a slot.</summary>

@@ -64,6 +64,8 @@ internal static class AnswerJudge
         CallResult { Outcome: Outcome.Refused } when call.Request is KeyedRequest { TakesRefusals: true } => new Verdict(VerdictKind.End),
         CallResult { Status: CallStatus.ContractMismatch or CallStatus.Overloaded, Message: not CallResult.NodeStops }
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
+        CallResult { Status: CallStatus.Overloaded, Message: not CallResult.NodeStops } when call.Request is ToolRequest { ReleasesIn: not null } =>
+            new Verdict(VerdictKind.PauseHere),
         CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot, result.Value),
         AccessDenied denied => new Verdict(VerdictKind.End) { Error = Fail.Denied(call, denied.Reason, link) },
         Routes routes when call.Request is RoutesRequest { Accepts: { } accepts } && !accepts(routes.Table) =>

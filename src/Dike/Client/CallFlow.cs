@@ -24,9 +24,12 @@ internal sealed class CallFlow(
     private readonly CallQueue _queue = new(settings);
     private readonly Dictionary<long, PendingCall> _inFlight = [];
     private readonly HashSet<PendingCall> _waiting = [];
+    private readonly ReleaseSchedule _releases = new(alarm);
+    private long _lastRelease;
     private bool _cancelsWatches;
+    private bool _isClosing;
 
-    public int Count => _calls.Plain + _calls.Polls - Watching + _queue.Count;
+    public int Count => _calls.Plain + _calls.Polls - Watching + _queue.Count - _releases.UnderWay;
 
     public int Watching => _calls.Watching;
 
@@ -58,6 +61,12 @@ internal sealed class CallFlow(
     {
         if (_calls.Find(callId) is { } call)
         {
+            if (call is { Request: KeyedRequest { Poll: null }, Link: { Protocol: >= Protocols.AbandonedCalls } link } && !_isClosing)
+            {
+                // If this is lost, the node stops waiting at the call's deadline.
+                shell.Send(link.Id, new CancelCall(call.Correlation, call.Group));
+            }
+
             LoseSightOf(call);
             End(call, null, Fail.Canceled(call, cancellationToken));
         }
@@ -88,11 +97,29 @@ internal sealed class CallFlow(
         }
     }
 
+    /// <summary>Ends all calls. The end of the connections tells the nodes.</summary>
     public void CancelAll()
     {
+        _isClosing = true;
         foreach (long callId in Ids())
         {
             Cancel(callId, CancellationToken.None);
+        }
+    }
+
+    /// <summary>Ends all calls, and sends the last releases to the leaders that are connected. It does not wait for their answers.</summary>
+    public void Close(TimeSpan now)
+    {
+        CancelAll();
+        Release(_releases.TakeAll(sessions.InUse), now);
+        CancelAll();
+    }
+
+    public void ReleaseDue(TimeSpan now)
+    {
+        if (_releases.Due <= now)
+        {
+            Release(_releases.TakeDue(now), now);
         }
     }
 
@@ -229,6 +256,7 @@ internal sealed class CallFlow(
     {
         _calls.SetDue(alarm);
         alarm.Set(_queue.NextExpiry);
+        alarm.Set(_releases.Due);
         foreach (PendingCall call in _waiting)
         {
             alarm.SetIfAhead(call.NotBefore, now);
@@ -248,6 +276,23 @@ internal sealed class CallFlow(
 
         alarm.Set(call.Deadline);
         Place(call, now);
+    }
+
+    /// <summary>A release takes no place in <see cref="CallQueue"/>. Its id is negative, because the shell numbers its calls from 1.</summary>
+    private void Release(SortedDictionary<int, List<SessionRelease>> due, TimeSpan now)
+    {
+        bool isUnderstood = links.All.Any(link => link.Protocol >= Protocols.AbandonedCalls);
+        foreach ((int group, List<SessionRelease> releases) in due)
+        {
+            if (isUnderstood && ReleaseRequests.Of(group, [.. releases], (ulong)++_lastRelease, routes.Table) is { } request)
+            {
+                Start(new PendingCall(-_lastRelease, request, now + request.Timeout), now);
+            }
+            else
+            {
+                _releases.Ended(group);
+            }
+        }
     }
 
     /// <summary>Not part of <see cref="End"/>, where queued calls that fail at once would recurse.</summary>
@@ -550,30 +595,53 @@ internal sealed class CallFlow(
         WireFormat.Require(call.Link is null);
         bool isKnown = _calls.Remove(call);
         WireFormat.Require(isKnown);
-        if (call.Request.Poll is null)
-        {
-            _queue.Free(call);
-        }
-
         if (_waiting.Count > 0)
         {
             // Only then: the first hash code of an object is dear.
             _waiting.Remove(call);
         }
 
+        if (call.Request is ToolRequest { ReleasesIn: int group })
+        {
+            _releases.Ended(group);
+            return;
+        }
+
+        if (call.Request.Poll is null)
+        {
+            _queue.Free(call);
+        }
+
         if (call.Session is Session session)
         {
-            if (error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown }
-                && !call.Request.HasIdempotencyKey)
-            {
-                session.Retire();
-            }
-            else
-            {
-                session.MarkAnswered(call.CommandId);
-            }
+            EndInSession(call, session, reply, error);
         }
 
         shell.Complete(call.Id, reply, error);
+    }
+
+    private void EndInSession(PendingCall call, Session session, Frame? reply, Exception? error)
+    {
+        bool isUnknown = error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown };
+        if (isUnknown && !call.Request.HasIdempotencyKey)
+        {
+            session.Retire();
+        }
+        else if (isUnknown || error is DikeException { Outcome: Outcome.Applied })
+        {
+            // The result has not arrived, so it may be large.
+            session.MarkAnswered(call.CommandId, ReleaseSchedule.IdleBytes);
+        }
+        else
+        {
+            session.MarkAnswered(call.CommandId, (reply as CallResult)?.Value.Length ?? 0);
+        }
+
+        if (error is null or CommandRejectedException or CommandFailedException)
+        {
+            session.MarkFreed(call.AcknowledgedBytes);
+        }
+
+        _releases.Note(session);
     }
 }

@@ -53,8 +53,11 @@ internal sealed class ClientCore
     /// <summary>The caller stopped waiting. Nothing happens if the call has ended already.</summary>
     public void Cancel(long callId, CancellationToken cancellationToken) => _calls.Cancel(callId, cancellationToken);
 
-    /// <summary>The client is being disposed: every call ends now.</summary>
+    /// <summary>Every call ends now.</summary>
     public void CancelAll() => _calls.CancelAll();
+
+    /// <inheritdoc cref="CallFlow.Close"/>
+    public void Close(TimeSpan now) => _calls.Close(now);
 
     /// <inheritdoc cref="CallFlow.CancelWaits"/>
     public void CancelWaits() => _calls.CancelWaits();
@@ -153,6 +156,7 @@ internal sealed class ClientCore
         }
 
         _calls.PlaceWaiting(now);
+        _calls.ReleaseDue(now);
         _alarm.Clear();
         _calls.SetDue(now);
         _refresh.SetDue(now);

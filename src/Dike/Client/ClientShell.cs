@@ -174,7 +174,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
             }
 
             _isDisposed = true;
-            _core.CancelAll();
+            _core.Close(Now);
             connections = [.. _connections.Values];
         }
 
@@ -186,7 +186,13 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     }
 
     // Off the caller's thread and out of the core: the caller holds the lock.
-    void IClientShell.Connect(long linkId, string address) => _ = _platform.RunAsync(() => ConnectAsync(linkId, address));
+    void IClientShell.Connect(long linkId, string address)
+    {
+        if (!_isDisposed)
+        {
+            _ = _platform.RunAsync(() => ConnectAsync(linkId, address));
+        }
+    }
 
     bool IClientShell.Send(long linkId, Frame frame)
     {

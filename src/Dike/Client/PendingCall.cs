@@ -38,6 +38,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>The session that gave the id out; null if the caller chose it.</summary>
     public Session? Session { get; private set; }
 
+    /// <summary>The session's <see cref="Session.AnsweredBytes"/> that all attempts of this command acknowledge.</summary>
+    public long AcknowledgedBytes { get; private set; }
+
     public int Attempts { get; private set; }
 
     /// <summary>Whether an attempt has been lost sight of and may take effect. Never goes back under one command id.</summary>
@@ -102,6 +105,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         WireFormat.Require(IsCommand && CommandId == CommandId.None && commandId.Sequence > 0);
         CommandId = commandId;
         Session = session;
+        AcknowledgedBytes = session?.AnsweredBytes ?? 0;
     }
 
     /// <summary>Drops the identity after a session that had expired before the first attempt.</summary>

@@ -11,6 +11,9 @@ internal sealed class SessionSource(Func<ulong> random)
     private readonly Dictionary<int, GroupSessions> _groups = [];
     private (long NodeTicks, TimeSpan At)? _nodeClock;
 
+    /// <summary>The sessions that give out ids or rest.</summary>
+    public IEnumerable<Session> InUse => _groups.Values.SelectMany(sessions => sessions.All);
+
     public void OnWelcome(Welcome welcome, TimeSpan now) => _nodeClock = (welcome.Time, now);
 
     /// <summary>
@@ -28,7 +31,7 @@ internal sealed class SessionSource(Func<ulong> random)
     public Session Current(int group, TimeSpan now)
     {
         WireFormat.Require(_nodeClock is not null);
-        return Of(group).Current ?? Open(Of(group), now);
+        return Of(group).Current ?? Open(group, now);
     }
 
     private GroupSessions Of(int group)
@@ -42,10 +45,11 @@ internal sealed class SessionSource(Func<ulong> random)
     }
 
     // The start is a node's clock, carried on by ours: groups judge the age of a session against log time, so our own wall clock must not matter.
-    private Session Open(GroupSessions sessions, TimeSpan now)
+    private Session Open(int group, TimeSpan now)
     {
+        GroupSessions sessions = Of(group);
         (long ticks, TimeSpan at) = sessions.Clock ?? _nodeClock!.Value;
-        return sessions.Current = new Session(ticks + (now - at).Ticks, random());
+        return sessions.Current = new Session(ticks + (now - at).Ticks, random()) { Group = group };
     }
 
     /// <summary>The sessions with one group: one that gives out ids, and others that rest until the command that holds them back has its answer.</summary>
@@ -57,6 +61,8 @@ internal sealed class SessionSource(Func<ulong> random)
         /// <summary>What the group said its time is, and when.</summary>
         public (long Ticks, TimeSpan At)? Clock { get; private set; }
 
+        public IEnumerable<Session> All => _current is null ? _resting : _resting.Append(_current);
+
         /// <summary>The one to use, or null if a new one is needed.</summary>
         public Session? Current
         {
@@ -64,7 +70,7 @@ internal sealed class SessionSource(Func<ulong> random)
             {
                 if (_current is { CanGive: false })
                 {
-                    // The one that rested is used again, not dropped: only its next command tells the group which results it need not keep any more.
+                    // The one that rested is used again, not dropped: each session costs the group memory until it expires.
                     _resting.Add(_current);
                     _resting.RemoveAll(session => session.IsRetired);
                     _current = _resting.Find(session => session.HasRested);

@@ -23,6 +23,9 @@ internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
     /// <summary>Whether an attempt without an answer may have changed data.</summary>
     public bool Writes { get; init; }
 
+    /// <summary>The group whose results it releases, or null. The client sends such a request by itself, so no caller waits for it.</summary>
+    public int? ReleasesIn { get; init; }
+
     public DikeConfigurationException TooOld(NodeLink link) =>
         new($"{Name} needs a newer release of Dike on node '{link.NodeName}'. Upgrade all nodes first.", CommandId.None);
 }

@@ -41,5 +41,8 @@ internal static class FeatureLevels
     /// <summary>Batches carry a secret, from which commands and workflows derive their ids by a keyed hash.</summary>
     public const int KeyedIds = 7;
 
+    /// <summary>Logs and snapshots may hold releases, by which a client frees results out of order.</summary>
+    public const int SessionReleases = 7;
+
     public const int Newest = KeyedIds;
 }

@@ -26,6 +26,9 @@ internal enum CallPurpose
 
     /// <summary>An operator's <see cref="Wire.OutboxOrder"/>, <see cref="ConsumerOrder"/> or <see cref="PurgeOrder"/>.</summary>
     OutboxOrder,
+
+    /// <summary>A client frees results of its sessions. It runs no command of the machine.</summary>
+    Release,
 }
 
 internal static class CallPurposes
@@ -41,6 +44,7 @@ internal static class CallPurposes
             SystemCommandKind.Messages => CallPurpose.Messages,
             SystemCommandKind.Results => CallPurpose.Results,
             SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder or SystemCommandKind.Purge => CallPurpose.OutboxOrder,
+            SystemCommandKind.ReleaseResults => CallPurpose.Release,
             _ => CallPurpose.GroupWork,
         };
 }

@@ -39,6 +39,7 @@ internal static class FrameCodec
         FrameKind.Call => Call.Read(ref reader),
         FrameKind.CallResult => CallResult.Read(ref reader),
         FrameKind.CancelPoll => CancelPoll.Read(ref reader),
+        FrameKind.CancelCall => CancelCall.Read(ref reader),
         FrameKind.GetRoutes => GetRoutes.Read(ref reader),
         FrameKind.Routes => Routes.Read(ref reader),
         FrameKind.CreateRing => CreateRing.Read(ref reader),

@@ -26,6 +26,7 @@ internal enum FrameKind : ushort
     CancelPoll = 22,
     AccessDenied = 24,
     GetActivity = 25,
+    CancelCall = 26,
     PeerMessages = 64,
     Heartbeat = 65,
     FoundingProbe = 66,

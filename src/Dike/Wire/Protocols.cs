@@ -38,7 +38,10 @@ internal static class Protocols
     /// <summary>A coordinator claims a transaction's idempotency key, and a group looks one up without claiming it.</summary>
     public const ushort Claims = 5;
 
-    public const ushort Newest = CallerSchema;
+    /// <summary>Nodes take <see cref="CancelCall"/>, and calls that carry a <see cref="SessionRelease"/>.</summary>
+    public const ushort AbandonedCalls = 6;
+
+    public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>
     public static ushort? Choose(Hello hello)

@@ -41,4 +41,7 @@ internal enum SystemCommandKind : byte
     ConsumerProgress = 28,
     TimeOutRequests = 29,
     Purge = 33,
+
+    /// <summary>Needs <see cref="FeatureLevels.SessionReleases"/>.</summary>
+    ReleaseResults = 34,
 }

@@ -10,7 +10,7 @@ namespace Dike.Node.Tests.Security;
 
 public sealed class AccessRulesTests : IDisposable
 {
-    private static readonly FrameKind[] ClientKinds = [FrameKind.Hello, FrameKind.Call, FrameKind.CancelPoll, FrameKind.GetRoutes];
+    private static readonly FrameKind[] ClientKinds = [FrameKind.Hello, FrameKind.Call, FrameKind.CancelPoll, FrameKind.CancelCall, FrameKind.GetRoutes];
 
     private static readonly FrameKind[] AdminKinds =
     [
@@ -98,7 +98,7 @@ public sealed class AccessRulesTests : IDisposable
             transaction with { Group = 0, Method = 1 },
             transaction with { Machine = DirectoryMachine.WireName, Method = 1 },
             .. Enum.GetValues<SystemCommandKind>()
-                .Except([SystemCommandKind.Begin, SystemCommandKind.BeginWithValues, SystemCommandKind.Described])
+                .Except([SystemCommandKind.Begin, SystemCommandKind.BeginWithValues, SystemCommandKind.Described, SystemCommandKind.ReleaseResults])
                 .Where(kind => kind is not (SystemCommandKind.OutboxOrder or SystemCommandKind.ConsumerOrder or SystemCommandKind.Purge))
                 .Select(kind => transaction with { Arguments = new[] { (byte)kind } }),
         ];

@@ -34,6 +34,7 @@ internal static class SampleFrames
         new CancelPoll(14),
         new AccessDenied(5, "no"),
         new GetActivity(13, WantsData: true),
+        new CancelCall(14, 7),
     ];
 
     public static Frame Of(FrameKind kind) => All.Single(frame => frame.Kind == kind);

@@ -113,6 +113,11 @@ internal static class CallCheck
             }
         }
 
+        if (message is ReleaseResults)
+        {
+            return Sessionless.Is(call.CommandId) && call.Extras?.IdempotencyKey is null ? null : "A release has no session or idempotency key.";
+        }
+
         bool needsNoSession = call.Extras is { IsClaim: true } ? Sessionless.Is(call.CommandId) : call.CommandId == Sessionless.IdOf(message);
         return call.IsQuery || (call.CommandId.Sequence > 0 && needsNoSession) ? null : InvalidId(call);
     }

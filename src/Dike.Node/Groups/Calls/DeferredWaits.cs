@@ -51,12 +51,12 @@ internal sealed class DeferredWaits
     /// <returns>Who waited, in order.</returns>
     public IReadOnlyList<CallTicket> RemoveAll() => RemoveAll(_ => true);
 
-    /// <summary>Forgets who waits behind <paramref name="owner"/>.</summary>
-    public void Abandon(object owner)
+    /// <summary>Forgets the callers that have left.</summary>
+    public void Abandon(Predicate<CallTicket> isGone)
     {
-        foreach ((_, DeferredWait wait) in InOrder())
+        foreach (DeferredWait wait in _byId.Values)
         {
-            wait.Tickets.Remove(owner);
+            wait.Tickets.RemoveAll(isGone);
         }
 
         RemoveAll(wait => wait.Tickets.Count == 0);
@@ -65,7 +65,7 @@ internal sealed class DeferredWaits
     private List<CallTicket> RemoveAll(Func<DeferredWait, bool> matches)
     {
         var tickets = new List<CallTicket>();
-        foreach (CommandId commandId in InOrder().Where(wait => matches(wait.Value)).Select(wait => wait.Key).ToArray())
+        foreach ((CommandId commandId, _) in _byId.Where(wait => matches(wait.Value)).OrderBy(wait => wait.Value.Number).ToArray())
         {
             tickets.AddRange(Remove(commandId));
         }

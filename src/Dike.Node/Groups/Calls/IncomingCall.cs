@@ -64,4 +64,6 @@ internal interface INodeAdmission
     CallResult? RefuseDuringBackup(in IncomingCall call);
 
     CallResult? RefuseWithoutMemory(in IncomingCall call);
+
+    CallResult? RefuseWithFullSessions(in IncomingCall call) => null;
 }

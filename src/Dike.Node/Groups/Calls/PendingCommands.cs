@@ -192,13 +192,15 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
         _gathered.Clear();
     }
 
-    /// <summary>Forgets who waits behind <paramref name="owner"/>. A command without a slot that nobody waits for is dropped; one with a slot goes on.</summary>
-    public void Abandon(object owner)
+    /// <summary>Forgets the callers that have left. A command without a slot that nobody waits for is dropped; one with a slot goes on.</summary>
+    public void Abandon(Predicate<CallTicket> isGone)
     {
         foreach (PendingCommand pending in _byId.Values.ToArray())
         {
-            pending.Tickets.Remove(owner);
-            if (pending.Tickets.Count == 0 && !pending.HasSlot)
+            pending.Tickets.RemoveAll(isGone);
+
+            // A client that is disposed sends its last release, and closes the connection at once.
+            if (pending.Tickets.Count == 0 && !pending.HasSlot && pending.Command is not ReleaseResults)
             {
                 TryRemove(pending.Call.CommandId, out _);
             }

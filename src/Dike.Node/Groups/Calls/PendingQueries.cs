@@ -83,7 +83,7 @@ internal sealed class PendingQueries
     /// <summary>Takes out all queries whose deadline has passed, in the order of arrival.</summary>
     public IReadOnlyList<PendingQuery> RemoveExpired(long nowMs) => Count == 0 ? [] : RemoveWhere(query => query.DeadlineMs <= nowMs);
 
-    public void Abandon(object owner) => RemoveWhere(query => ReferenceEquals(query.Ticket.Owner, owner));
+    public void Abandon(Predicate<CallTicket> isGone) => RemoveWhere(query => isGone(query.Ticket));
 
     private PendingQuery[] RemoveWhere(Func<PendingQuery, bool> condition)
     {

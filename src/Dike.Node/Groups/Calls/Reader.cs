@@ -192,7 +192,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         }
     }
 
-    public void Abandon(object owner) => _queries.Abandon(owner);
+    public void Abandon(Predicate<CallTicket> isGone) => _queries.Abandon(isGone);
 
     private void Run(CallTicket ticket, Call call, long arrivedAt, Moment now, GroupOutputs outputs)
     {

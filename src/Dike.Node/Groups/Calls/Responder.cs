@@ -20,6 +20,9 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
     /// <summary>The keys of those commands.</summary>
     public IEnumerable<string> AwaitedKeys => _waits.Commands.Select(command => _waits.Find(command)!.Key);
 
+    /// <summary>How many reply delegates run.</summary>
+    public int Computing => _replies.Count;
+
     /// <summary>Who waits for something that was applied.</summary>
     public IEnumerable<CallTicket> Tickets => _replies.Tickets.Concat(_waits.Tickets);
 
@@ -76,7 +79,11 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
     }
 
     /// <summary>The delegate of a <c>From</c> has ended.</summary>
-    public void End(CommandId commandId, ReadOnlyMemory<byte>? value, string? failure, GroupOutputs outputs) => _replies.End(commandId, value, failure, outputs);
+    public void End(CommandId commandId, ReadOnlyMemory<byte>? value, string? failure, GroupOutputs outputs)
+    {
+        _replies.End(commandId, value, failure, outputs);
+        applier.Sessions.Find(commandId)?.CountReply(commandId.Sequence);
+    }
 
     /// <summary>Ends the waits whose deadline has passed.</summary>
     public void Expire(long nowMs, GroupOutputs outputs)
@@ -120,10 +127,10 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
         }
     }
 
-    public void Abandon(object owner)
+    public void Abandon(Predicate<CallTicket> isGone)
     {
-        _replies.Abandon(owner);
-        _waits.Abandon(owner);
+        _replies.Abandon(isGone);
+        _waits.Abandon(isGone);
     }
 
     private static bool HasLayout(Call call, ulong layout) => layout == LayoutTable.IdOf(call.Method, call.Arguments.Span);

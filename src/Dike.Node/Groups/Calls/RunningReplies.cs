@@ -11,6 +11,8 @@ internal sealed class RunningReplies
 {
     private readonly Dictionary<CommandId, StoredResult> _running = [];
 
+    public int Count => _running.Count;
+
     /// <summary>Who waits for a delegate, in the order of the commands' slots.</summary>
     public IEnumerable<CallTicket> Tickets => _running.Values.OrderBy(result => result.Slot).SelectMany(result => result.Reply!.Waiting.All);
 
@@ -69,11 +71,11 @@ internal sealed class RunningReplies
         reply.Waiting.Clear();
     }
 
-    public void Abandon(object owner)
+    public void Abandon(Predicate<CallTicket> isGone)
     {
         foreach (StoredResult result in _running.Values)
         {
-            result.Reply!.Waiting.Remove(owner);
+            result.Reply!.Waiting.RemoveAll(isGone);
         }
     }
 }

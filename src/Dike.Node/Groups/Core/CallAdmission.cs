@@ -33,6 +33,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (_, ref call) => call.Node?.RefuseWithoutSpace(call),
         static (_, ref call) => call.Node?.RefuseDuringBackup(call),
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
+        static (_, ref call) => call.Node?.RefuseWithFullSessions(call),
         static (_, ref call) => RefuseBeforeLevel(call),
         static (group, ref call) => group.Outbox.Refuse(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
@@ -75,8 +76,24 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         Transactions.Admitted(pending, call);
     }
 
-    private static CallResult? RefuseBeforeLevel(in IncomingCall call) =>
-        call.Command is { } command && command.Level > call.Options.ClusterLevel() ? Answer.Of(call.Ticket, StoredResult.TooEarly(default)) : null;
+    private static CallResult? RefuseBeforeLevel(in IncomingCall call)
+    {
+        if (call.Command is not { } command || command.Level <= call.Options.ClusterLevel())
+        {
+            return null;
+        }
+
+        if (command is not ReleaseResults)
+        {
+            return Answer.Of(call.Ticket, StoredResult.TooEarly(default));
+        }
+
+        // This refusal is final, or clients would repeat releases for as long as a cluster is held at a lower level.
+        // So the group's own level counts too: a node that has just started may not have heard of the cluster's.
+        return command.Level <= call.Applier.Tables.Level
+            ? null
+            : Answer.ContractMismatch(call.Ticket, $"Releasing results needs feature level {command.Level}.");
+    }
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
     private static CallResult? RefuseIdempotencyKey(in IncomingCall call)
@@ -130,7 +147,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     {
         Call call = incoming.Call;
         Session? session = Deploy.HasFinalResults ? incoming.Applier.Sessions.Find(call.CommandId) : null;
-        if (call.CommandId.Sequence <= Math.Max(call.AnsweredUpTo, session?.AnsweredUpTo ?? 0))
+        if (call.CommandId.Sequence <= call.AnsweredUpTo || session?.IsAnswered(call.CommandId.Sequence) == true)
         {
             return Answer.Of(incoming.Ticket, Admission.AlreadyAnswered);
         }

@@ -30,6 +30,7 @@ internal sealed class GroupCore
     private readonly Reader _reader;
     private readonly CallAdmission _admission;
     private readonly Responder _responder;
+    private readonly AbandonedCalls _abandoned;
     private readonly Leadership _leadership;
     private readonly Redirects _redirects;
     private readonly Progress _progress;
@@ -80,6 +81,7 @@ internal sealed class GroupCore
         var events = new EventReads(_applier, options.Cluster, options.DurabilityOf(Machine));
         _reader = new Reader(_replica, _applier, _leadership) { Events = events, WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks) };
         _redirects = new Redirects(_commands, _responder, _reader, _leadership);
+        _abandoned = new AbandonedCalls(_commands, _reader, _responder);
         _hold = new HostHold(_applier, _responder, options.Work);
         Drain = new WorkDrain(_replica, _leadership, _proposer, _hold, options.Work);
         Deploy = new GroupDeploy(_replica, _loop, _snapshots, _leadership, options, start) { TryDrain = () => Drain.TryDrain(_steppedAtMs) };
@@ -104,6 +106,7 @@ internal sealed class GroupCore
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
         Outbox = new OutboxJob(_replica, _applier, _proposer, _leadership, _hold, options);
         Feed = new FeedJob(_replica, _applier, _proposer, options.FeedOf(Machine), options.ClusterLevel);
+        SessionExpiry = new SessionExpiryJob(_replica, _applier, _proposer, options);
         _proposer.Jobs = ListJobs();
         _turn = new LeaderTurn(_proposer, _progress, _redirects, _leadership, Resting);
         _loop.Telemetry = _commands.Telemetry = _telemetry =
@@ -132,6 +135,8 @@ internal sealed class GroupCore
 
     public FeedJob Feed { get; }
 
+    public SessionExpiryJob SessionExpiry { get; }
+
     public IndexBuild Indexes => field ??= new(_applier, _leadership, _options);
 
     public WorkDrain Drain { get; }
@@ -157,7 +162,7 @@ internal sealed class GroupCore
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _replica.IsQuiet && _commands.Count == 0 && _reader.Waiting == 0 && _responder.Waiting == 0 && !(IsLeader && Members.Keeper.IsBusy) && !_snapshots.IsBusy && !_loop.IsComparing
         && !Array.Exists(_proposer.Jobs, static job => job.IsBusy) && !Deploy.IsBusy && !_progress.Move.IsBusy && OutputGate is not { IsBusy: true }
-        && !Indexes.IsBusy;
+        && !Indexes.IsBusy && !_abandoned.IsBusy;
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !IsLeader && _commands.Count + _reader.Waiting + _responder.Waiting == 0 && !_snapshots.IsBusy && HasCaughtUp
@@ -328,9 +333,15 @@ internal sealed class GroupCore
     public void Abandon(object owner)
     {
         Enter();
-        _commands.Abandon(owner);
-        _reader.Abandon(owner);
-        _responder.Abandon(owner);
+        _abandoned.Abandon(owner);
+        Leave();
+    }
+
+    /// <summary>Forgets one caller, by the next tick at the latest. A command with a slot goes on.</summary>
+    public void Cancel(CallTicket ticket)
+    {
+        Enter();
+        _abandoned.Cancel(ticket);
         Leave();
     }
 
@@ -471,6 +482,7 @@ internal sealed class GroupCore
     public void Tick(Moment now, GroupOutputs outputs)
     {
         Enter(now);
+        _abandoned.ForgetCanceled();
         _commands.EndLinger();
         _replica.Tick(outputs.Paxos);
         Members.Tick(outputs);
@@ -552,6 +564,7 @@ internal sealed class GroupCore
         new TimerJob(_replica, _applier, _proposer, _options),
         Outbox,
         Feed,
+        SessionExpiry,
         Drain,
     ];
 

@@ -97,6 +97,9 @@ internal readonly record struct LogEntry(
 
     public static LogEntry TakeSnapshot(long bytesSinceDue) => new(LogEntryKind.TakeSnapshot, (ulong)bytesSinceDue, default, 0, default, 0, "", default);
 
+    /// <summary>An entry whose condition never holds, so that its batch only moves log time. Every release of Dike can apply it.</summary>
+    public static LogEntry NoOp() => TakeSnapshot(bytesSinceDue: long.MaxValue);
+
     public static LogEntry OfLeader(SystemCommand command, Holder holder) => OfLeader(holder, command.Encode());
 
     public static LogEntry OfLeader(Holder holder, ReadOnlyMemory<byte> command) => new(LogEntryKind.Leader, 0, default, 0, holder, 0, "", command);

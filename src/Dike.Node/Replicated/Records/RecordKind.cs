@@ -114,6 +114,12 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
     /// <summary>Fills a new table from a snapshot. It must enumerate <paramref name="records"/> once, to their end.</summary>
     protected abstract void Add(RecordTable table, IEnumerable<T> records, Slot applied);
 
+    /// <summary>False spares a large record its second encoding.</summary>
+    protected virtual bool HasMessagesIn(T record) => true;
+
+    /// <summary>The buffer that a large record starts with, because growing it would take three times its size.</summary>
+    protected virtual int EstimateBytes(T record) => 0;
+
     protected virtual (IEnumerable<T> Records, int Count) ForBackup(RecordTable table) => (All(table), Count(table));
 
     /// <returns>The key that the record belongs to, or an empty one.</returns>
@@ -155,15 +161,17 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
         foreach (T record in records)
         {
             output.ResetWrittenCount();
+            output.GetSpan(EstimateBytes(record));
             Write(new WireWriter(output), record, hasMessages: false);
             int hashed = output.WrittenCount;
-            if (storesMessages)
+            bool differs = storesMessages && HasMessagesIn(record);
+            if (differs)
             {
                 Write(new WireWriter(output), record, hasMessages: true);
             }
 
             count--;
-            yield return new EncodedItem(output.WrittenMemory[(storesMessages ? hashed : 0)..], output.WrittenMemory[..hashed]);
+            yield return new EncodedItem(output.WrittenMemory[(differs ? hashed : 0)..], output.WrittenMemory[..hashed]);
         }
 
         Invariant.Require(count == 0, $"{count} more records of {this} were announced than written");

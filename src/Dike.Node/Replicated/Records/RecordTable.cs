@@ -14,7 +14,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public static ImmutableArray<RecordKind> Kinds { get; } =
     [
         new RevisionRecord(),
-        new HorizonRecord(), new SessionRecords(), new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
+        new HorizonRecord(), new SessionRecords(), new ReleaseRecords(),
+        new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
         new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new ErasureRecords(),
         new StateRecords(),
     ];
@@ -53,7 +54,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     /// <summary>An estimate. Not replicated.</summary>
     public long MemoryBytes =>
-        States.MemoryBytes + Timers.MemoryBytes + Outbox.Bytes + Events.Retained.Bytes + (Disk is null ? Sessions.Idempotency.Bytes : 0);
+        States.MemoryBytes + Timers.MemoryBytes + Outbox.Bytes + Events.Retained.Bytes + Sessions.Bytes
+        + (Disk is null ? Sessions.Idempotency.Bytes : 0);
 
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
     public long ScheduledRecords =>

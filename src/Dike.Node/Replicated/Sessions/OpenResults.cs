@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
@@ -13,6 +14,8 @@ internal sealed class OpenResults
 
     // So many at the front have left.
     private int _gone;
+
+    public SessionMemory Memory { get; } = new();
 
     public int Count => _items.Count - _gone;
 
@@ -28,6 +31,7 @@ internal sealed class OpenResults
         if (index < 0)
         {
             _items.Insert(_gone + ~index, (sequence, result));
+            Memory.Add(result.MemoryBytes);
         }
 
         return index < 0;
@@ -37,6 +41,7 @@ internal sealed class OpenResults
     {
         int index = IndexOf(sequence);
         Invariant.Require(index >= 0, $"sequence {sequence} among {Count}");
+        Memory.Add(result.MemoryBytes - _items[_gone + index].Result.MemoryBytes);
         _items[_gone + index] = (sequence, result);
     }
 
@@ -44,6 +49,7 @@ internal sealed class OpenResults
     {
         while (_gone < _items.Count && _items[_gone].Sequence <= sequence)
         {
+            Memory.Add(-_items[_gone].Result.MemoryBytes);
             _items[_gone++] = default;
         }
 
@@ -54,6 +60,16 @@ internal sealed class OpenResults
         }
 
         Invariant.Require(Count == 0 || All[0].Sequence > sequence, $"{Count} left behind {sequence}");
+    }
+
+    /// <summary>Drops what a release covers. The list shrinks, because the session may get no further command.</summary>
+    public void Drop(SessionRelease release)
+    {
+        _items.RemoveRange(0, _gone);
+        _gone = 0;
+        Memory.Add(-_items.Where(item => release.Covers(item.Sequence)).Sum(item => item.Result.MemoryBytes));
+        _items.RemoveAll(item => release.Covers(item.Sequence));
+        _items.TrimExcess();
     }
 
     /// <summary>Its place, or the complement of the place that it would get.</summary>

@@ -19,7 +19,23 @@ internal sealed class Session(SessionId id)
     /// <summary>Results the caller may still ask for, in the order of their sequences.</summary>
     public ReadOnlySpan<(ulong Sequence, StoredResult Result)> Open => _open.All;
 
+    /// <summary>The latest release, while it covers sequences above <see cref="AnsweredUpTo"/>.</summary>
+    public SessionRelease? Released
+    {
+        get;
+        private set
+        {
+            Memory.Add((value?.Bytes ?? 0) - (field?.Bytes ?? 0));
+            field = value;
+        }
+    }
+
+    public SessionMemory Memory => _open.Memory;
+
     public StoredResult? Find(ulong sequence) => _open.Find(sequence);
+
+    /// <summary>Whether the caller has said that it never asks for this result again. Such a command must not run.</summary>
+    public bool IsAnswered(ulong sequence) => sequence <= AnsweredUpTo || Released?.Covers(sequence) == true;
 
     public void Use(long logTime)
     {
@@ -37,12 +53,51 @@ internal sealed class Session(SessionId id)
 
         AnsweredUpTo = answeredUpTo;
         _open.DropThrough(answeredUpTo);
+        if (Released?.Through <= answeredUpTo)
+        {
+            Released = null;
+        }
+    }
+
+    /// <summary>Drops what the caller has released. An older release than the last one changes nothing.</summary>
+    public void Release(SessionRelease release)
+    {
+        Invariant.Require(SessionId.Of(release) == Id, $"a release of {SessionId.Of(release)} for session {Id}");
+        if (Released is { } last && !release.Includes(last))
+        {
+            return;
+        }
+
+        Acknowledge(release.AnsweredUpTo);
+        _open.Drop(release);
+        Released = release.Through > AnsweredUpTo ? release : null;
+    }
+
+    /// <summary>What <see cref="SessionCodec"/> writes of it, safe from later commands. It shares the results.</summary>
+    public Session Copy()
+    {
+        var copy = new Session(Id) { AnsweredUpTo = AnsweredUpTo, LastUsed = LastUsed };
+        foreach ((ulong sequence, StoredResult result) in Open)
+        {
+            copy.Store(sequence, result);
+        }
+
+        return copy;
+    }
+
+    /// <summary>Counts the value that a reply delegate has computed, if its result is still kept.</summary>
+    public void CountReply(ulong sequence)
+    {
+        if (Find(sequence) is { Reply: { } reply } result)
+        {
+            _open.Replace(sequence, result with { ReplyBytes = reply.Value.Length });
+        }
     }
 
     /// <summary>Keeps the result of a command that was just executed. A second result for a sequence would mean a second execution.</summary>
     public void Store(ulong sequence, StoredResult result)
     {
-        Invariant.Require(sequence > AnsweredUpTo, $"sequence {sequence}, answered up to {AnsweredUpTo}");
+        Invariant.Require(!IsAnswered(sequence), $"sequence {sequence}, answered up to {AnsweredUpTo}, released through {Released?.Through}");
         bool isNew = _open.TryAdd(sequence, result);
         Invariant.Require(isNew, $"sequence {sequence} of session {Id}");
     }
@@ -84,7 +139,7 @@ internal sealed class Session(SessionId id)
         {
             if (result.Reply is not null && Find(sequence) is { IsComputedElsewhere: true } own)
             {
-                _open.Replace(sequence, own with { Reply = result.Reply });
+                _open.Replace(sequence, own with { Reply = result.Reply, ReplyBytes = result.ReplyBytes });
             }
         }
     }
@@ -96,6 +151,8 @@ internal sealed class Session(SessionId id)
 internal readonly record struct SessionId(long Start, ulong Nonce) : IComparable<SessionId>
 {
     public static SessionId Of(CommandId commandId) => new(commandId.SessionStart, commandId.SessionNonce);
+
+    public static SessionId Of(SessionRelease release) => new(release.SessionStart, release.SessionNonce);
 
     public int CompareTo(SessionId other)
     {

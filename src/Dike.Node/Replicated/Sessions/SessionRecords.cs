@@ -10,9 +10,15 @@ internal sealed class SessionRecords() : RecordKind<Session>(SnapshotSection.Ses
 
     protected override bool HasMessages => true;
 
+    protected override bool HasView => true;
+
     protected override int Count(RecordTable table) => table.Sessions.Count;
 
-    protected override IEnumerable<Session> All(RecordTable table) => table.Sessions.Sorted();
+    protected override IEnumerable<Session> All(RecordTable table) => [.. table.Sessions.Sorted().Select(session => session.Copy())];
+
+    protected override bool HasMessagesIn(Session record) => record.Open.ToArray().Any(open => open.Result.Message.Length > 0);
+
+    protected override int EstimateBytes(Session record) => (int)Math.Min(record.Memory.Bytes, 1 << 30);
 
     protected override void Write(WireWriter writer, Session record, bool hasMessages) => SessionCodec.Write(writer, record, hasMessages);
 
@@ -30,6 +36,31 @@ internal sealed class SessionRecords() : RecordKind<Session>(SnapshotSection.Ses
         }
 
         table.Sessions.Restore(sessions);
+    }
+}
+
+/// <summary>Each <see cref="Session.Released"/>, in the order of the sessions' ids. Needs <see cref="FeatureLevels.SessionReleases"/>.</summary>
+internal sealed class ReleaseRecords() : RecordKind<SessionRelease>(SnapshotSection.Releases)
+{
+    protected override bool HasView => true;
+
+    protected override int Count(RecordTable table) => table.Sessions.Releases.Count();
+
+    protected override IEnumerable<SessionRelease> All(RecordTable table) => [.. table.Sessions.Releases.OrderBy(SessionId.Of)];
+
+    protected override void Write(WireWriter writer, SessionRelease record, bool hasMessages) => record.Write(writer);
+
+    protected override SessionRelease Read(ref WireReader reader) => SessionRelease.Read(ref reader);
+
+    protected override void Add(RecordTable table, IEnumerable<SessionRelease> records, Slot applied)
+    {
+        foreach (SessionRelease release in records)
+        {
+            if (!table.Sessions.Release(release))
+            {
+                throw new InvalidFrameException($"session {SessionId.Of(release)} has a release, and is missing");
+            }
+        }
     }
 }
 

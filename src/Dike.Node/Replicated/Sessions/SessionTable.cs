@@ -36,6 +36,10 @@ internal sealed class SessionTable
     /// <summary>How far a session's start may lie ahead of log time. A start far ahead would outlive every horizon and never be refused.</summary>
     public static readonly TimeSpan MaxLead = TimeSpan.FromSeconds(60);
 
+    /// <summary>The memory of a session without results, by estimate.</summary>
+    private const int SessionBytes = 320;
+
+    private readonly SessionMemory _memory = new();
     private readonly Dictionary<SessionId, LinkedListNode<Session>> _byId = [];
 
     // In the order of LastUsed: log time never goes back, and a use moves a session to the end.
@@ -45,6 +49,15 @@ internal sealed class SessionTable
     public long Horizon { get; private set; }
 
     public int Count => _byId.Count;
+
+    /// <summary>An estimate of the memory of all sessions and their results. Not replicated.</summary>
+    public long Bytes => _memory.Bytes + ((long)Count * SessionBytes);
+
+    /// <summary>The last use of the session that expires next, or null.</summary>
+    public long? OldestUse => _byUse.First?.Value.LastUsed;
+
+    /// <summary>The <see cref="Session.Released"/> of all sessions that have one, in the order of their last use.</summary>
+    public IEnumerable<SessionRelease> Releases => _byUse.Select(session => session.Released).OfType<SessionRelease>();
 
     /// <summary>Results and open tickets that outlive their sessions.</summary>
     public IdempotencyTable Idempotency { get; } = new();
@@ -56,6 +69,7 @@ internal sealed class SessionTable
         {
             bool isNew = _byId.TryAdd(session.Id, _byUse.AddLast(session));
             Invariant.Require(isNew, $"session {session.Id}");
+            session.Memory.Join(_memory);
         }
     }
 
@@ -79,12 +93,14 @@ internal sealed class SessionTable
         {
             SessionId id = oldest.Value.Id;
             Horizon = Math.Max(Horizon, id.Start);
+            oldest.Value.Memory.Leave();
             _byUse.Remove(oldest);
             bool wasKnown = _byId.Remove(id);
             Invariant.Require(wasKnown);
         }
 
         Invariant.Require(_byId.Count == _byUse.Count, $"{_byId.Count} by id, {_byUse.Count} by use");
+        Invariant.Require(Count > 0 || Bytes == 0, $"{Bytes} bytes without a session");
     }
 
     /// <summary>Looks at a decided command, opens its session if it is new, and takes note of what the caller has acknowledged.</summary>
@@ -98,13 +114,22 @@ internal sealed class SessionTable
         }
 
         session.Acknowledge(answeredUpTo);
-        if (commandId.Sequence <= session.AnsweredUpTo)
+        if (session.IsAnswered(commandId.Sequence))
         {
             return Admission.AlreadyAnswered;
         }
 
         known = session.Find(commandId.Sequence);
         return known is null ? Admission.Execute : Admission.Known;
+    }
+
+    /// <summary>Drops the results that a client has released. A release neither opens a session nor puts off its expiry.</summary>
+    /// <returns>False if the session is unknown.</returns>
+    public bool Release(SessionRelease release)
+    {
+        Session? session = NodeOf(SessionId.Of(release))?.Value;
+        session?.Release(release);
+        return session is not null;
     }
 
     /// <summary>Keeps the result of a command that <see cref="Admit"/> let through.</summary>
@@ -164,6 +189,7 @@ internal sealed class SessionTable
         {
             node = new LinkedListNode<Session>(new Session(id));
             _byId.Add(id, node);
+            node.Value.Memory.Join(_memory);
         }
         else
         {

@@ -15,6 +15,7 @@ namespace Dike.Node.Replicated;
 /// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
+    private const int FixedBytes = 128;
     private const string LevelCode = "feature-level";
     private const string ErasedCode = "erased";
 
@@ -75,6 +76,12 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>The computation of this very process, or null. Not replicated: it is in no hash, and gone after a restart.</summary>
     public RunningReply? Reply { get => _details.Reply; set => _details = value == Reply ? _details : _details with { Reply = value }; }
+
+    /// <summary>The size of the value that <see cref="Reply"/> has computed, once the session counts it. Not replicated.</summary>
+    public int ReplyBytes { get => _details.ReplyBytes; init => _details = _details with { ReplyBytes = value }; }
+
+    /// <summary>An estimate of the memory that it takes in a session. It reads only what never changes, so sums of it stay exact.</summary>
+    public long MemoryBytes => FixedBytes + Value.Length + ReplyBytes + ((long)Message.Length * sizeof(char));
 
     /// <summary>What the handler's exception said here. Not replicated either: texts may depend on a replica's culture and build.</summary>
     public string? LocalMessage { get => _details.LocalMessage; init => _details = _details with { LocalMessage = value }; }
@@ -161,5 +168,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
         public ulong PrintLayout { get; init; }
 
         public ulong ValueLayout { get; init; }
+
+        public int ReplyBytes { get; init; }
     }
 }

@@ -27,6 +27,9 @@ internal enum SnapshotSection : ushort
     /// <summary>One item per session, in the order of their ids: open results, and open tickets among them.</summary>
     Sessions = 6,
 
+    /// <summary>One item per session whose client has released results out of order. Left out where there are none.</summary>
+    Releases = 20,
+
     /// <summary>One item per timer whose command has not run yet, in the order of their turns.</summary>
     Timers = 8,
 

@@ -23,6 +23,8 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
     /// <summary>What heartbeats say. Released nodes could not read it.</summary>
     public MemoryPressure Reported { get; private set; }
 
+    public SessionGuard Sessions { get; } = new(setup, groups);
+
     /// <summary>Null while there is no pressure.</summary>
     public string? Finding => setup.Heap is { Pressure: not MemoryPressure.None } heap
         ? $"Its memory is {(IsFull ? "full" : "nearly full")}: live data takes {heap.Live >> 20} of {heap.Limit >> 20} MiB. "
@@ -42,6 +44,7 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
             WatchLogs(now);
         }
 
+        Sessions.Tick();
         MemoryPressure before = Own;
         setup.Heap?.Tick(now.MonotonicMs, _overdueLogBytes);
         if (Own != before)

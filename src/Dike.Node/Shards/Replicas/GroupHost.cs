@@ -55,6 +55,9 @@ internal sealed class GroupHost
 
     public GroupSummary Summary => Loan is { IsOut: true } ? Loan.Summary : new GroupSummary(_core);
 
+    /// <summary>As in <see cref="Summary"/>, which is too dear to make for every group in each tick.</summary>
+    public long SessionBytes => Loan is { IsOut: true } ? Loan.Summary.SessionBytes : _core.Applier.Sessions.Bytes;
+
     /// <summary>Whether its inputs are held, and its outputs stay where they are.</summary>
     public bool IsBusy => Loan is { } loan && (loan.IsOut || loan.Step is not null || loan.Shard.IsBlocked) && !IsHalted;
 
@@ -265,7 +268,7 @@ internal sealed class GroupHost
         }
         else
         {
-            _isAtRest = Core.NextTimerDue is null && Core.Watches.DueMs == long.MaxValue;
+            _isAtRest = Core.NextTimerDue is null && Core.Watches.DueMs == long.MaxValue && !Core.SessionExpiry.IsWaiting;
         }
     }
 

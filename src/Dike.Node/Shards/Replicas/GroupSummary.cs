@@ -52,6 +52,8 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
 
+    public long SessionBytes { get; } = core.Applier.Sessions.Bytes;
+
     /// <summary>-1 for a machine with one state per partition.</summary>
     public int Keys { get; } = core.Applier.Contract.Scope == StateScope.Key ? core.Applier.States.Count : -1;
 

@@ -64,6 +64,9 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
             : null;
     }
 
+    public CallResult? RefuseWithFullSessions(in IncomingCall call) =>
+        memory.Sessions.IsCrowded ? memory.Sessions.Refuse(call, isHeapFull: memory.Of(groups.Find(call.Call.Group)!) is not null) : null;
+
     // A key that is stamped with a late time expires when the time is corrected, and its command could run twice.
     private string? RefuseIdempotencyKeys() => node.Core.PossibleLag > setup.GroupOptions.IdempotencyRetention / 10
         ? "No two clocks have agreed since this node started, so a key could expire early. Start the other nodes, or correct their clocks."

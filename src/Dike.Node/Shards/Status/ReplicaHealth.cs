@@ -56,7 +56,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
             yield return "Its clock is more than a second off the cluster's, so it declines to lead. Set the clock.";
         }
 
-        foreach (string finding in new[] { FindSnapshotFailure(), memory.Finding, Idempotency.Finding }.OfType<string>())
+        foreach (string finding in new[] { FindSnapshotFailure(), memory.Finding, memory.Sessions.Finding, Idempotency.Finding }.OfType<string>())
         {
             yield return finding;
         }

@@ -1,0 +1,145 @@
+using Dike.Node;
+using Dike.Node.Shards;
+using Dike.Testing.Virtual;
+using Dike.Wire;
+
+namespace Dike.Testing.Tests.Memory;
+
+#pragma warning disable xUnit1051 // Virtual time bounds every call.
+
+/// <summary>Sessions on nodes with heaps of 100 MiB. Calls under ids of their own stand for abandoned ones: nothing acknowledges them.</summary>
+public sealed class FullSessionsTests : IAsyncDisposable
+{
+    private DikeTestCluster _cluster = null!;
+    private ulong _nonce;
+
+    private IDikeClient Client => _cluster.Client;
+
+    private long SessionBytes => _cluster.Cluster.Replicas.Max(replica => replica.Applier.Sessions.Bytes);
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Theory]
+    [InlineData(true, 7)]
+    [InlineData(false, 6)]
+    public async Task FullSessions_RefuseWithoutApplying_AndExpireWithoutACommand(bool isComputed, int level)
+    {
+        await StartAsync(level);
+        int kept = await FillAsync(isComputed);
+
+        Assert.InRange(SessionBytes >> 20, 16, 18);
+        var refusal = await Assert.ThrowsAsync<DikeOverloadedException>(() => Client.Archive("a").FetchAsync());
+        Assert.Equal(Outcome.NotApplied, refusal.Outcome);
+        Assert.Equal(kept, await Client.Archive("a").FetchesAsync());
+        Assert.Contains(await FindingsAsync(), finding => finding.Contains("The sessions on node", StringComparison.Ordinal));
+
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(62));
+
+        Assert.InRange(SessionBytes, 0, 16 << 10);
+        Assert.Empty(await FindingsAsync());
+        await Client.Archive("a").FetchAsync();
+        await _cluster.VerifyReplicasAsync();
+    }
+
+    [Fact]
+    public async Task FullSessions_StillTakeACommandThatFreesAResult()
+    {
+        await StartAsync(FeatureLevels.Background);
+        await Client.Archive("a").FetchAsync();
+        int kept = await FillAsync(isComputed: false);
+
+        await Client.Archive("a").FetchAsync();
+        await Client.Archive("a").FetchAsync();
+
+        Assert.Equal(kept + 3, await Client.Archive("a").FetchesAsync());
+    }
+
+    [Theory]
+    [InlineData(7, 0)]
+    [InlineData(6, 2)]
+    public async Task WaitingCommand_KeepsFewOtherResults(int level, int results)
+    {
+        await StartAsync(level);
+        await Assert.ThrowsAsync<DikeTimeoutException>(async () =>
+        {
+            Task wait = Client.Archive("a").WaitAsync();
+            for (int call = 0; call < 10; call++)
+            {
+                await Client.Archive("a").FetchAsync();
+            }
+
+            await wait;
+        });
+
+        Assert.Equal(results, SessionBytes / Archive.ResultBytes);
+    }
+
+    [Fact]
+    public async Task ClientOfRelease04_ThatPilesUpResults_IsRefusedBeforeOthers()
+    {
+        await StartAsync(FeatureLevels.Newest);
+        await Client.Archive("a").FetchAsync();
+        var old = new OldConnection(_cluster);
+        await old.SendAsync(nameof(Archive.Wait));
+        int kept = 0;
+        while (await old.SendAsync(nameof(Archive.Fetch)) is { Status: CallStatus.Done })
+        {
+            Assert.InRange(++kept, 1, 30);
+        }
+
+        Assert.Equal((CallStatus.Overloaded, Outcome.NotApplied), (old.Last!.Status, old.Last.Outcome));
+        await Client.Archive("a", new DikeCallOptions { CommandId = new CommandId(_cluster.Now.UtcTicks, ++_nonce, 1) }).FetchAsync();
+        Assert.Equal(kept + 2, await Client.Archive("a").FetchesAsync());
+    }
+
+    private async Task<int> FillAsync(bool isComputed)
+    {
+        for (int kept = 0; ; kept++)
+        {
+            Assert.InRange(kept, 0, 100);
+            IArchive archive = Client.Archive("a", new DikeCallOptions { CommandId = new CommandId(_cluster.Now.UtcTicks, ++_nonce, 1) });
+            try
+            {
+                await (isComputed ? archive.ComputeAsync() : archive.FetchAsync());
+            }
+            catch (DikeOverloadedException)
+            {
+                return kept;
+            }
+
+            await _cluster.AdvanceTimeAsync(TimeSpan.FromMilliseconds(20));
+        }
+    }
+
+    private async Task StartAsync(int level) => _cluster = await DikeTestCluster.StartAsync(
+        new DikeTestClusterOptions { ConfigureNode = (node, _) => node.Heap = new FakeHeap() }
+            .AddStateMachine<Archive>(ring => ring.Partitions = 1)
+            .Configure(node => node.Cluster.MaxFeatureLevel = level));
+
+    private async Task<IEnumerable<string>> FindingsAsync() => (await Client.Admin.GetStatusAsync()).SelectMany(node => node.Findings);
+
+    /// <summary>One session that acknowledges nothing, on a connection of protocol 5.</summary>
+    private sealed class OldConnection(DikeTestCluster cluster) : IAnswerSink
+    {
+        private readonly long _start = cluster.Now.UtcTicks;
+        private ulong _sequence;
+
+        public ushort Protocol => Protocols.Claims;
+
+        public CallResult? Last { get; private set; }
+
+        public void Answer(Frame answer) => Last = (CallResult)answer;
+
+        public async Task<CallResult?> SendAsync(string method)
+        {
+            VirtualNode leader = cluster.LeaderOf<Archive>("a").Node;
+            uint tag = leader.Shard!.Groups.Find(1)!.Core.Applier.Contract.Methods.Single(one => one.Name == method).Tag;
+            var id = new CommandId(_start, 0, ++_sequence);
+            var call = new Call((long)_sequence, 1, nameof(Archive), tag, false, Consistency.Linearizable, id, 0, 1, 60_000, "a", default);
+            Last = null;
+            leader.Runtime!.Parts.Queue.Post(new CallReceived(new CallTicket(this, call.Correlation), call));
+            await cluster.AdvanceTimeAsync(TimeSpan.FromMilliseconds(100));
+            return Last;
+        }
+    }
+}
