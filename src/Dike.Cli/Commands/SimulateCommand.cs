@@ -90,6 +90,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Membership(terminal),
             SimulateWorkloadCommand.Backup(terminal),
             SimulateWorkloadCommand.Idempotency(terminal),
+            SimulateWorkloadCommand.Sessions(terminal),
             SimulateWorkloadCommand.Erasure(terminal),
             SimulateWorkloadCommand.Deploy(terminal),
             SimulateWorkloadCommand.Outbox(terminal),

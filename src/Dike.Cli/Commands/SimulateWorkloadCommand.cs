@@ -18,6 +18,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
         new SimulateWorkloadCommand(terminal, "idempotency", seed => new IdempotencyWorkload(seed))
             .Create("Repeats calls with idempotency keys on whole nodes under virtual time and faults.");
 
+    public static Command Sessions(Terminal terminal) => new SimulateWorkloadCommand(terminal, "sessions", seed => new SessionWorkload(seed))
+        .Create("Abandons, retries and duplicates calls on whole nodes under virtual time and faults.");
+
     public static Command Erasure(Terminal terminal) => new SimulateWorkloadCommand(terminal, "erasure", seed => new ErasureWorkload(seed))
         .Create("Erases keys, purges and searches the disks of whole nodes under virtual time and faults.");
 

@@ -12,6 +12,7 @@ public sealed class MembershipSimulationTests
     [InlineData("deploy")]
     [InlineData("workflows")]
     [InlineData("idempotency")]
+    [InlineData("sessions")]
     public async Task Seeds_Pass_AndRepeat(string workload)
     {
         using RecordedCommandLine first = new(_ => null), second = new(_ => null);
