@@ -3,7 +3,7 @@ using Dike.Wire;
 
 namespace Dike.Client;
 
-/// <summary>Makes the request that carries releases to a group's leader. It may be applied twice or late, so it needs no session of its own.</summary>
+/// <summary>Makes the request that carries releases to a group's leader. It may be applied twice, so it needs no session.</summary>
 internal static class ReleaseRequests
 {
     /// <summary>A call needs a key, and a release concerns none.</summary>

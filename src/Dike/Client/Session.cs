@@ -16,7 +16,7 @@ internal sealed class Session(long start, ulong nonce)
     /// </summary>
     public const int MaxAhead = 8_192;
 
-    /// <summary>How many bytes of results may be answered ahead of <see cref="AnsweredUpTo"/>. A group that takes no releases keeps them all.</summary>
+    /// <summary>How many bytes of results may be answered ahead of <see cref="AnsweredUpTo"/>. Without releases, a group keeps them.</summary>
     public const int MaxAheadBytes = 256 << 10;
 
     /// <summary>What a result counts besides its value: so little that small results reach both limits at once.</summary>

@@ -10,7 +10,8 @@ namespace Dike.Node.Tests.Security;
 
 public sealed class AccessRulesTests : IDisposable
 {
-    private static readonly FrameKind[] ClientKinds = [FrameKind.Hello, FrameKind.Call, FrameKind.CancelPoll, FrameKind.CancelCall, FrameKind.GetRoutes];
+    private static readonly FrameKind[] ClientKinds =
+        [FrameKind.Hello, FrameKind.Call, FrameKind.CancelPoll, FrameKind.CancelCall, FrameKind.GetRoutes];
 
     private static readonly FrameKind[] AdminKinds =
     [
