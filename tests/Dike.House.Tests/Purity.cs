@@ -38,6 +38,7 @@ internal static class Purity
     /// <summary>Members that go through a collection without an order and do the same to each item, independent of the others.</summary>
     private static readonly ImmutableHashSet<string> OrderIndependent =
         ImmutableHashSet.Create(StringComparer.Ordinal, "PendingCommands.Abandon", "PendingCommands.Clear", "RunningReplies.Abandon", "LinkTable.HasReady", "LinkTable.ReadyTo", "LinkTable.SetDue")
+            .Add("DeferredWaits.Abandon")
             .Add("MachineCache.NextUnused"); // The order of eviction changes nothing replicated.
 
     private static readonly ImmutableHashSet<string> BannedTypes = ImmutableHashSet.Create(

@@ -60,17 +60,15 @@ public sealed class FullSessionsTests : IAsyncDisposable
     public async Task WaitingCommand_KeepsFewOtherResults(int level, int results)
     {
         await StartAsync(level);
-        await Assert.ThrowsAsync<DikeTimeoutException>(async () =>
+        Task wait = Client.Archive("a").WaitAsync();
+        for (int call = 0; call < 10; call++)
         {
-            Task wait = Client.Archive("a").WaitAsync();
-            for (int call = 0; call < 10; call++)
-            {
-                await Client.Archive("a").FetchAsync();
-            }
+            await Client.Archive("a").FetchAsync();
+        }
 
-            await wait;
-        });
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(2));
 
+        Assert.False(wait.IsCompleted);
         Assert.Equal(results, SessionBytes / Archive.ResultBytes);
     }
 
