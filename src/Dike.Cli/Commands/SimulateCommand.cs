@@ -98,6 +98,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Feeds(terminal),
             SimulateWorkloadCommand.Indexes(terminal),
             SimulateWorkloadCommand.Transactions(terminal),
+            SimulateWorkloadCommand.Time(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);
         OptionNumbers.Require(_seeds, 1, int.MaxValue);

@@ -42,6 +42,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Transactions(Terminal terminal) => new SimulateWorkloadCommand(terminal, "transactions", seed => new LedgerWorkload(seed))
         .Create("Runs transactions and queries over spread and busy keys, on whole nodes under virtual time and faults.");
 
+    public static Command Time(Terminal terminal) => new SimulateWorkloadCommand(terminal, "time", seed => new TimeWorkload(seed))
+        .Create("Lets commands, messages and timers race with the expiry of keys, on whole nodes under virtual time and faults.");
+
     private Command Create(string description)
     {
         var from = new Option<int>("--from") { HelpName = "N", Description = "The first seed.", DefaultValueFactory = _ => 1 };

@@ -211,6 +211,7 @@ internal sealed class NodeCore
         }
 
         peer.TakeIn(heartbeat, _self, now.MonotonicMs);
+        peer.ClockOwnTicks = now.UtcTicks;
         if (ListExchange.TakeIn(peer, heartbeat))
         {
             outputs.Reports.Add(member);
@@ -305,12 +306,13 @@ internal sealed class NodeCore
     private Span<long> Readings(long utcTicksNow, long monotonicMs, Span<long> readings)
     {
         int count = 0;
+        var now = new Moment(utcTicksNow, monotonicMs, Entropy: 0);
         readings[count++] = utcTicksNow;
         foreach (PeerState peer in _peers)
         {
             if (peer is { IsUp: true, ClockTicks: { } ticks })
             {
-                readings[count++] = ticks + (monotonicMs - peer.ClockMs) * TimeSpan.TicksPerMillisecond;
+                readings[count++] = ticks + now.TicksSince(peer.ClockOwnTicks, peer.ClockMs);
             }
         }
 

@@ -39,6 +39,9 @@ internal sealed class PeerState
     /// <summary>When that came, by this node's monotonic clock.</summary>
     public long ClockMs { get; set; }
 
+    /// <summary>The own wall clock at <see cref="ClockMs"/>.</summary>
+    public long ClockOwnTicks { get; set; }
+
     public GroupReport Groups { get; set; } = GroupReport.Empty;
 
     public BuildReport? Build { get; set; }

@@ -43,15 +43,18 @@ public sealed partial class CommandContext
     public string Key { get; }
 
     /// <summary>The slot of the command in its group's log, from 1. After a backup is restored, it continues above those of the backup.</summary>
+    /// <remarks>The commands of a transaction share it if their keys are in one partition, so it is no id.</remarks>
     public long Index { get; }
 
     /// <summary>The version of the machine under which the command was decided.</summary>
     public int Version { get; }
 
-    /// <summary>Log time: never goes back within a group.</summary>
+    /// <summary>Log time: never goes back within a group, nor from a message to its receiver.</summary>
+    /// <remarks>Each partition of a transaction has its own time. If the commands need the same one, pass it as an argument.</remarks>
     public DateTimeOffset Time { get; }
 
     /// <summary>The identity under which the caller sent the command. One that was scheduled has an identity of its own, which no caller can have.</summary>
+    /// <remarks>All commands of a transaction share it. For an id of one command, use <see cref="NewGuid"/>.</remarks>
     public CommandId CommandId { get; }
 
     /// <summary>Random numbers, independent of those of other commands. They can be predicted, unlike <see cref="NewGuid"/>.</summary>

@@ -36,9 +36,20 @@ public readonly struct DikeKeyExpiry<T>(long period, bool hasCommand, Action<Sch
     /// <summary>Runs as the timer, and returns whether it has forgotten the key.</summary>
     public bool Expires(T machine, CommandContext context, ref (long UsedAt, long DueAt) times, bool isFinal)
     {
+        if (context.ExpiryProbe is { } probe)
+        {
+            probe.Deadline = times.UsedAt + period;
+            probe.HasCommand = hasCommand;
+
+            // The node drops this context. Generated code does not check the state of a forgotten key, so the machine stays untouched.
+            context.Forget();
+            return false;
+        }
+
         long left = times.UsedAt + period - context.Time.UtcTicks;
         if (left <= 0 && (isFinal || !hasCommand))
         {
+            context.DueAt = new DateTimeOffset(times.UsedAt + period, TimeSpan.Zero);
             context.Forget();
             return true;
         }

@@ -129,6 +129,8 @@ public sealed class MachineContract
     /// <summary>This build as a client knows it.</summary>
     internal MachineSchema Schema => field ??= SchemaWith(MigrationMethods?.Invoke() ?? [], [], []);
 
+    internal ArgumentEquality ArgumentEquality => field ??= new(this);
+
     internal IndexDefinition[] Indexes => field ??= IndexDefinition.AllIn(CallNotes, Name);
 
     /// <summary>What a node tells its clients.</summary>

@@ -11,7 +11,8 @@ public sealed class QueryContext
     /// <summary>The partition of that key.</summary>
     public int Partition { get; }
 
-    /// <summary>The answering node's clock in UTC, but never before the <see cref="CommandContext.Time"/> of a command that the query sees.</summary>
+    /// <summary>The cluster's time in UTC, but never before the <see cref="CommandContext.Time"/> of a command that the query sees.</summary>
+    /// <remarks>Later commands and queries of the key get no earlier time. A stale query that a follower answers does not promise that.</remarks>
     public DateTimeOffset Time { get; }
 
     /// <summary>Makes a context for a unit test.</summary>

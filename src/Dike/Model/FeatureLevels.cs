@@ -44,5 +44,14 @@ internal static class FeatureLevels
     /// <summary>Logs and snapshots may hold releases, by which a client frees results out of order.</summary>
     public const int SessionReleases = 7;
 
+    /// <summary>Cancellations and schedules compare arguments by their values, not by their bytes.</summary>
+    public const int EqualArguments = 7;
+
+    /// <summary>A key that has expired is forgotten before another command runs on it, however late its timer is.</summary>
+    public const int PromptExpiry = 7;
+
+    /// <summary>A delivery says at which log time it was sent, and a failed timer keeps the time at which it was due.</summary>
+    public const int CarriedTimes = 7;
+
     public const int Newest = KeyedIds;
 }

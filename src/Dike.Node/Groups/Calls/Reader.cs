@@ -9,7 +9,7 @@ namespace Dike.Node.Groups;
 /// Answers queries from the applied state. A linearizable one waits until the replica has confirmed a slot through which it must see, and until that slot is applied;
 /// so it reflects every command acknowledged before it came, and a leader that was replaced without knowing answers none. Called by the <see cref="GroupCore"/>.
 /// </summary>
-internal sealed class Reader(Replica replica, Applier applier, Leadership leadership)
+internal sealed class Reader(Replica replica, Applier applier, Leadership leadership, GroupClock clock)
 {
     private readonly PendingQueries _queries = new();
     private Slot _heldBackAt;
@@ -230,7 +230,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private StoredResult Evaluate(Call call, Moment now, GroupOutputs outputs)
     {
-        StoredResult result = ResultOf(call, now.UtcTicks);
+        StoredResult result = ResultOf(call, clock.TimeOfQuery(now));
         if (result.TakeError() is { } thrown)
         {
             string key = call.Scan is { ListsValues: true } ? "*" : call.Key;

@@ -45,6 +45,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     /// <summary>Returns the call's answer, or null to go on with the next rule.</summary>
     private delegate CallResult? Rule(CallAdmission group, ref IncomingCall call);
 
+    public required GroupClock Clock { get; init; }
+
     public required GroupDeploy Deploy { get; init; }
 
     public required RevisionPlan Revisions { get; init; }
@@ -119,6 +121,11 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     private CallResult? RefuseMismatch(ref IncomingCall call)
     {
         call.Command = CallCheck.TryDecode(call.Call);
+        if (call.Command is Delivery { SentAt: { } sentAt })
+        {
+            Clock.Observe(sentAt, call.Now);
+        }
+
         call.Node?.Describe(ref call);
         if ((DeliveryIntake.Unwrap(ref call) ?? CallCheck.Mismatch(call.Call, call.Applier.Contract, call.Options, call.Command)) is not { } reason)
         {

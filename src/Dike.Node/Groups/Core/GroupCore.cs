@@ -79,7 +79,11 @@ internal sealed class GroupCore
         _leadership = new Leadership(_replica, Members);
         _responder = new Responder(_commands, _applier, _leadership);
         var events = new EventReads(_applier, options.Cluster, options.DurabilityOf(Machine));
-        _reader = new Reader(_replica, _applier, _leadership) { Events = events, WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks) };
+        _reader = new Reader(_replica, _applier, _leadership, _proposer.Clock)
+        {
+            Events = events,
+            WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
+        };
         _redirects = new Redirects(_commands, _responder, _reader, _leadership);
         _abandoned = new AbandonedCalls(_commands, _reader, _responder);
         _hold = new HostHold(_applier, _responder, options.Work);
@@ -93,6 +97,7 @@ internal sealed class GroupCore
         _transactions = new TransactionJob(_replica, _applier, _proposer, _commands, options);
         _admission = new CallAdmission(_commands, _responder, _reader, _leadership)
         {
+            Clock = _proposer.Clock,
             Deploy = Deploy,
             Revisions = _proposer.Revisions,
             Outbox = new OutboxLimit(_applier, options),

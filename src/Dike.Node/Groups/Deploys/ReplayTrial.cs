@@ -179,13 +179,19 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
             LogEntryKind.Receive => applier.Outbox.Peek(entry.Key),
             _ => message is ResumeWaiter resume ? applier.Transactions.FindWaiter(new Slot(resume.Slot)) : null,
         };
-        return held switch
+        IEnumerable<uint> methods = held switch
         {
             Waiter { Message: { } waiting } => waiting.OwnSteps.Select(step => step.Method),
             not null => [held.Method],
             null when entry is { Kind: LogEntryKind.Command, Method: not TransactionPart.Tag } => [entry.Method],
             null => message?.OwnSteps.Select(step => step.Method) ?? [],
         };
+
+        // A key that has expired runs its last command in the same slot.
+        IEnumerable<string> keys = ((held as Waiter)?.Message ?? message)?.OwnSteps.Select(step => step.Key) ?? [];
+        bool mayExpire = applier.Expiry is { } expiry && applier.Tables.Level >= FeatureLevels.PromptExpiry
+            && keys.Append(held?.Key ?? entry.Key).Any(key => expiry.HasDueTimer(key, applier.LogTime));
+        return mayExpire ? methods.Append(applier.Expiry!.Method) : methods;
     }
 }
 

@@ -30,6 +30,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>Set once, by the <see cref="GroupCore"/>.</summary>
     public LeaderJob[] Jobs { get; set; } = [];
 
+    public GroupClock Clock { get; } = new(replica, applier);
+
     /// <summary>Whether this replica has ever gathered a command as the leader.</summary>
     public bool HasHadCommands { get; private set; }
 
@@ -59,7 +61,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     }
 
     /// <summary>The log time of what is proposed now.</summary>
-    public long LogTimeAt(in Moment now) => Math.Max(Math.Max(_logTime, applier.LogTime), now.UtcTicks);
+    public long LogTimeAt(in Moment now) => Math.Max(_logTime, Clock.TimeAt(now));
 
     /// <summary>Adds an entry to the open batch, for <see cref="LeaderJob.AddDue"/>.</summary>
     /// <returns>The slot that it is going to get.</returns>

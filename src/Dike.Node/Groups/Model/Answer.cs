@@ -12,7 +12,7 @@ internal static class Answer
     public static CallResult Of(CallTicket ticket, StoredResult result)
     {
         Invariant.Require(result is { IsComputedElsewhere: false, IsDeferred: false });
-        return result.AwaitsLevel ? NoQuorum(ticket, result.LocalMessage ?? result.Message) : new CallResult(
+        return result.AwaitsLevel || result.Status == CallStatus.NoQuorum ? NoQuorum(ticket, result.LocalMessage ?? result.Message) : new CallResult(
             ticket.Correlation, result.Status, OutcomeOf(result.Status), result.Slot, result.Code, result.LocalMessage ?? result.Message, result.Value);
     }
 

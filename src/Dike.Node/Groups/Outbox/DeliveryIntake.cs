@@ -35,7 +35,7 @@ internal static class DeliveryIntake
                 delivery = ReplyIntake.Convert(delivery, signature, applier, call.Node) ?? Convert(delivery, signature, applier.Type);
             }
 
-            call.Replace(delivery with { Signatures = [], Traces = [] });
+            call.Replace(delivery with { Signatures = [], Traces = [], SentAt = null });
             return null;
         }
         catch (Exception error) when (error is InvalidFrameException or MigrationException)

@@ -65,7 +65,7 @@ internal sealed class Lane(SystemCommandKind kind, string ownRing, int group, in
         _parcels = new(_parcels.Where(parcel => pending.Find(parcel.Item.Sequence) is not null));
     }
 
-    public DeliveryCall Send(long nowMs)
+    public DeliveryCall Send(long nowMs, long? sentAt = null)
     {
         Invariant.Require(!IsUnderWay && Count > 0, $"a batch of {Count} messages to group {group}");
         (IsUnderWay, SentAtMs) = (true, nowMs);
@@ -92,6 +92,7 @@ internal sealed class Lane(SystemCommandKind kind, string ownRing, int group, in
         {
             Signatures = [.. signatures],
             Traces = [.. traces],
+            SentAt = sentAt,
         };
         return new DeliveryCall(new GroupAddress(first.PeerRing, target.Machine, first.PeerKey), this, delivery);
     }

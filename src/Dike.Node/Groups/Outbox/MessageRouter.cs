@@ -33,9 +33,10 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
             : default;
 
     /// <param name="nowMs">The time.</param>
+    /// <param name="logTime">The log time that the group has applied.</param>
     /// <param name="isBusy">Whether more commands are about to be applied, which brings another call of this.</param>
     /// <param name="outputs">Takes the calls.</param>
-    public void Advance(long nowMs, bool isBusy, GroupOutputs outputs)
+    public void Advance(long nowMs, long logTime, bool isBusy, GroupOutputs outputs)
     {
         if (nowMs >= _nextLookMs)
         {
@@ -54,7 +55,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
         {
             if (_waiting[index] is var lane && lane.DueMs <= nowMs && (!isBusy || lane.SentAtMs + LingerMs <= nowMs))
             {
-                outputs.Calls.Add(lane.Send(nowMs));
+                outputs.Calls.Add(lane.Send(nowMs, options.ClusterLevel() >= FeatureLevels.CarriedTimes ? logTime : null));
                 _waiting.RemoveAt(index);
             }
         }

@@ -96,7 +96,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     protected override bool Advance(Term term, in Moment now, GroupOutputs outputs)
     {
         term.FollowOrders(outputs);
-        term.Router.Advance(now.MonotonicMs, isBusy: Replica.Last > Applier.Applied, outputs);
+        term.Router.Advance(now.MonotonicMs, Applier.LogTime, isBusy: Replica.Last > Applier.Applied, outputs);
         term.Effects.Advance(now, outputs);
         term.Results.Advance(now.MonotonicMs, outputs);
         if (term.Done.Count + term.GivenUp.Count == 0 || !IsLogDue(now)

@@ -36,14 +36,14 @@ internal sealed class TimerJob(Replica replica, Applier applier, Proposer propos
     }
 
     public override string? FindWarning(long utcTicks) => _unplanned is ({ } timer, long at) && utcTicks - at < 2 * PlanSchedule.RetryTicks
-        ? $"The schedule {applier.Contract.Find(timer.Method)?.Name} of key '{ErrorText.ShortKey(timer.Key)}' waits, because this host lacks "
-            + $"the time zone '{timer.Every!.Zone}'. Install tzdata, or set the schedule again with the right name."
+        ? $"The schedule {applier.Contract.Find(timer.Method)?.Name} of key '{ErrorText.ShortKey(timer.Key)}' waits, because "
+            + timer.Every!.DescribeStop()
         : null;
 
     private LogEntry Plan(PendingTimer schedule, long logTime)
     {
         long? next = schedule.Every!.FindNext(schedule.PlansAfter);
-        if (next is null)
+        if (next is null || next <= schedule.PlansAfter)
         {
             _unplanned = (schedule, logTime);
         }

@@ -56,6 +56,7 @@ internal sealed class Applier
         _checkpointEvery = checkpointEvery;
         _founding = founding;
         Schedule = schedule ?? new SnapshotSchedule(int.MaxValue, long.MaxValue);
+        Expiry = KeyExpiry.Of(this);
         Reset();
     }
 
@@ -87,6 +88,9 @@ internal sealed class Applier
     public SessionTable Sessions => _tables.Sessions;
 
     public TimerTable Timers => _tables.Timers;
+
+    /// <summary>Null if the machine's keys do not expire.</summary>
+    public KeyExpiry? Expiry { get; }
 
     public OutboxTable Outbox => _tables.Outbox;
 
@@ -182,10 +186,13 @@ internal sealed class Applier
     /// <summary>Runs a query on the applied state.</summary>
     public StoredResult Query(Call call, long utcTicks = 0)
     {
-        StoredResult result = _runner.Query(call, Applied, Math.Max(LogTime, utcTicks));
+        StoredResult result = _runner.Query(call, Applied, Math.Max(LogTime, utcTicks), IsGone(call.Key, utcTicks));
         _evictor.Trim();
         return result;
     }
+
+    /// <inheritdoc cref="KeyExpiry.IsGone"/>
+    public bool IsGone(string key, long utcTicks) => Expiry?.IsGone(key, Math.Max(LogTime, utcTicks)) == true;
 
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog() => _runner.ReleaseLog();
@@ -492,6 +499,7 @@ internal sealed class Applier
         {
             _runner.Pass(at.Slot);
             command = context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot);
+            ExpiryRules.ExpireKeysOf(command, entry.Holder, context);
             outcome = new(command.Execute(entry, context), null, null);
         }
         else if (Transactions.IsLocked(entry.Key))
@@ -501,6 +509,12 @@ internal sealed class Applier
         }
         else
         {
+            // The key of a timer or a message was looked at before its command left its table.
+            if (Expiry is not null && held is null or Waiter)
+            {
+                ExpiryRules.Expire(entry.Key, entry.Holder, context);
+            }
+
             runsNow = true;
             outcome = _runner.Run(entry, held, at);
         }

@@ -64,9 +64,9 @@ internal sealed record CommandOutput(
     }
 
     /// <summary>The output of this command followed by another.</summary>
-    public CommandOutput Then(CommandOutput next) => ReferenceEquals(next, None) ? this : new(
+    public CommandOutput Then(CommandOutput next, CallEquality calls) => ReferenceEquals(next, None) ? this : new(
         [.. Forgotten.Union(next.Forgotten)],
-        [.. Timers.Where(timer => !next.Forgotten.Contains(timer.Key) && !next.Drafts.Any(draft => draft.Cancels(timer))), .. next.Timers],
+        [.. Timers.Where(timer => !next.Forgotten.Contains(timer.Key) && !next.Drafts.Any(draft => draft.Cancels(timer, calls))), .. next.Timers],
         [.. Answers, .. next.Answers])
     {
         Drafts = [.. Drafts.Select(draft => next.Forgotten.Contains(draft.Item.Key) ? draft.Forgotten() : draft), .. next.Drafts],
@@ -89,7 +89,7 @@ internal sealed record CommandOutput(
             if (draft.Item.Kind == WorkKind.Cancellation)
             {
                 table.Timers.Cancel(draft.Item);
-                FailedTimerRules.Cancel(draft.Item, table.Outbox);
+                FailedTimerRules.Cancel(draft.Item, table.Outbox, table.Timers.Calls);
             }
             else if (draft.Item.Kind == WorkKind.EffectCancellation)
             {

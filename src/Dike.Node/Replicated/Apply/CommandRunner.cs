@@ -49,6 +49,9 @@ internal sealed class CommandRunner
     private Occasion _at;
     private HeldCommand? _held;
 
+    // A slot runs one command in place. The expiry of its key may have run on a copy before it.
+    private Slot _lastRun;
+
     // The last slot that ran in a SubclassScope.
     private Slot _refusedThrough;
 
@@ -83,7 +86,8 @@ internal sealed class CommandRunner
     /// <exception cref="GroupHaltedException">What happened is not a result of the command but of this process or build: other replicas may have applied it.</exception>
     public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at)
     {
-        Invariant.Require(at.Slot > _at.Slot, $"slot {at.Slot} after {_at.Slot}");
+        Invariant.Require(at.Slot > _lastRun && at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
+        _lastRun = at.Slot;
         UndoKind way = Begin(entry, at, held);
         try
         {
@@ -138,14 +142,14 @@ internal sealed class CommandRunner
     /// and the caller gets the failure as its answer. Halting here would let one caller's argument (the length of an array to allocate, say) take down one
     /// replica after another, as the client asks them in turn.
     /// </remarks>
-    public StoredResult Query(Call call, Slot applied, long utcTicks)
+    public StoredResult Query(Call call, Slot applied, long utcTicks, bool isExpired = false)
     {
         _scratch.Prepare(null);
         _scratch.Query = (call.Key, _description.Partition, utcTicks);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, call.Key, applied));
         try
         {
-            object? machine = _states.Find(call.Key, caches: call.Scan is null);
+            object? machine = isExpired ? null : _states.Find(call.Key, caches: call.Scan is null);
             if (machine is null && _type.Contract.NeedsKey(call.Method))
             {
                 return StoredResult.NotFound(applied);
@@ -244,6 +248,7 @@ internal sealed class CommandRunner
         Ring = _description.Ring,
         Group = _description.Group.Value,
         Contract = _type.Contract,
+        DueAt = _held?.DueAt,
         Sender = (_held as OutboxItem)?.Sender,
         Level = Level(),
         Secret = _at.Header.Secret,
@@ -512,6 +517,7 @@ internal sealed class CommandRunner
         Ring = _description.Ring,
         Group = _description.Group.Value,
         Contract = _type.Contract,
+        DueAt = command.Held?.DueAt,
         Sender = (command.Held as OutboxItem)?.Sender,
         Secret = command.Stretch.Secret,
     };

@@ -18,7 +18,8 @@ internal static class Scans
         var output = new ArrayBufferWriter<byte>();
         StoredResult? failure = scan.Kind switch
         {
-            ScanKind.Count => WriteCount(scan.AsksOnlyForSlot ? 0 : applier.States.Count, new WireWriter(output)),
+            ScanKind.Count when scan.AsksOnlyForSlot => WriteCount(0, new WireWriter(output)),
+            ScanKind.Count => WriteKeyCount(applier, utcTicks, new WireWriter(output)),
             ScanKind.InspectKeys when applier.Contract.Scope == StateScope.Partition => StoredResult.Rejected(
                 applier.Applied, "no-keys", "This machine has one state per partition. Ask for the state of any key to see that of its partition"),
             ScanKind.InspectState => WriteState(call.Key, scan.Limit << 10, applier, new WireWriter(output)),
@@ -42,6 +43,14 @@ internal static class Scans
         return null;
     }
 
+    private static StoredResult? WriteKeyCount(Applier applier, long utcTicks, WireWriter writer)
+    {
+        int? gone = applier.Expiry is { } expiry ? expiry.CountGone(Math.Max(applier.LogTime, utcTicks)) : 0;
+        return gone is null ? StillExpiring(applier) : WriteCount(applier.States.Count - gone.Value, writer);
+    }
+
+    private static StoredResult StillExpiring(Applier applier) => StoredResult.NotYet(applier.Applied, "it is still deleting expired keys");
+
     private static StoredResult? WritePage(Call call, Scan scan, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
     {
         var writer = new WireWriter(output);
@@ -50,6 +59,18 @@ internal static class Scans
         (int seen, int listed, string? skipped) = (0, 0, null);
         foreach (string key in keys.TakeWhile(key => key.StartsWith(scan.Prefix, StringComparison.Ordinal) && !IsFull()))
         {
+            // Operators see what is stored.
+            if (scan.Kind != ScanKind.InspectKeys && applier.IsGone(key, utcTicks))
+            {
+                skipped = key;
+                if (++seen > KeyExpiry.MostPerScan)
+                {
+                    return StillExpiring(applier);
+                }
+
+                continue;
+            }
+
             StoredResult? result = scan.NamesMethod ? applier.Query(call with { Key = key }, utcTicks) : null;
             (seen, skipped) = (seen + 1, result?.Status == CallStatus.Rejected && scan.SkipsRejected ? key : null);
             if (result is null or { Status: CallStatus.Done })
@@ -72,7 +93,11 @@ internal static class Scans
 
         return null;
 
-        bool IsFull() => seen >= PageKeys || listed >= scan.Limit || output.WrittenCount >= PageBytes || applier.States.ImportedBytes >= importLimit;
+        // A client that does not skip rejected keys may be one before release 0.4, which takes a page without a key for the last.
+        bool IsFull() => (listed > 0 || skipped is null || scan.SkipsRejected) && HasReachedLimit();
+
+        bool HasReachedLimit() =>
+            seen >= PageKeys || listed >= scan.Limit || output.WrittenCount >= PageBytes || applier.States.ImportedBytes >= importLimit;
     }
 
     private static void WriteItem(string key, StoredResult? result, WireWriter writer)

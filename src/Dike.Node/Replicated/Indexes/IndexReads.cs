@@ -63,16 +63,31 @@ internal static class IndexReads
         }
 
         IEnumerable<ReadOnlyMemory<byte>> entries = index?.Entries.Scan(range.First, range.End, range.IsDescending) ?? [];
-        return scan.Kind == ScanKind.IndexCount ? WriteCount(entries, new WireWriter(output)) : WritePage(entries, call, applier, utcTicks, output);
+        return scan.Kind == ScanKind.IndexCount
+            ? WriteCount(entries, applier, utcTicks, new WireWriter(output))
+            : WritePage(entries, call, applier, utcTicks, output);
     }
 
-    private static StoredResult? WriteCount(IEnumerable<ReadOnlyMemory<byte>> entries, WireWriter writer)
+    private static StoredResult? WriteCount(IEnumerable<ReadOnlyMemory<byte>> entries, Applier applier, long utcTicks, WireWriter writer)
     {
-        (int before, ReadOnlyMemory<byte> last) = entries.Take(CountedEntries).Index().LastOrDefault((-1, default));
-        writer.Int64(before + 1);
-        writer.Bytes(before + 1 == CountedEntries ? last.Span : []);
+        int seen = 0;
+        int count = 0;
+        ReadOnlyMemory<byte> last = default;
+        foreach (ReadOnlyMemory<byte> entry in entries.Take(CountedEntries))
+        {
+            seen++;
+            count += IsGone(entry, applier, utcTicks) ? 0 : 1;
+            last = entry;
+        }
+
+        writer.Int64(count);
+        writer.Bytes(seen == CountedEntries ? last.Span : []);
         return null;
     }
+
+    /// <summary>An expired key keeps its entries until its timer has run.</summary>
+    private static bool IsGone(ReadOnlyMemory<byte> entry, Applier applier, long utcTicks) =>
+        applier.Expiry is not null && applier.IsGone(IndexEncoding.KeyOf(entry.Span), utcTicks);
 
     /// <summary>The queries leave the entries as they are, because every key is packed.</summary>
     private static StoredResult? WritePage(
@@ -85,8 +100,9 @@ internal static class IndexReads
         ReadOnlyMemory<byte> last = default;
         foreach ((int seen, ReadOnlyMemory<byte> entry) in entries.Index())
         {
-            StoredResult? result = scan.NamesMethod ? applier.Query(call with { Key = IndexEncoding.KeyOf(entry.Span) }, utcTicks) : null;
-            if (result is null or { Status: CallStatus.Done })
+            bool isGone = IsGone(entry, applier, utcTicks);
+            StoredResult? result = scan.NamesMethod && !isGone ? applier.Query(call with { Key = IndexEncoding.KeyOf(entry.Span) }, utcTicks) : null;
+            if (!isGone && result is null or { Status: CallStatus.Done })
             {
                 listed++;
                 writer.Bool(true);
@@ -96,7 +112,7 @@ internal static class IndexReads
                     writer.Bytes(result.Value.Span);
                 }
             }
-            else if (result.Status != CallStatus.Rejected || !scan.SkipsRejected)
+            else if (result is not null && (result.Status != CallStatus.Rejected || !scan.SkipsRejected))
             {
                 return Scans.OfKey(IndexEncoding.KeyOf(entry.Span), result);
             }

@@ -94,6 +94,10 @@ internal static class BatchCodec
         return payload[Math.Min(start, payload.Length)..];
     }
 
+    /// <summary>The log time in a payload's header, or 0 if the payload is not in memory.</summary>
+    public static long LogTimeOf(ReadOnlySpan<byte> payload) =>
+        payload.IsEmpty ? 0 : new WireReader(payload[(sizeof(ushort) + sizeof(int))..]).Int64();
+
     public static byte[] Encode(BatchHeader header, ReadOnlySpan<LogEntry> entries)
     {
         Invariant.Require(entries.Length > 0);

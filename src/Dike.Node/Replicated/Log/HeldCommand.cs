@@ -9,6 +9,9 @@ namespace Dike.Node.Replicated;
 /// <param name="Arguments">The serialized arguments.</param>
 internal abstract record HeldCommand(string Key, uint Method, ReadOnlyMemory<byte> Arguments)
 {
+    /// <summary>The <see cref="CommandContext.DueAt"/> of its command.</summary>
+    public virtual DateTimeOffset? DueAt => null;
+
     /// <summary>The command, as an entry that runs at a slot.</summary>
     public LogEntry ToCommand(GroupId group, Slot slot, Holder holder) => new(LogEntryKind.Command, 0, IdAt(group, slot), 0, holder, Method, Key, Arguments);
 

@@ -38,6 +38,9 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
     /// <summary>The traces of letters, by their sequences. Not logged either.</summary>
     public ImmutableArray<(long Sequence, ActivityContext Trace)> Traces { get; init; } = [];
 
+    /// <summary>The sender's log time, before which no letter may run. Needs <see cref="FeatureLevels.CarriedTimes"/>, and is not logged.</summary>
+    public long? SentAt { get; init; }
+
     public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Where(letter => letter.HasCommand).Select(letter => letter.Step)];
 
     public override int Level => Letters.Any(letter => letter.Ask is not null) ? FeatureLevels.Background : base.Level;
@@ -47,6 +50,7 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
         {
             Signatures = reader.List(Signature.Read),
             Traces = reader.List(static (ref item) => (item.Int64(), CallExtras.ReadTrace(ref item))),
+            SentAt = reader.Remaining > 0 ? reader.Int64() : null,
         };
 
     /// <summary>Each message runs at a slot of its own.</summary>
@@ -77,6 +81,10 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
             writer.Int64(traced.Sequence);
             new CallExtras { Trace = traced.Trace }.WriteTrace(writer);
         });
+        if (SentAt is { } sentAt)
+        {
+            writer.Int64(sentAt);
+        }
     }
 
     private static Letter ReadLetter(ref WireReader reader)

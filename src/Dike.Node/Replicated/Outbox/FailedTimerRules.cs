@@ -26,11 +26,11 @@ internal static class FailedTimerRules
     }
 
     /// <summary>A cancelled timer must not run, not even by an operator's retry.</summary>
-    public static void Cancel(HeldCommand call, OutboxTable table)
+    public static void Cancel(HeldCommand call, OutboxTable table, CallEquality calls)
     {
         if (table.DeadLetters.TimerBytes + table.Inbox.TimerBytes > 0)
         {
-            Array.ForEach(Find(call, table), table.Drop);
+            Array.ForEach(Array.FindAll(table.OwnedBy(call.Key), item => item.IsTimer && calls.AreEqual(item, call)), table.Drop);
         }
     }
 

@@ -9,6 +9,7 @@ internal static class InboxRules
     {
         Applier applier = context.Applier;
         OutboxTable table = applier.Outbox;
+        ExpiryRules.Expire(entry.Key, entry.Holder, context);
         if (applier.IsClosed || applier.Transactions.IsLocked(entry.Key) || table.Take(entry.Key) is not { IsOrphan: false } item
             || SetsAside(item, applier))
         {

@@ -41,7 +41,7 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
         Signature?.Write(writer);
     }
 
-    public bool Cancels(PendingTimer timer) => Item.Kind == WorkKind.Cancellation && timer.IsNamedBy(Item);
+    public bool Cancels(PendingTimer timer, CallEquality calls) => Item.Kind == WorkKind.Cancellation && timer.IsNamedBy(Item, calls);
 
     /// <summary>The draft after a later command of its transaction has forgotten its key.</summary>
     public OutboxDraft Forgotten() =>

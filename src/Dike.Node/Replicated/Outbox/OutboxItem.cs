@@ -29,6 +29,9 @@ internal enum WorkKind : byte
 
     /// <summary>A request that has no reply yet. Its method is the reply command, and it has no arguments.</summary>
     Wait = 8,
+
+    /// <summary>Only in bytes: a failed timer that ends with the time at which it was due. It is read as <see cref="Received"/>.</summary>
+    DatedTimer = 9,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -79,6 +82,11 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Whether it is a timer that threw: a dead letter, or one that is being retried.</summary>
     public bool IsTimer => Kind == WorkKind.Received && PeerRing.Length == 0;
 
+    /// <summary>The log time at which a failed timer was due. Needs <see cref="FeatureLevels.CarriedTimes"/>.</summary>
+    public long? TimerDue { get; init; }
+
+    public override DateTimeOffset? DueAt => IsTimer ? new DateTimeOffset(TimerDue ?? Since, TimeSpan.Zero) : null;
+
     /// <summary>Why it is a dead letter, or null.</summary>
     public string? Failure { get; init; }
 
@@ -115,6 +123,11 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             Chain = kind >= ChainBit ? MessageChain.Read(ref reader) : null,
             Ask = (kind & AskBit) != 0 ? AskNote.Read(ref reader) : null,
         };
+        if (item.Kind == WorkKind.DatedTimer)
+        {
+            return item with { Kind = WorkKind.Received, TimerDue = reader.Int64() };
+        }
+
         return Enum.IsDefined(item.Kind) ? item : throw new InvalidFrameException($"an outbox item is of the unknown kind {item.Kind}");
     }
 
@@ -125,7 +138,8 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public void Write(WireWriter writer, bool isWhole = true)
     {
         bool hasCall = isWhole || Kind != WorkKind.Message;
-        writer.Byte((byte)((int)Kind | (Chain is null ? 0 : ChainBit) | (Ask is null ? 0 : AskBit)));
+        WorkKind kind = TimerDue is null ? Kind : WorkKind.DatedTimer;
+        writer.Byte((byte)((int)kind | (Chain is null ? 0 : ChainBit) | (Ask is null ? 0 : AskBit)));
         writer.String(Key);
         writer.UInt32(hasCall ? Method : 0);
         writer.Bytes(hasCall ? Arguments.Span : []);
@@ -146,6 +160,11 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
 
         Chain?.Write(writer);
         Ask?.Write(writer, isWhole);
+        if (TimerDue is { } due)
+        {
+            Invariant.Require(IsTimer, $"item {Sequence} of kind {Kind} has a due time");
+            writer.Int64(due);
+        }
     }
 
     protected override CommandId IdAt(GroupId group, Slot slot) => CommandIdOf(Source.Outbox, Source.Sequence);

@@ -137,7 +137,7 @@ internal static class OutboxRules
         Array.ForEach(order.Action == OutboxAction.Discard ? [.. pending, .. dead] : dead, item => table.Remove(item.Sequence));
         if (order.Action == OutboxAction.Retry)
         {
-            Array.ForEach(dead, item => table.Append(item with { Failure = null, Chain = null }));
+            Array.ForEach(dead, item => table.Append(Retried(item, applier)));
             table.Orders = (table.Orders.All, table.Orders.Retries + Math.Sign(pending.Length));
         }
 
@@ -145,6 +145,13 @@ internal static class OutboxRules
 
         IEnumerable<OutboxItem> Select(ItemList list, OutboxLists flag) => (order.Lists.HasFlag(flag) ? list.All : [])
             .Where(item => (order.Sequence == 0 || item.Sequence == order.Sequence) && (order.Ring.Length == 0 || item.PeerRing == order.Ring));
+    }
+
+    /// <summary>A timer that failed before its level, or comes from a backup, has no due time. The time of its failure is the closest.</summary>
+    private static OutboxItem Retried(OutboxItem dead, Applier applier)
+    {
+        bool keepsDue = dead.IsTimer && applier.Tables.Level >= FeatureLevels.CarriedTimes;
+        return dead with { Failure = null, Chain = null, TimerDue = keepsDue ? dead.TimerDue ?? dead.Since : null };
     }
 
     private static void TellAsker(OutboxItem discarded, Applier applier)

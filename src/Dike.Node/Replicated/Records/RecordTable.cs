@@ -31,7 +31,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     public LayoutTable Layouts => field ??= new(this);
 
-    public TimerTable Timers { get; } = new();
+    public TimerTable Timers { get; } = new() { Calls = new CallEquality(type.Contract) };
 
     public OutboxTable Outbox { get; } = new();
 
@@ -70,6 +70,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     {
         Level = Math.Max(Level, level);
         States.KeepsRecords = Level >= FeatureLevels.Records;
+        Timers.Calls.ComparesValues = Level >= FeatureLevels.EqualArguments;
         States.Indexes?.MaySave = Level >= FeatureLevels.Background;
         if (Disk is null && layers is not null && States.KeepsBytes)
         {

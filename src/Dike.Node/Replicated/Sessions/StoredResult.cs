@@ -137,6 +137,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
             + "Schedules, requests, cancelling effects and the newer orders need level 6. 'dike status' shows which node holds it back",
     };
 
+    /// <summary>A scan that cannot be answered yet, and that the client repeats. No command has this result.</summary>
+    public static StoredResult NotYet(Paxos.Slot slot, string reason) => new(CallStatus.NoQuorum, slot.Value, "", reason, default, false);
+
     /// <summary>What a command has answered a ticket with.</summary>
     public static StoredResult Of(Completion completion) =>
         completion.Code is { } code ? Rejected(new(completion.Slot), code, completion.Message) : Done(new(completion.Slot), completion.Value);

@@ -16,6 +16,8 @@ internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnl
     /// <summary>If not 0, it is not due to run, but to get a <see cref="PlanSchedule"/> with its first time after this one.</summary>
     public long PlansAfter { get; init; }
 
+    public override DateTimeOffset? DueAt => new DateTimeOffset(Id.Due, TimeSpan.Zero);
+
     /// <summary>The timer that a command on a key has asked for, as the one with this number among those of its slot.</summary>
     public static PendingTimer Of(in TimerRequest wanted, string key, in Occasion at, int ordinal) =>
         new(new TimerId(at.LogTime + wanted.Call.Delay.Ticks, at.Slot, ordinal), key, wanted.Method, wanted.Arguments)
@@ -25,7 +27,8 @@ internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnl
         };
 
     /// <summary>Whether a cancellation of this call means it.</summary>
-    public bool IsNamedBy(HeldCommand call) => Every is { IgnoresArguments: true } ? Key == call.Key && Method == call.Method : IsSameCallAs(call);
+    public bool IsNamedBy(HeldCommand call, CallEquality calls) =>
+        Every is { IgnoresArguments: true } ? Key == call.Key && Method == call.Method : calls.AreEqual(this, call);
 
     /// <summary>The schedule after a run at a log time. It passes all times that were missed, and a period keeps its phase.</summary>
     public PendingTimer Repeated(long logTime)

@@ -5,7 +5,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>From the group's leader: the next time of a cron schedule. It is logged because hosts may have different zone data.</summary>
 /// <param name="Schedule">The schedule, which waits for this.</param>
-/// <param name="Next">Its next run, or 0 if the leader's host lacks the zone.</param>
+/// <param name="Next">Its next run, or 0 if the leader finds none, as when its host lacks the zone.</param>
 internal sealed record PlanSchedule(TimerId Schedule, long Next) : SystemCommand(SystemCommandKind.PlanSchedule)
 {
     /// <summary>When a schedule without its zone is planned again. A constant, because it is applied.</summary>

@@ -11,6 +11,12 @@ internal static class TimerRules
     {
         Applier applier = context.Applier;
         Slot slot = context.At.Slot;
+        if (applier.Expiry is { } expiry && applier.Timers.Find(entry.Timer) is { } named && named.Method != expiry.Method)
+        {
+            // This drops the timer if its key expired before it was due.
+            ExpiryRules.Expire(named.Key, entry.Holder, context);
+        }
+
         if ((applier.Timers.Find(entry.Timer) is { } due && (due.PlansAfter > 0 || applier.Transactions.IsLocked(due.Key)))
             || applier.Timers.Take(entry.Timer, applier.LogTime) is not { } timer)
         {
@@ -44,7 +50,9 @@ internal static class TimerRules
         if (isKept)
         {
             (ulong, long) source = ((ulong)applier.Description.Group.Value, context.At.Slot.Value);
-            applier.Outbox.AddDeadLetter(new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments) { Source = source }, reason);
+            long? due = applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null;
+            var letter = new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments) { Source = source, TimerDue = due };
+            applier.Outbox.AddDeadLetter(letter, reason);
         }
 
         if (isHolder)

@@ -24,9 +24,11 @@ internal sealed class TimerTable
     // From the id to the method, the length of the key, the key and the arguments.
     private readonly PackedMap _byId = new();
 
-    // The hash of the key, that of the call, and the id, without a value.
+    // The hash of the key, that of the call in its normal form, and the id, without a value.
     private readonly PackedMap _byKey = new();
     private readonly SortedDictionary<uint, int> _methods = [];
+
+    public CallEquality Calls { get; init; } = new(contract: null);
 
     public int Count => _byId.Count;
 
@@ -49,6 +51,14 @@ internal sealed class TimerTable
 
     /// <summary>Those that are due at a log time, in the order of their turns. Valid until the table changes.</summary>
     public IEnumerable<TimerId> DueAt(long logTime) => _byId.From([]).Select(record => IdOf(record.Key.Span)).TakeWhile(id => id.Due <= logTime);
+
+    /// <summary>The keys of those that are due at a log time and call a command. Valid until the table changes.</summary>
+    public IEnumerable<string> KeysDueAt(long logTime, uint method) => _byId.From([]).TakeWhile(record => IdOf(record.Key.Span).Due <= logTime)
+        .Where(record => MemoryMarshal.Read<uint>(record.Value.Span) == method).Select(record => Unpack(default, record.Value.Span).Key);
+
+    /// <summary>When the first of the timers that make a call is due, or null.</summary>
+    public long? FirstDue(HeldCommand call) =>
+        FindAll(IndexKey(call.Key, call, default)[..HashBytes], call.IsSameCallAs) is [var first, ..] ? first.Id.Due : null;
 
     /// <summary>Those of a key, in the order of their turns. Valid until the table changes.</summary>
     public IEnumerable<PendingTimer> Of(string key)
@@ -94,8 +104,8 @@ internal sealed class TimerTable
     {
         // An earlier build may have set the schedule with another perArguments.
         PendingTimer[] known = schedule.Every!.IgnoresArguments
-            ? FindAll(IndexKey(schedule.Key, null, default)[..sizeof(uint)], one => one.Every is not null && schedule.IsNamedBy(one))
-            : Array.FindAll(FindNamedBy(schedule), one => one.Every is not null && one.IsSameCallAs(schedule));
+            ? FindAll(IndexKey(schedule.Key, null, default)[..sizeof(uint)], one => one.Every is not null && schedule.IsNamedBy(one, Calls))
+            : Array.FindAll(FindNamedBy(schedule), one => one.Every is not null && Calls.AreEqual(one, schedule));
         if (known is [var same] && same.Every!.Text == schedule.Every.Text)
         {
             Take(same.Id, same.Id.Due);
@@ -134,7 +144,7 @@ internal sealed class TimerTable
     {
         return Schedules == 0 || call.Arguments.IsEmpty ? FindUnder(call) : [.. FindUnder(call), .. FindUnder(call with { Arguments = default })];
 
-        PendingTimer[] FindUnder(HeldCommand name) => FindAll(IndexKey(name.Key, name, default)[..HashBytes], timer => timer.IsNamedBy(call));
+        PendingTimer[] FindUnder(HeldCommand name) => FindAll(IndexKey(name.Key, name, default)[..HashBytes], timer => timer.IsNamedBy(call, Calls));
     }
 
     private void Drop(byte[] hash, Func<PendingTimer, bool> matches) => Array.ForEach(FindAll(hash, matches), timer => Take(timer.Id, timer.Id.Due));
@@ -148,11 +158,11 @@ internal sealed class TimerTable
     private static ReadOnlySpan<byte> EncodeSchedule(PendingTimer timer) => Payloads.Encode(writer => TimerCodec.WriteSchedule(writer, timer)).Span;
 
     /// <summary>Big-endian, so that the bytes of ids sort as the ids do.</summary>
-    private static byte[] IndexKey(string key, HeldCommand? call, TimerId id)
+    private byte[] IndexKey(string key, HeldCommand? call, TimerId id)
     {
         byte[] index = new byte[HashBytes + IdBytes];
         XxHash32.Hash(MemoryMarshal.AsBytes(key.AsSpan()), index);
-        ReadOnlySpan<byte> arguments = call is null or PendingTimer { Every.IgnoresArguments: true } ? [] : call.Arguments.Span;
+        ReadOnlySpan<byte> arguments = call is null or PendingTimer { Every.IgnoresArguments: true } ? [] : Calls.Normalize(call);
         XxHash32.Hash(arguments, index.AsSpan(sizeof(uint)), unchecked((int)(call?.Method ?? 0)));
         BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes), id.Due);
         BinaryPrimitives.WriteInt64BigEndian(index.AsSpan(HashBytes + sizeof(long)), id.Slot.Value);

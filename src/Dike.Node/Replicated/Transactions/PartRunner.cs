@@ -39,9 +39,10 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
     /// <param name="effects">What they do if all succeed.</param>
     /// <param name="refusal">Otherwise what the first came to that did not, with its name as the value.</param>
     /// <param name="outputs">Takes the delegates of a rejection.</param>
+    /// <param name="firstStep">The number of the first command among those of its slot, from which its random numbers follow.</param>
     /// <exception cref="GroupHaltedException">As for any command.</exception>
     public bool TryRun(TransactionMessage message, in Occasion at, CommandId commandId, bool isHolder,
-        [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, ApplyOutputs outputs)
+        [NotNullWhen(true)] out TransactionEffects? effects, [NotNullWhen(false)] out StoredResult? refusal, ApplyOutputs outputs, int firstStep = 0)
     {
         ImmutableArray<TransactionStep> steps = message.OwnSteps;
         (_at, _commandId, _isHolder, _isAttempt) = (at, commandId, isHolder, message is PreparePart { Id.IsAttempt: true });
@@ -55,7 +56,9 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         {
             try
             {
-                refusal = Run(steps[index], index, outputs) is { } result ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) } : null;
+                refusal = Run(steps[index], firstStep + index, outputs) is { } result
+                    ? result with { Value = Encoding.UTF8.GetBytes(NameOf(steps[index])) }
+                    : null;
                 Count(steps[index], refusal?.Status ?? CallStatus.Done);
                 if (refusal?.TakeError() is { } thrown && isHolder && !_isAttempt)
                 {
@@ -171,7 +174,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         string place = applier.Transactions.PlaceOf(key);
         _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray()) { Pending = isForgotten ? null : pending };
         var output = CommandOutput.Of(context, applier.Contract.Scope, _at, _timersSet);
-        _output = _output.Then(output);
+        _output = _output.Then(output, applier.Timers.Calls);
         _timersSet += context?.Timers.Count ?? 0;
         foreach ((CommandId answered, _) in output.Answers)
         {

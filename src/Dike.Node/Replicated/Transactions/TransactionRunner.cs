@@ -124,6 +124,21 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         }
     }
 
+    /// <summary>Runs a command beside the one of its slot, as a transaction of its own. Its key must not be locked.</summary>
+    /// <returns>Whether it has succeeded. Otherwise it has left no trace.</returns>
+    public bool TryRunAlone(TransactionStep step, int stepNumber, CommandId id, Holder holder, in SystemContext context)
+    {
+        var address = new GroupAddress(applier.Description.Ring, applier.Contract.Name, step.Key);
+        var alone = new BeginTransaction([new TransactionPart(address, [step])]);
+        if (!_parts.TryRun(alone, context.At, id, applier.Holds(holder), out TransactionEffects? effects, out _, context.Outputs, stepNumber))
+        {
+            return false;
+        }
+
+        Commit(effects, context.Applied, context.Outputs);
+        return true;
+    }
+
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         if (!_parts.TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects,

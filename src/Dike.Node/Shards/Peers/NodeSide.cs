@@ -18,6 +18,7 @@ namespace Dike.Node.Shards;
 /// </summary>
 internal sealed class NodeSide
 {
+    private readonly SteadyClock _time = new();
     private readonly ShardSetup _setup;
     private readonly NodePlaces _places;
     private readonly GroupTable _groups;
@@ -73,7 +74,7 @@ internal sealed class NodeSide
     {
         _setup.Features.Applied(_groups.Directory?.Core.Version.Number ?? 0);
         Core.ObserveClocks(now, _outputs);
-        Moment shared = now with { UtcTicks = Core.ClusterTicks(now.UtcTicks, now.MonotonicMs) };
+        Moment shared = now with { UtcTicks = _time.Advance(now, Core.ClusterTicks(now.UtcTicks, now.MonotonicMs)) };
         if (_outputs.ClockJumped)
         {
             _groups.StepAll(static (core, _, _, _) => core.DropLeases(), 0, shared);

@@ -78,9 +78,10 @@ public sealed partial class CommandContext
     }
 
     /// <summary>
-    /// Cancels this key's timers and its schedule with the same command and arguments, if this command succeeds:
+    /// Cancels this key's timers and its schedule with the same command and equal arguments, if this command succeeds:
     /// <c>context.Cancel(this).Expire(lease)</c>. A schedule with <c>perArguments: false</c> ends whatever its arguments are.
     /// </summary>
+    /// <remarks>Arguments are compared member by member. Numbers and times compare as in .NET, so 10.5m equals 10.50m.</remarks>
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
     /// <returns>What has the machine's commands as methods. By itself it cancels nothing.</returns>
@@ -161,7 +162,11 @@ public sealed partial class CommandContext
     private IEnumerable<CommandRequest> RequestsOf(RequestKind kind) => Requests.Where(request => request.Kind == kind);
 
     private void DropTimers(CommandRequest like) => _timers?.RemoveAll(timer =>
-        timer.Method == like.Method.Tag && (timer.Every is { IgnoresArguments: true } || timer.Arguments.AsSpan().SequenceEqual(like.Arguments)));
+        timer.Method == like.Method.Tag && (timer.Every is { IgnoresArguments: true } || HasArgumentsOf(like, timer.Arguments)));
+
+    private bool HasArgumentsOf(CommandRequest like, byte[] arguments) => Level >= FeatureLevels.EqualArguments
+        ? like.Machine!.ArgumentEquality.AreEqual(like.Method.Tag, arguments, like.Arguments)
+        : arguments.AsSpan().SequenceEqual(like.Arguments);
 
     private void Check(RequestKind kind, MachineContract machine, MethodContract method, byte[] arguments)
     {

@@ -3,6 +3,33 @@ namespace Dike;
 // Timers for a point in time, and timers that repeat.
 public sealed partial class CommandContext
 {
+    /// <summary>
+    /// When the timer or schedule that runs this command was due, in UTC; null for other commands.
+    /// After an outage, <see cref="Time"/> is much later.
+    /// </summary>
+    /// <remarks>
+    /// A schedule that has missed several times gets the first of them. A timer that was set for the past was due when it was set.
+    /// In <see cref="StateMachineAttribute.OnExpiry"/> it is the end of the idle period.
+    /// </remarks>
+    public DateTimeOffset? DueAt { get; internal set; }
+
+    /// <summary>Null unless a node only asks when the key expires.</summary>
+    internal ExpiryProbe? ExpiryProbe { get; set; }
+
+    /// <summary>A context for unit tests of a command that a timer or schedule runs.</summary>
+    /// <param name="dueAt">Its <see cref="DueAt"/>.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="time">Log time. Default: <paramref name="dueAt"/>.</param>
+    /// <returns>A context with the defaults of <see cref="ForTest"/> otherwise.</returns>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is before <paramref name="dueAt"/>. No timer fires early.</exception>
+    public static CommandContext ForTestTimer(DateTimeOffset dueAt, string key = "key", DateTimeOffset? time = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time ?? dueAt, dueAt, nameof(time));
+        CommandContext context = ForTest(key, (time ?? dueAt).ToUniversalTime());
+        context.DueAt = dueAt.ToUniversalTime();
+        return context;
+    }
+
     /// <summary>Like <see cref="After{T}"/>, for a point in time: <c>context.At(this, due).Remind()</c>. A time in the past fires at once.</summary>
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
@@ -26,7 +53,7 @@ public sealed partial class CommandContext
     /// <param name="period">1 ms to <see cref="LongestDelay"/>.</param>
     /// <param name="perArguments">
     /// Required if the command has arguments. With false the key has one schedule of the command, which is replaced or cancelled whatever its
-    /// arguments are. With true it has one for each set of arguments.
+    /// arguments are. With true it has one for each set of arguments, compared as in <see cref="Cancel{T}"/>.
     /// </param>
     /// <returns>What has the machine's commands as methods. By itself it schedules nothing.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="period"/> lies outside its range.</exception>

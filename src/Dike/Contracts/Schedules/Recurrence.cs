@@ -39,7 +39,7 @@ internal sealed record Recurrence(long Period, string Cron, string Zone)
     {
         try
         {
-            return TimeZoneInfo.TryFindSystemTimeZoneById(Zone, out TimeZoneInfo? zone) ? FindNext(afterTicks, zone) : null;
+            return TimeZoneInfo.TryFindSystemTimeZoneById(Zone, out TimeZoneInfo? zone) ? new ZonedCron(Cron, zone).FindNext(afterTicks) : null;
         }
         catch (FormatException)
         {
@@ -48,8 +48,10 @@ internal sealed record Recurrence(long Period, string Cron, string Zone)
         }
     }
 
-    private long? FindNext(long afterTicks, TimeZoneInfo zone) =>
-        CronExpression.Parse(Cron).GetNextOccurrence(new DateTimeOffset(afterTicks, TimeSpan.Zero), zone)?.UtcTicks;
+    /// <summary>Why <see cref="FindNext"/> has found nothing, and what to do.</summary>
+    public string DescribeStop() => TimeZoneInfo.TryFindSystemTimeZoneById(Zone, out _)
+        ? $"this host finds no further time for '{Text}'. Set the schedule again with another expression, or cancel it."
+        : $"this host lacks the time zone '{Zone}'. Install tzdata, or set the schedule again with the right name.";
 
     private string? FindProblem(string[] fields, DateTimeOffset now)
     {
@@ -66,7 +68,7 @@ internal sealed record Recurrence(long Period, string Cron, string Zone)
 
         try
         {
-            return FindNext(now.UtcTicks, TimeZoneInfo.Utc) is null ? "It never matches." : null;
+            return CronExpression.Parse(Cron).GetNextOccurrence(now.ToUniversalTime(), TimeZoneInfo.Utc) is null ? "It never matches." : null;
         }
         catch (FormatException error)
         {

@@ -1,0 +1,152 @@
+using System.Diagnostics.CodeAnalysis;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Finds the keys that have expired, but whose timers have not run yet. It changes nothing, so queries use it too. Owned by the
+/// <see cref="Applier"/> of a machine with <see cref="StateMachineAttribute.ExpireAfter"/>.
+/// </summary>
+#pragma warning disable CA1001 // The scratch lives as long as the group; disposing it would only give two small objects back to a pool.
+internal sealed class KeyExpiry
+#pragma warning restore CA1001
+{
+    /// <summary>A scan that would have to look at more expired keys than this waits for the timers, because commands wait for the scan.</summary>
+    public const int MostPerScan = 16_384;
+
+    // The command's one argument, isFinal. The final call runs OnExpiry, and the other sets the next timer.
+    private static readonly byte[] NotFinal = [0];
+    private static readonly byte[] Final = [1];
+
+    private readonly Applier _applier;
+    private readonly MachineCallScratch _scratch;
+
+    private KeyExpiry(Applier applier, uint method)
+    {
+        _applier = applier;
+        _scratch = new MachineCallScratch(applier.Contract.HasPackables);
+        Method = method;
+    }
+
+    /// <summary>The generated command that expires a key.</summary>
+    public uint Method { get; }
+
+    /// <summary>Null if the machine's keys do not expire.</summary>
+    public static KeyExpiry? Of(Applier applier)
+    {
+        MethodContract? command = applier.Contract.Methods.FirstOrDefault(method => method.Name == "DikeExpire");
+        bool isGenerated = command is not null && applier.Contract.StateShape.Contains("dikeExpiry", StringComparison.Ordinal);
+        return isGenerated ? new KeyExpiry(applier, command!.Tag) : null;
+    }
+
+    /// <summary>The call that runs <see cref="StateMachineAttribute.OnExpiry"/> and forgets an expired key.</summary>
+    public TransactionStep LastStepOf(string key) => new(Method, key, Final);
+
+    /// <summary>Whether an expiry timer of the key is due. Only such a key can have expired. It runs no code of the machine.</summary>
+    public bool HasDueTimer(string key, long time) =>
+        _applier.Timers.NextDue <= time && (FirstDue(key, NotFinal) <= time || FirstDue(key, Final) <= time);
+
+    /// <summary>Whether the key's expiry must run before any other command of the key.</summary>
+    /// <exception cref="GroupHaltedException">The key's state cannot be imported.</exception>
+    public bool IsExpired(string key, long time) => TryFindExpired(key, time, out _, out _);
+
+    /// <summary>Whether a query must treat the key as missing: it has expired, and its last command would not keep it.</summary>
+    public bool IsGone(string key, long time)
+    {
+        try
+        {
+            return TryFindExpired(key, time, out object? machine, out bool hasCommand) && (!hasCommand || LastCommandSucceeds(machine, key, time));
+        }
+        catch (Exception error) when (HandlerFailure.IsOfTheProcess(error))
+        {
+            // A query must not halt one replica after another. It meets a damaged state again by itself.
+            return false;
+        }
+    }
+
+    /// <summary>How many keys are gone, or null if there may be more than <see cref="MostPerScan"/>.</summary>
+    public int? CountGone(long time)
+    {
+        string[] keys = [.. _applier.Timers.KeysDueAt(time, Method).Take(MostPerScan + 1)];
+        return keys.Length > MostPerScan ? null : keys.Distinct(StringComparer.Ordinal).Count(key => IsGone(key, time));
+    }
+
+    private bool TryFindExpired(string key, long time, [NotNullWhen(true)] out object? machine, out bool hasCommand)
+    {
+        machine = null;
+        hasCommand = false;
+
+        // A transaction has found a locked key alive, and may renew it.
+        if (!HasDueTimer(key, time) || _applier.Transactions.IsLocked(key) || _applier.States.Find(key, caches: false) is not { } found)
+        {
+            return false;
+        }
+
+        var probe = new ExpiryProbe();
+        CommandContext context = MakeContext(key, time);
+        context.ExpiryProbe = probe;
+        Invoke(found, context);
+        Invariant.Require(probe.Deadline < long.MaxValue, $"the expiry command of key '{key}' has not answered the probe");
+        machine = found;
+        hasCommand = probe.HasCommand;
+        return probe.Deadline <= time && !HasEarlierTimer(key, time, probe.Deadline);
+    }
+
+    /// <summary>A timer that was due while the key lived still runs, however late, and renews the key.</summary>
+    private bool HasEarlierTimer(string key, long time, long deadline)
+    {
+        // After a shortened period, or a last command that has kept the key, the key lives until its expiry timer is due.
+        long due = FirstDue(key, NotFinal) ?? long.MaxValue;
+        long end = due <= time ? Math.Max(deadline, due) : deadline;
+        return _applier.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= end).Any(timer => timer.Method != Method);
+    }
+
+    /// <summary>Tries the command on a copy, and drops all that it does.</summary>
+    private bool LastCommandSucceeds(object machine, string key, long time)
+    {
+        if (!_applier.States.TryCopy(machine, out object? copy, out _))
+        {
+            return false;
+        }
+
+        ChangeLog.Current = _applier.Type.HasStateCollections ? new ChangeLog() : null;
+        try
+        {
+            return Invoke(copy, MakeContext(key, time));
+        }
+        catch (Exception error) when (!HandlerFailure.IsOfTheProcess(error))
+        {
+            return false;
+        }
+        finally
+        {
+            ChangeLog.Current = null;
+        }
+    }
+
+    private bool Invoke(object machine, CommandContext context)
+    {
+        _scratch.Prepare(() => context);
+        var call = new MachineCall(Method, Final, _scratch);
+        _applier.Type.Invoke(machine, ref call);
+        return call.IsKept;
+    }
+
+    private long? FirstDue(string key, byte[] arguments) => _applier.Timers.FirstDue(new PendingTimer(default, key, Method, arguments));
+
+    private CommandContext MakeContext(string key, long time) => new(
+        _applier.Contract.Name,
+        _applier.Description.Partition,
+        key,
+        _applier.Applied.Value + 1 + _applier.States.IndexOffset,
+        _applier.Version.Number,
+        new DateTimeOffset(time, TimeSpan.Zero),
+        seed: 0,
+        CommandId.None)
+    {
+        Ring = _applier.Description.Ring,
+        Group = _applier.Description.Group.Value,
+        Contract = _applier.Contract,
+    };
+}

@@ -1,0 +1,31 @@
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups.Timers;
+
+/// <summary>The bytes of level 7, derived from the layout in docs/internals/outbox.md.</summary>
+public sealed class CarriedTimeFormatTests
+{
+    [Fact]
+    public void FailedTimer_EndsWithItsDueTime()
+    {
+        byte[] bytes = Convert.FromHexString("09" + "010000006b" + "02000000" + "00000000" + new string('0', 2 * 66) + "0500000000000000");
+        var item = new OutboxItem(WorkKind.Received, "k", 2, default) { TimerDue = 5 };
+
+        OutboxItem read = Payloads.Decode(bytes, OutboxItem.Read);
+
+        Assert.Equal(bytes, Payloads.Encode(writer => item.Write(writer)).ToArray());
+        Assert.Equal((true, 5L), (read.IsTimer, read.TimerDue!.Value));
+    }
+
+    [Fact]
+    public void Delivery_MayEndWithTheSendersTime()
+    {
+        var delivery = new Delivery(SystemCommandKind.Messages, 1, 7, "ring", []);
+        byte[] bytes = [.. delivery.Encode().Span, 5, 0, 0, 0, 0, 0, 0, 0];
+
+        Assert.Equal(bytes, (delivery with { SentAt = 5 }).Encode().ToArray());
+        Assert.Equal(5, ((Delivery)SystemCommand.Decode(bytes)).SentAt);
+        Assert.Null(((Delivery)SystemCommand.Decode(delivery.Encode().Span)).SentAt);
+    }
+}

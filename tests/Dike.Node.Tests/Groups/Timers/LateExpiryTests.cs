@@ -1,0 +1,178 @@
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups.Timers;
+
+[StateMachine(ExpireAfter = "30m", OnExpiry = nameof(Leave))]
+public sealed partial class Visit
+{
+    public const int Veto = -1;
+    public const int Bomb = -2;
+
+    private readonly StateList<long> _pages = [];
+
+    [Command(Creates = true)]
+    public void Open(long page, CommandContext context)
+    {
+        _pages.Add(page);
+        context.Send<Visit>("opened").Note(context.NewGuid());
+    }
+
+    [Command]
+    public void Renew(long page) => _pages.Add(page);
+
+    [Command]
+    public void RenewLater(long minutes, CommandContext context) => context.After(this, TimeSpan.FromMinutes(minutes)).Renew(minutes);
+
+    [Command]
+    public void Note(Guid id) => _pages.Clear();
+
+    [Query]
+    public int Pages() => _pages.Count;
+
+    [Command(Internal = true)]
+    private Reply Leave(CommandContext context)
+    {
+        _pages.Add(0);
+        context.Send<Visit>("left").Note(context.NewGuid());
+        return _pages[0] switch { Veto => Reply.Reject("veto"), Bomb => throw new InvalidOperationException("bang"), _ => Reply.Done };
+    }
+}
+
+/// <summary>Its commands are rolled back by running earlier ones again, and every key exists.</summary>
+[StateMachine(ExpireAfter = "30m")]
+public sealed partial class Throttle
+{
+    private readonly List<long> _hits = [];
+
+    [Command]
+    public void Hit(long hit)
+    {
+        _hits.Add(hit);
+        ArgumentOutOfRangeException.ThrowIfNegative(hit);
+    }
+
+    [Query]
+    public int Hits() => _hits.Count;
+}
+
+/// <summary>Keys whose period has ended while their timers have not run.</summary>
+public sealed class LateExpiryTests
+{
+    private readonly AppliedMachine<Visit> _visits = new();
+
+    /// <summary>After one timer, the one that runs the last command still waits.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void ExpiredKey_IsNotFound_AndItsLastCommandRunsOnce(int timers)
+    {
+        OpenAndWait(1, minutes: 30);
+        _visits.Fire(timers);
+
+        Assert.Equal("not-found", _visits.Query("Pages").Code);
+        Assert.Equal((1, 0), (_visits.State()!.Pages(), LastCommands()));
+        Assert.Equal("not-found", _visits.Command("Renew").Code);
+        _visits.Fire();
+        Assert.Equal((0, 0, 1), (_visits.Applier.States.Count, _visits.Applier.Timers.Count, LastCommands()));
+    }
+
+    [Fact]
+    public void KeyThatWasRenewed_Lives_AlthoughItsTimerIsDue()
+    {
+        OpenAndWait(1, minutes: 29);
+        _visits.Command("Renew");
+        _visits.Now += TimeSpan.FromMinutes(30) - TimeSpan.FromTicks(1);
+
+        Assert.Equal(CallStatus.Done, _visits.Query("Pages").Status);
+        Assert.Equal(CallStatus.Done, _visits.Command("Renew").Status);
+    }
+
+    [Fact]
+    public void CreatingCommand_StartsFromANewState_WithOtherIdsThanTheLastCommand()
+    {
+        OpenAndWait(1, minutes: 1440);
+
+        _visits.Command("Open");
+        _visits.Fire();
+
+        Assert.Equal((1, 1), (_visits.State()!.Pages(), LastCommands()));
+        Assert.Equal(3, _visits.Applier.Outbox.Messages.All.Select(message => new Guid(message.Arguments.Span)).Distinct().Count());
+    }
+
+    [Fact]
+    public void Transaction_FindsItsKeysGone()
+    {
+        _visits.Command("Open", 1, "other");
+        OpenAndWait(1, minutes: 1440);
+
+        Assert.Equal("not-found", _visits.Transact(("Open", 1, "other"), ("Renew", 1, "key")).Code);
+        Assert.Equal((0, 2), (_visits.Applier.States.Count, LastCommands()));
+    }
+
+    [Fact]
+    public void Message_BecomesADeadLetter()
+    {
+        OpenAndWait(1, minutes: 1440);
+
+        var letter = new Letter(1, "from", AppliedMachine<Visit>.Step("Renew", 1, "key"));
+        _visits.System(new Delivery(SystemCommandKind.Messages, 1, 7, "ring", [letter]));
+        _visits.Apply(LogEntry.Receive(default, "key"));
+
+        Assert.Null(_visits.State());
+        Assert.Contains("not-found", Assert.Single(_visits.Applier.Outbox.DeadLetters.All).Failure, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(30, true)]
+    [InlineData(31, false)]
+    public void LateTimer_RenewsTheKey_OnlyIfItWasDueWhileTheKeyLived(int minutes, bool lives)
+    {
+        _visits.Command("Open");
+        _visits.Command("RenewLater", minutes);
+        _visits.Now += TimeSpan.FromDays(1);
+
+        Assert.Equal(lives, _visits.Query("Pages").Status == CallStatus.Done);
+        _visits.Fire();
+        Assert.Equal(lives ? 2 : null, _visits.State()?.Pages());
+    }
+
+    [Theory]
+    [InlineData(Visit.Veto)]
+    [InlineData(Visit.Bomb)]
+    public void KeyThatItsLastCommandKeeps_IsNeverMissing(int page)
+    {
+        OpenAndWait(page, minutes: 1440);
+
+        Assert.Equal(1, BitConverter.ToInt32(_visits.Query("Pages").Value.Span));
+        _visits.Command("Renew");
+        _visits.Fire();
+
+        Assert.Equal((2, 0), (_visits.State()!.Pages(), LastCommands()));
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.Background, 3)]
+    [InlineData(FeatureLevels.PromptExpiry, 2)]
+    public void WithoutCreates_TheKeyStartsAnew_ButLoggedCommandsKeepTheirResults(int level, int hits)
+    {
+        var throttle = new AppliedMachine<Throttle>(level);
+        throttle.Command("Hit");
+        throttle.Now += TimeSpan.FromDays(1);
+        Assert.Equal(0, BitConverter.ToInt32(throttle.Query("Hits").Value.Span));
+
+        throttle.Command("Hit");
+        throttle.Command("Hit");
+        Assert.Equal(CallStatus.Failed, throttle.Command("Hit", -1).Status);
+
+        Assert.Equal(hits, throttle.State()!.Hits());
+    }
+
+    private int LastCommands() => _visits.Applier.Outbox.Messages.All.Count(message => message.PeerKey == "left");
+
+    private void OpenAndWait(int page, int minutes)
+    {
+        _visits.Command("Open", page);
+        _visits.Now += TimeSpan.FromMinutes(minutes);
+    }
+}
