@@ -48,14 +48,13 @@ public sealed partial class DayEnd
 
 public sealed class LateExpiryTests : BackgroundCluster<Login>
 {
-    /// <summary>Each call is the first after an outage, when most timers have yet to run.</summary>
     [Theory]
     [InlineData("query")]
     [InlineData("renew")]
     [InlineData("scans")]
     public async Task AfterAnOutage_ExpiredKeysAreMissing(string call)
     {
-        int count = Tier.Pick(quick: 9_000, full: 80_000);
+        int count = Tier.Pick(quick: 3_000, full: 80_000);
         await StartAsync();
         foreach (int[] chunk in Enumerable.Range(0, count).Chunk(1_000))
         {

@@ -21,7 +21,7 @@ public sealed class TimeTests
     [Fact]
     public Task Workload_Passes() => new TimeWorkload(3).RunAsync();
 
-    /// <summary>Each node is killed once, and so the one with the median clock too.</summary>
+    /// <summary>Each node is killed as the leader and as a follower, and so the one with the median clock too.</summary>
     [Theory]
     [InlineData(0, 0)]
     [InlineData(-3, 5)]
@@ -46,6 +46,17 @@ public sealed class TimeTests
         {
             await cluster.Client.Admin.Cluster.TransferLeadershipAsync(nameof(Sundial), 0, node.Name);
             await CheckAcrossAsync(node.KillAsync);
+            await node.RestartAsync();
+            await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+
+            // The others move to the lower of their two clocks at once, and the next leader has not seen the query.
+            DikeTestNode[] others = [.. fit.Where(other => other != node)];
+            await cluster.Client.Admin.Cluster.TransferLeadershipAsync(nameof(Sundial), 0, others[0].Name);
+            await CheckAcrossAsync(async () =>
+            {
+                await node.KillAsync();
+                await cluster.Client.Admin.Cluster.TransferLeadershipAsync(nameof(Sundial), 0, others[1].Name);
+            });
             await node.RestartAsync();
             await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
         }

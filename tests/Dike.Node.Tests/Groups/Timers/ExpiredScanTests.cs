@@ -1,0 +1,96 @@
+using Dike.Client;
+using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups.Timers;
+
+[StateMachine(ExpireAfter = "30m"), StateIndex("ByUser", nameof(_user))]
+public sealed partial class VisitorBadge
+{
+    private long _user;
+
+    [Command(Creates = true)]
+    public void Issue(long user) => _user = user;
+
+    [Query]
+    public long User() => _user;
+}
+
+/// <summary>Scans of a partition in which many expired keys come before the one that lives, and no timer has run.</summary>
+public sealed class ExpiredScanTests
+{
+    private const int Expired = 3 * Scans.PageKeys;
+    private static readonly IndexRange Everyone = new("ByUser", "", [], [0xFF, 0xFF], IsDescending: false);
+    private readonly AppliedMachine<VisitorBadge> _badges = new();
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Pages_ListOnlyTheLiveKey(bool listsValues, bool skipsRejected)
+    {
+        Fill(Expired);
+        Scan scan = new Scan(listsValues ? ScanKind.Values : ScanKind.Keys).Limited(Scan.MostKeys, skipsRejected);
+        var keys = new List<string>();
+
+        for (string? after = ""; after is not null;)
+        {
+            var page = new ScanPage<string>(Run(scan with { After = after }).Value.Span, scan.Kind, (key, _) => key);
+            Assert.True(skipsRejected || page.Items.Count > 0 || page.GoesOnAfter is null, "An older client would stop at this page.");
+            keys.AddRange(page.Items.Select(item => item.Key));
+            after = page.GoesOnAfter;
+        }
+
+        Assert.Equal(["live"], keys);
+    }
+
+    [Fact]
+    public void CountsAndIndexes_HaveOnlyTheLiveKey()
+    {
+        Fill(expired: 3);
+
+        Assert.Equal(4, _badges.Applier.States.Count);
+        Assert.Equal(1, BitConverter.ToInt64(Run(new Scan(ScanKind.Count)).Value.Span));
+        Assert.Equal(1, BitConverter.ToInt64(Run(new Scan(ScanKind.IndexCount) { Index = Everyone }).Value.Span));
+        foreach (ScanKind kind in (ScanKind[])[ScanKind.IndexKeys, ScanKind.IndexValues])
+        {
+            var page = new WireReader(Run(new Scan(kind) { Index = Everyone }).Value.Span);
+            Assert.True(page.Bool());
+            Assert.Equal("live", IndexEncoding.KeyOf(page.Bytes(int.MaxValue)));
+        }
+    }
+
+    [Fact]
+    public void TooManyExpiredKeys_MakeTheClientRepeatTheScan()
+    {
+        Fill(KeyExpiry.MostPerScan + 1);
+        Assert.Equal(CallStatus.NoQuorum, Answer.Of(default, Run(new Scan(ScanKind.Count))).Status);
+        Assert.Equal(CallStatus.NoQuorum, Answer.Of(default, Run(new Scan(ScanKind.Keys))).Status);
+
+        _badges.Fire(most: 1);
+
+        Assert.Equal(1, BitConverter.ToInt64(Run(new Scan(ScanKind.Count)).Value.Span));
+    }
+
+    private void Fill(int expired)
+    {
+        foreach (int[] chunk in Enumerable.Range(0, expired).Chunk(64))
+        {
+            _badges.Transact([.. chunk.Select(number => ("Issue", 1L, $"gone {number}"))]);
+        }
+
+        _badges.Now += TimeSpan.FromDays(1);
+        _badges.Command("Issue", 2, "live");
+        while (_badges.Applier.States.Indexes!.BuildSlice())
+        {
+        }
+    }
+
+    private StoredResult Run(Scan scan)
+    {
+        Call call = Calls.Query(AppliedMachine<VisitorBadge>.TagOf("User")) with { Scan = scan };
+        long now = _badges.Now.UtcTicks;
+        return scan.Index is null ? Scans.Run(call, scan, _badges.Applier, now) : IndexReads.Run(call, scan, _badges.Applier, now);
+    }
+}
