@@ -60,18 +60,12 @@ public sealed partial class Lease
         }
     }
 
-    /// <summary>Run by timers. They cannot be cancelled, so those of released and renewed leases also arrive here.</summary>
-    [Command]
-    public void Expire(CommandContext context)
-    {
-        if (_holder?.Until <= context.Time)
-        {
-            PassOn(context);
-        }
-    }
-
     [Query]
     public Grant? Holder() => _holder;
+
+    /// <summary>Run by the holder's timer. Renewing and releasing cancel that.</summary>
+    [Command(Internal = true)]
+    internal void Expire(CommandContext context) => PassOn(context);
 
     private static bool IsValid(TimeSpan duration) => duration > TimeSpan.Zero && duration <= TimeSpan.FromMinutes(10);
 
@@ -79,13 +73,15 @@ public sealed partial class Lease
 
     private Grant Hold(Grant grant, CommandContext context)
     {
-        context.After(this, grant.Until - context.Time).Expire();
+        context.Cancel(this).Expire();
+        context.At(this, grant.Until).Expire();
         _lastToken = grant.Token;
         return _holder = grant;
     }
 
     private void PassOn(CommandContext context)
     {
+        context.Cancel(this).Expire();
         _holder = null;
         while (_holder is null && _waiters.TryDequeue(out (string Owner, TimeSpan Duration, Deferred<Grant> Ticket) next))
         {
