@@ -24,7 +24,9 @@ public sealed class EffectContext
     /// <summary>A logger of the state machine's category.</summary>
     public ILogger Logger { get; }
 
-    /// <summary>Cancelled at the timeout, when the node stops leading, and when an operator pauses or discards the effect.</summary>
+    /// <summary>
+    /// Cancelled at the timeout, when a command cancels the effect, when the node stops leading, and when an operator pauses or discards the effect.
+    /// </summary>
     public CancellationToken CancellationToken { get; }
 
     /// <summary>A context for unit tests of effects.</summary>
