@@ -49,9 +49,12 @@ public sealed class CommandPromiseTests(PromiseCluster cluster)
     [Fact]
     public async Task Context_NamesTheCommand()
     {
-        RoutingTable routes = await cluster.Client.Admin.GetRoutingTableAsync();
-        RingRoute ring = routes.Rings.First(one => one.Name == nameof(Witness));
-        await cluster.CallAsync(FewCalls, (dike, call) => dike.Witness(KeyOf("named", call), RingOf(call)).LeaveEverythingAsync(Conduct.Succeed));
+        RingRoute ring = await cluster.RouteAsync();
+        await cluster.CallAsync(FewCalls, async (dike, call) =>
+        {
+            await dike.Witness(KeyOf("named", call), RingOf(call)).LeaveEverythingAsync(Conduct.Succeed);
+            await LockAsync(dike, KeyOf("named", call));
+        });
 
         Testimony[] keys = await cluster.Client.TestimoniesAsync("named", Witness.SightsOfEverything * FewCalls);
 
@@ -109,6 +112,23 @@ public sealed class CommandPromiseTests(PromiseCluster cluster)
     }
 
     [Fact]
+    public async Task Rollbacks_KeepWhatEarlierCommandsSaw()
+    {
+        // A rollback of this machine runs the key's earlier commands again.
+        await cluster.CallAsync(Keys, async (dike, key) =>
+        {
+            IDiary diary = dike.Diary($"rollback/{key}");
+            for (int round = 1; round <= 4; round++)
+            {
+                await diary.WriteThriceAsync();
+                string[] before = await Eventually.GetAsync(() => diary.LinesAsync(), lines => lines.Length == 3 * round, "all lines");
+                await Assert.ThrowsAsync<CommandFailedException>(() => diary.SpoilAsync());
+                Assert.Equal(before, await diary.LinesAsync());
+            }
+        });
+    }
+
+    [Fact]
     public async Task AbandonedCalls_RunAtMostOnce_AndAsTheirOutcomeSays()
     {
         Outcome[] outcomes = await cluster.CallAsync(Calls, async (dike, call) =>
@@ -150,6 +170,25 @@ public sealed class CommandPromiseTests(PromiseCluster cluster)
         });
 
         Assert.Equal(AllCalls, await cluster.Client.CallsAsync("resume"));
+    }
+
+    [Fact]
+    public async Task AbandonedWaits_LeaveRoomForOtherCalls()
+    {
+        // More waits than a partition takes at once.
+        const int Burst = 2_048;
+        var patient = new DikeCallOptions { MaxWait = TimeSpan.FromMinutes(10) };
+        IWallet wallet = cluster.Client.Wallet("room/0");
+        for (int sent = Burst; sent <= new LimitOptions().MaxInFlight + Burst; sent += Burst)
+        {
+            using var cancel = new CancellationTokenSource();
+            Task[] waits = [.. Enumerable.Range(0, Burst).Select(_ => cluster.Client.Wallet("room/0", patient).WaitInVainAsync(cancel.Token))];
+            await Eventually.GetAsync(() => wallet.BalanceAsync(), count => count == sent || waits.Any(wait => wait.IsFaulted), "all waits");
+            await cancel.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(waits));
+        }
+
+        Assert.Equal(1, await wallet.NoteAsync(0));
     }
 
     [Fact]

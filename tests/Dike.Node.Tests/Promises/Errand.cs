@@ -38,9 +38,11 @@ public sealed partial class Errand
         int[] read = new int[nudges];
         for (int index = 0; index < nudges; index++)
         {
-            read[index] = (await flow.Signal<Nudge>()).Number;
+            // The timeout races with the signal.
+            read[index] = (await flow.Signal<Nudge>(Pause) ?? await flow.Signal<Nudge>()).Number;
         }
 
+        flow.Progress = $"{flow.Key} has ended";
         return (all, read);
     }
 

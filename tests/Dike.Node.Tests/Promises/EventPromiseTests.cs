@@ -48,7 +48,7 @@ public sealed class EventPromiseTests(PromiseCluster cluster)
 
         RequireInOrder(consumed, Calls);
         Assert.Equal((await cluster.Client.EventsAsync("consume")).Select(Describe).Order(), consumed.Select(Describe).Order());
-        RingRoute ring = (await cluster.Client.Admin.GetRoutingTableAsync()).Rings.First(one => one.Name == nameof(Witness));
+        RingRoute ring = await cluster.RouteAsync();
         RequireAll("a batch is of one partition", cluster.Outside.BatchesOf("consume"), batch =>
             batch.DistinctBy(one => (one.Ring, ring.PartitionOf(one.Key))).Count() == 1);
 
@@ -64,6 +64,21 @@ public sealed class EventPromiseTests(PromiseCluster cluster)
         DikeEvent[] consumed = await ConsumedAsync("park", numbers.Count(number => number > 0));
 
         Assert.Equal(numbers.Where(number => number > 0), consumed.Select(one => ((Announced)one.Data!).Number).Order());
+    }
+
+    [Fact]
+    public async Task Erase_RemovesOnlyItsKeysEarlierEvents()
+    {
+        await cluster.CallAsync(FewCalls, (dike, call) => dike.Witness(KeyOf("erase-events", call), RingOf(call)).AnnounceAsync(call));
+        DikeEvent[] before = await cluster.Client.EventsAsync("erase-events");
+        string[] erased = KeysOf("erase-events")[..(Keys / 2)];
+
+        await Task.WhenAll(erased.Select(key => cluster.Client.Witness(key).EraseAsync(FewCalls)));
+
+        var after = (await cluster.Client.EventsAsync("erase-events")).ToLookup(one => ((Announced)one.Data!).Number == FewCalls);
+        IEnumerable<DikeEvent> kept = before.Where(one => one.Ring != Rings[0] || !erased.Contains(one.Key));
+        Assert.Equal(kept.Select(one => one.Id).Order(), after[false].Select(one => one.Id).Order());
+        Assert.Equal(erased.Order(), after[true].Select(one => one.Key).Order());
     }
 
     private static void RequireInOrder(IReadOnlyCollection<DikeEvent> events, int count)

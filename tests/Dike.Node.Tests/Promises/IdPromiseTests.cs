@@ -6,8 +6,25 @@ namespace Dike.Node.Tests.Promises;
 
 /// <summary>Ids and random numbers never repeat, whatever keys, partitions and rings draw them at the same moment.</summary>
 [Collection(nameof(PromiseCluster))]
-public sealed class IdPromiseTests(PromiseCluster cluster)
+public sealed class IdPromiseTests(PromiseCluster cluster) : IAsyncLifetime
 {
+    /// <summary>Brings all partitions of both rings to one slot, as in a new cluster. A seed that they shared would not show otherwise.</summary>
+    public async ValueTask InitializeAsync()
+    {
+        RingRoute ring = await cluster.RouteAsync();
+        string[] keys = [.. KeysOf("align").DistinctBy(ring.PartitionOf)];
+        IWitness[] partitions = [.. Rings.SelectMany(_ => keys, (name, key) => cluster.Client.Witness(key, new() { Ring = name }))];
+        Sight[] sights = await Task.WhenAll(partitions.Select(witness => witness.LookAsync()));
+        long last = sights.Max(sight => sight.Index);
+        IEnumerable<IWitness> gaps = partitions.SelectMany((witness, at) => Enumerable.Repeat(witness, (int)(last - sights[at].Index)));
+        foreach (IWitness[] burst in gaps.Chunk(1_024))
+        {
+            await Task.WhenAll(burst.Select(witness => witness.JoinAsync("")));
+        }
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
     [Fact]
     public async Task Commands_NeverDrawTheSame()
     {
@@ -126,9 +143,9 @@ public sealed class IdPromiseTests(PromiseCluster cluster)
         IDikeClient[] clusters = [cluster.Client, one.Client, other.Client];
         Harvest[] all = [before, .. await Task.WhenAll(clusters.Select(dike => HarvestAsync(dike, "restore-2")))];
 
-        RequireUnique("command ids", all.SelectMany(harvest => harvest.CommandIds));
-        RequireUnique("ids", all.SelectMany(harvest => harvest.Ids));
         RequireUnique([.. all.SelectMany(harvest => harvest.Draws)]);
+        RequireUnique("ids", all.SelectMany(harvest => harvest.Ids));
+        RequireUnique("command ids", all.SelectMany(harvest => harvest.CommandIds));
         Assert.Equal(await EventIdsAsync(cluster.Client, "restore-1"), await EventIdsAsync(one.Client, "restore-1"));
         RequireAll("the index continues above the backup", all[2].LastIndexes, last => last.Value > before.LastIndexes[last.Key]);
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using Dike.Node.Tests.Running;
+using Dike.Tests;
 using static Dike.Node.Tests.Promises.Evidence;
 using static Dike.Node.Tests.Promises.PromiseCluster;
 
@@ -43,7 +44,8 @@ public sealed class OperationPromiseTests(PromiseCluster cluster)
     public async Task Imports_ThatAreInterruptedAndRepeated_ApplyNoRowTwice()
     {
         using var journal = new TemporaryDirectory();
-        byte[] file = Encoding.UTF8.GetBytes("key,call\n" + string.Concat(Enumerable.Range(0, Calls).Select(row => $"{KeyOf("import", row)},{row}\n")));
+        IEnumerable<string> lines = Enumerable.Range(0, Calls).Select(row => $"{KeyOf("import", row)},{row}");
+        byte[] file = Encoding.UTF8.GetBytes(string.Join('\n', lines.Prepend("key,call")));
         var options = new DikeImportOptions { Ring = nameof(Wallet), Command = nameof(Wallet.Note), JournalDirectory = journal.Path };
         using var cancel = new CancellationTokenSource();
         Task first = DikeImport.RunAsync(cluster.ClientOf(0), new MemoryStream(file), options with { NewJournal = true }, cancel.Token);
@@ -76,27 +78,11 @@ public sealed class OperationPromiseTests(PromiseCluster cluster)
         Assert.All(Enumerable.Range(0, 3), node => Assert.Equal((false, true), (Holds(node, "erased-secret"), Holds(node, "kept-secret"))));
     }
 
-    private bool Holds(int node, string text) => System.IO.Directory.EnumerateFiles(cluster.Nodes.DirectoryOf(node), "*", SearchOption.AllDirectories)
-        .Any(path => Read(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
-
-    private static byte[] Read(string path)
+    private bool Holds(int node, string text)
     {
-        try
-        {
-            // The node's lock file is empty, and cannot be opened.
-            if (new FileInfo(path).Length == 0)
-            {
-                return [];
-            }
-
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            using var copy = new MemoryStream();
-            file.CopyTo(copy);
-            return copy.ToArray();
-        }
-        catch (FileNotFoundException)
-        {
-            return [];
-        }
+        using var image = new TemporaryDirectory();
+        DiskImage.Copy(cluster.Nodes.DirectoryOf(node), image.Path);
+        return System.IO.Directory.EnumerateFiles(image.Path, "*", SearchOption.AllDirectories)
+            .Any(path => File.ReadAllBytes(path).AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
     }
 }

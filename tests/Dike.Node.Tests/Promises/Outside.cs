@@ -9,7 +9,7 @@ public sealed record Visit(string Key, string Id, int Attempt, ScopedService Sco
 /// <summary>The world outside the cluster. It records what effects, reply delegates and consumers do.</summary>
 public sealed class Outside
 {
-    private readonly ConcurrentQueue<Visit> _visits = [];
+    private readonly ConcurrentDictionary<string, ConcurrentQueue<Visit>> _visits = [];
     private readonly ConcurrentQueue<DikeEvent[]> _batches = [];
 
     public static void Note(EffectContext effect) =>
@@ -19,15 +19,20 @@ public sealed class Outside
 
     public void Note(IReadOnlyList<DikeEvent> batch) => _batches.Enqueue([.. batch]);
 
-    public Visit[] VisitsOf(string test) => [.. _visits.Where(visit => IsOf(test, visit.Key))];
+    public Visit[] VisitsOf(string test) => [.. _visits.Values.SelectMany(visits => visits).Where(visit => IsOf(test, visit.Key))];
+
+    public Visit[] VisitsOf(Guid effect) => [.. _visits.GetValueOrDefault(effect.ToString()) ?? []];
 
     public DikeEvent[][] BatchesOf(string test) =>
         [.. _batches.Select(batch => Array.FindAll(batch, one => IsOf(test, one.Key))).Where(batch => batch.Length > 0)];
 
     public static bool IsOf(string test, string key) => key.StartsWith(test + "/", StringComparison.Ordinal);
 
-    private static void Note(IServiceProvider services, string key, string id, int attempt, CancellationToken token) =>
-        services.GetRequiredService<Outside>()._visits.Enqueue(new Visit(key, id, attempt, services.GetRequiredService<ScopedService>(), token));
+    private static void Note(IServiceProvider services, string key, string id, int attempt, CancellationToken token)
+    {
+        var visit = new Visit(key, id, attempt, services.GetRequiredService<ScopedService>(), token);
+        services.GetRequiredService<Outside>()._visits.GetOrAdd(id, _ => []).Enqueue(visit);
+    }
 }
 
 public sealed class ScopedService : IDisposable

@@ -46,6 +46,10 @@ public sealed class PromiseCluster : IAsyncLifetime
     /// <summary>Neighbouring calls go to the same key of different rings.</summary>
     public static DikeCallOptions RingOf(int call) => new() { Ring = Rings[call % 2] };
 
+    /// <summary>Locks a key of both rings for a moment, so that its timers and messages have to wait. It leaves no sight.</summary>
+    public static Task LockAsync(IDikeClient dike, string key) =>
+        dike.TransactAsync(tx => Array.ForEach(Rings, ring => tx.Witness(key, ring).Join("")));
+
     public async ValueTask InitializeAsync()
     {
         Nodes = await TestCluster.StartAsync(3, Configure);
@@ -55,6 +59,9 @@ public sealed class PromiseCluster : IAsyncLifetime
 
     /// <summary>The client of a node. Consecutive numbers give different nodes.</summary>
     public IDikeClient ClientOf(int number) => Nodes.Nodes[number % Nodes.Nodes.Length]!.Client;
+
+    /// <summary>Both rings map a key to the same partition.</summary>
+    public async Task<RingRoute> RouteAsync() => (await Client.Admin.GetRoutingTableAsync()).Rings.First(ring => ring.Name == Rings[0]);
 
     /// <summary>Makes numbered calls from all callers at once. A caller makes its calls one after another.</summary>
     public async Task<T[]> CallAsync<T>(int calls, Func<IDikeClient, int, Task<T>> call)
@@ -109,6 +116,7 @@ public sealed class PromiseCluster : IAsyncLifetime
         options.StateMachines
             .Add<Witness>(ring => ring.Partitions = Partitions)
             .Add<Wallet>(ring => ring.Partitions = Partitions)
+            .Add<Diary>(ring => ring.Partitions = 1)
             .Add<Errand>(ring => ring.Partitions = Partitions)
             .AddUniqueValues(ring => ring.Partitions = Partitions)
             .AddConsumer<Witness, Listener>("listener", consumer => consumer.MaxRetryDelay = TimeSpan.FromMilliseconds(10));

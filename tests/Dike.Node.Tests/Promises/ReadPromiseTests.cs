@@ -50,7 +50,7 @@ public sealed class ReadPromiseTests(PromiseCluster cluster)
     [Fact]
     public async Task QueryContext_NamesTheKey_HoweverTheQueryIsRun()
     {
-        RingRoute ring = (await cluster.Client.Admin.GetRoutingTableAsync()).Rings.First(one => one.Name == nameof(Witness));
+        RingRoute ring = await cluster.RouteAsync();
         string[] keys = KeysOf("glance");
         await Task.WhenAll(keys.Select(key => cluster.Client.Witness(key).JoinAsync("glance")));
         await Task.WhenAll(keys.Select(key => cluster.Client.Witness(key).LookAsync()));

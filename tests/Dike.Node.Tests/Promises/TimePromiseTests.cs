@@ -1,3 +1,4 @@
+using Dike.Node.Tests.Running;
 using static Dike.Node.Tests.Promises.Evidence;
 using static Dike.Node.Tests.Promises.PromiseCluster;
 
@@ -91,6 +92,27 @@ public sealed class TimePromiseTests(PromiseCluster cluster)
 
     [Fact]
     public async Task Timers_AreCancelledByAnEqualValue() => await RaceCancelsAsync("cancel-equal", due => due.ToOffset(TimeSpan.FromHours(2)));
+
+    [Fact]
+    public async Task Schedules_RunAtMostOnceInAPeriod_UntilTheirCancel()
+    {
+        var period = TimeSpan.FromMilliseconds(20);
+        await cluster.CallAsync(2 * Keys, async (dike, call) =>
+        {
+            IWitness witness = dike.Witness(KeyOf("schedule", call), RingOf(call));
+            await witness.RepeatAsync(period);
+            await witness.RepeatAsync(period);
+            await Eventually.GetAsync(() => witness.GlanceAsync(), glance => glance.Commands > 6, "five runs");
+            await witness.StopRepeatingAsync();
+        });
+
+        Sight[][] keys = await cluster.Client.SightsAfterTimersAsync("schedule", DateTimeOffset.UtcNow + (2 * period));
+
+        IEnumerable<long[]> periods = keys.Select(sights =>
+            sights.Where(sight => sight.Note == nameof(Witness.Tick)).Select(run => (run.Time - sights[0].Time).Ticks / period.Ticks).ToArray());
+        RequireAll("a run is in a later period", periods.SelectMany(runs => runs.Prepend(0).ToArray().Neighbours()), one => one.Later > one.Earlier);
+        RequireAll("only the last timer follows the cancel", keys, sights => sights[^2].Trigger == Trigger.Call);
+    }
 
     /// <summary>Each timer is due at about the moment of its cancel.</summary>
     private async Task RaceCancelsAsync(string test, Func<DateTimeOffset, DateTimeOffset> spell)

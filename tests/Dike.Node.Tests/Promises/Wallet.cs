@@ -39,6 +39,14 @@ public sealed partial class Wallet
         return later;
     }
 
+    /// <summary>Counts the call in the balance, and never answers it.</summary>
+    [Command]
+    public Reply<int> WaitInVain()
+    {
+        _balance++;
+        return Reply.Defer(out Deferred<int> _);
+    }
+
     /// <summary>Gives each waiting caller its own number. Returns how many tickets could be completed once, and how many twice.</summary>
     [Command]
     public (int Once, int Twice) Release(CommandContext context)

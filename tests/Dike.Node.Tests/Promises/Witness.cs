@@ -27,7 +27,7 @@ public sealed record Glance(string Key, int Partition, DateTimeOffset Time, Date
 
 public sealed record Announced(int Number, long Position);
 
-public enum Conduct { Succeed, Reject, Throw, FailTwice, Hang }
+public enum Conduct { Succeed, Reject, Throw, FailTwice, Hang, HangForGood }
 
 /// <summary>Keeps what its commands have seen, however they were started.</summary>
 [StateMachine, Publishes<Announced>]
@@ -61,7 +61,28 @@ public sealed partial class Witness
     }
 
     [Command]
+    public void Repeat(TimeSpan period, CommandContext context)
+    {
+        context.Every(this, period).Tick();
+        Keep(See(Trigger.Call, context));
+    }
+
+    [Command]
+    public void StopRepeating(CommandContext context)
+    {
+        context.Cancel(this).Tick();
+        Keep(See(Trigger.Call, context));
+    }
+
+    [Command]
     public void Vanish(CommandContext context) => context.Forget();
+
+    [Command]
+    public void Erase(int number, CommandContext context)
+    {
+        Announce(number, context);
+        context.Erase();
+    }
 
     [Command]
     public void Tell(string key, string ring, string note, CommandContext context)
@@ -80,7 +101,12 @@ public sealed partial class Witness
     [Command]
     public Guid Order(Conduct conduct, CommandContext context)
     {
-        Guid id = conduct == Conduct.Hang ? context.Start(this).Hang() : context.Start(this).Work(conduct);
+        Guid id = conduct switch
+        {
+            Conduct.Hang => context.Start(this).Hang(),
+            Conduct.HangForGood => context.Start(this).HangForGood(),
+            _ => context.Start(this).Work(conduct),
+        };
         return Keep(See(Trigger.Call, context) with { Work = id }).Work;
     }
 
@@ -148,6 +174,9 @@ public sealed partial class Witness
         Keep(See(Trigger.Timer, context) with { NotBefore = due, Note = note });
 
     [Command(Internal = true)]
+    internal void Tick(CommandContext context) => Keep(See(Trigger.Timer, context) with { Note = nameof(Tick) });
+
+    [Command(Internal = true)]
     internal void Told(DateTimeOffset sent, string note, CommandContext context) =>
         Keep(See(Trigger.Message, context) with { NotBefore = sent, Note = note });
 
@@ -189,6 +218,13 @@ public sealed partial class Witness
         }
 
         return effect.Id;
+    }
+
+    [Effect(Timeout = "1h")]
+    internal static Task HangForGood(EffectContext effect)
+    {
+        Outside.Note(effect);
+        return Task.Delay(Timeout.Infinite, effect.CancellationToken);
     }
 
     private static Reply Behave(Conduct conduct) => conduct switch

@@ -11,8 +11,14 @@ public sealed class WorkPromiseTests(PromiseCluster cluster)
     [Fact]
     public async Task Messages_RunOnce_InTheOrderOfTheirSender()
     {
-        await cluster.CallAsync(Calls, (dike, call) =>
-            dike.Witness(KeyOf("send", call), RingOf(call)).TellAsync(KeyOf("told", call % 6), Rings[call / 6 % 2], $"{call}"));
+        await cluster.CallAsync(Calls, async (dike, call) =>
+        {
+            await dike.Witness(KeyOf("send", call), RingOf(call)).TellAsync(KeyOf("told", call % 6), Rings[call / 6 % 2], $"{call}");
+            if (call % 17 == 0)
+            {
+                await LockAsync(dike, KeyOf("told", call % 6));
+            }
+        });
 
         Testimony[] senders = await cluster.Client.TestimoniesAsync("send", Calls);
         Testimony[] targets = await cluster.Client.TestimoniesAsync("told", Calls);
@@ -62,7 +68,7 @@ public sealed class WorkPromiseTests(PromiseCluster cluster)
         Assert.Equal(results.Select(result => ($"{result.Work}", result.Key)).Order(), visits.Select(one => (one.Id, one.Key)).Distinct().Order());
 
         // A new leader counts from 1 again.
-        var attempts = visits.GroupBy(visit => visit.Id).SelectMany(effect => effect.Select(visit => visit.Attempt).Prepend(0).ToArray().Neighbours());
+        var attempts = visits.GroupBy(one => one.Id).SelectMany(effect => effect.Select(one => one.Attempt).Prepend(0).ToArray().Neighbours());
         RequireAll("attempts count from 1", attempts, pair => pair.Later == pair.Earlier + 1 || pair.Later == 1);
         RequireUnique("scopes", visits.Select(visit => visit.Scope));
         await Eventually.TrueAsync(() => visits.All(visit => visit.Scope.IsDisposed), "the end of all scopes");
@@ -78,6 +84,19 @@ public sealed class WorkPromiseTests(PromiseCluster cluster)
         Visit[] first = [.. cluster.Outside.VisitsOf("hang").Where(visit => visit.Attempt == 1)];
         await Eventually.TrueAsync(() => first.All(visit => visit.Token.IsCancellationRequested), "the cancel of all first attempts");
         Assert.Equal(FewCalls, first.DistinctBy(visit => visit.Id).Count());
+    }
+
+    [Fact]
+    public async Task Effects_HaveTheirTokenCancelledByACancel()
+    {
+        await cluster.CallAsync(FewCalls, async (dike, call) =>
+        {
+            IWitness witness = dike.Witness(KeyOf("interrupt", call), RingOf(call));
+            Guid id = await witness.OrderAsync(Conduct.HangForGood);
+            await Eventually.TrueAsync(() => cluster.Outside.VisitsOf(id).Length > 0, "an attempt");
+            await witness.WithdrawAsync(id);
+            await Eventually.TrueAsync(() => cluster.Outside.VisitsOf(id).All(visit => visit.Token.IsCancellationRequested), "its cancel");
+        });
     }
 
     [Fact]
@@ -131,6 +150,7 @@ public sealed class WorkPromiseTests(PromiseCluster cluster)
         RequireAll("the key is the instance's", errands.Index(), one => one.Item.All(round => round.Key == $"flow/{one.Index}"));
         Assert.Equal(rounds.Select(round => $"{round.Effect}").Order(), cluster.Outside.VisitsOf("flow").Select(one => one.Id).Distinct().Order());
         await cluster.Client.SightsAsync("flow", 4 * Keys);
+        Assert.Equal("flow/0 has ended", (await cluster.Client.Errand("flow/0").StatusAsync()).Progress);
     }
 
     [Fact]
