@@ -180,8 +180,11 @@ internal sealed class Applier
     }
 
     /// <summary>Runs a timer or a message in the slot of the entry that names it.</summary>
-    public StoredResult Execute(HeldCommand held, Holder holder, in SystemContext context) =>
-        Execute(held.ToCommand(_description.Group, context.At.Slot, holder), held, context.At, context.Applied, context.Outputs);
+    public StoredResult Execute(HeldCommand held, Holder holder, in SystemContext context)
+    {
+        LogEntry command = held.ToCommand(_description.Group, context.At.Slot, holder, context.At.Header.TimerSalt);
+        return Execute(command, held, context.At, context.Applied, context.Outputs);
+    }
 
     /// <summary>Runs a query on the applied state.</summary>
     public StoredResult Query(Call call, long utcTicks = 0)

@@ -13,9 +13,11 @@ internal abstract record HeldCommand(string Key, uint Method, ReadOnlyMemory<byt
     public virtual DateTimeOffset? DueAt => null;
 
     /// <summary>The command, as an entry that runs at a slot.</summary>
-    public LogEntry ToCommand(GroupId group, Slot slot, Holder holder) => new(LogEntryKind.Command, 0, IdAt(group, slot), 0, holder, Method, Key, Arguments);
+    /// <remarks>Only a timer needs the <see cref="BatchHeader.TimerSalt"/> of the slot's batch.</remarks>
+    public LogEntry ToCommand(GroupId group, Slot slot, Holder holder, ulong timerSalt = 0) =>
+        new(LogEntryKind.Command, 0, IdAt(group, slot, timerSalt), 0, holder, Method, Key, Arguments);
 
     public bool IsSameCallAs(HeldCommand other) => Key == other.Key && Method == other.Method && Arguments.Span.SequenceEqual(other.Arguments.Span);
 
-    protected abstract CommandId IdAt(GroupId group, Slot slot);
+    protected abstract CommandId IdAt(GroupId group, Slot slot, ulong timerSalt);
 }

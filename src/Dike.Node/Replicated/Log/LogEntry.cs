@@ -126,6 +126,11 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
 {
     /// <summary>What its commands derive their ids from. Needs <see cref="FeatureLevels.KeyedIds"/>, and is null below it.</summary>
     public IdSecret? Secret { get; init; }
+
+    /// <summary>
+    /// Keeps the command ids of timers apart, because groups and slots repeat after a restore. It is 0 below <see cref="FeatureLevels.KeyedIds"/>.
+    /// </summary>
+    public ulong TimerSalt => Secret is null ? 0 : Seed;
 }
 
 /// <summary>A decoded payload.</summary>

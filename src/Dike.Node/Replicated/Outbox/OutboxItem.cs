@@ -167,5 +167,5 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         }
     }
 
-    protected override CommandId IdAt(GroupId group, Slot slot) => CommandIdOf(Source.Outbox, Source.Sequence);
+    protected override CommandId IdAt(GroupId group, Slot slot, ulong timerSalt) => CommandIdOf(Source.Outbox, Source.Sequence);
 }

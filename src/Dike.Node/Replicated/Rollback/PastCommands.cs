@@ -20,7 +20,11 @@ internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStre
 /// <param name="LogTime">The log time in ticks, which may be ahead of the batch's own.</param>
 /// <param name="Seed">The seed of their random numbers.</param>
 /// <param name="Secret">The secret of their ids, if the batch has one.</param>
-internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed, IdSecret? Secret = null);
+internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed, IdSecret? Secret = null)
+{
+    /// <inheritdoc cref="BatchHeader.TimerSalt"/>
+    public ulong TimerSalt => Secret is null ? 0 : Seed;
+}
 
 /// <summary>
 /// The commands of the last slots. The log is in memory anyway, so of most nothing has to be noted, or only where they stand in it. Owned by the <see cref="UndoPoints"/>,
@@ -138,7 +142,7 @@ internal struct PastCommands()
             ArraySegment<LogEntry> entries = BatchCodec.Decode(stretch.Batch.Payload).Entries;
             for (var slot = new Slot(Math.Min(end.Value - 1, stretch.Batch.Last.Value)); slot >= stretch.First && found.Count < count; slot = new Slot(slot.Value - 1))
             {
-                LogEntry entry = HeldAt(slot, group) ?? entries[(int)(slot.Value - stretch.Batch.First.Value)];
+                LogEntry entry = HeldAt(slot, group, stretch) ?? entries[(int)(slot.Value - stretch.Batch.First.Value)];
                 if (entry.Kind == LogEntryKind.Command && !_passed.Contains(slot) && isOfMachine(entry.Key))
                 {
                     found.Push(new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot), HeldAt(slot)));
@@ -195,7 +199,7 @@ internal struct PastCommands()
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int IndexOf(Slot slot) => (int)(slot.Value - _first.Value);
 
-    private LogEntry? HeldAt(Slot slot, GroupId group) => HeldAt(slot)?.ToCommand(group, slot, default);
+    private LogEntry? HeldAt(Slot slot, GroupId group, in BatchStretch stretch) => HeldAt(slot)?.ToCommand(group, slot, default, stretch.TimerSalt);
 
     private HeldCommand? HeldAt(Slot slot) => IndexOf(slot) < _held.Length ? _held[IndexOf(slot)].Item1 : null;
 
@@ -205,7 +209,7 @@ internal struct PastCommands()
         int found = _stretches.AsSpan(0, _count).BinarySearch(new Wanted(slot));
         BatchStretch stretch = _stretches[found >= 0 ? found : Math.Max(0, ~found - 1)];
         Invariant.Require(stretch.First <= slot && slot <= stretch.Batch.Last, $"slot {slot} in {Slots} slots from {_first}");
-        LogEntry entry = HeldAt(slot, group) ?? BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
+        LogEntry entry = HeldAt(slot, group, stretch) ?? BatchCodec.CommandAt(stretch.Batch.Payload, _places[index].Offset);
         return new PastCommand(slot, entry, stretch, _findings.GetValueOrDefault(slot), HeldAt(slot));
     }
 

@@ -40,5 +40,5 @@ internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnl
     }
 
     /// <summary>No caller can have this id, because the sessions of callers have a start.</summary>
-    protected override CommandId IdAt(GroupId group, Slot slot) => new(0, (ulong)group.Value, (ulong)slot.Value);
+    protected override CommandId IdAt(GroupId group, Slot slot, ulong timerSalt) => new(0, (ulong)group.Value ^ timerSalt, (ulong)slot.Value);
 }

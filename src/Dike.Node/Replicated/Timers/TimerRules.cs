@@ -49,7 +49,7 @@ internal static class TimerRules
         bool isKept = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
         if (isKept)
         {
-            (ulong, long) source = ((ulong)applier.Description.Group.Value, context.At.Slot.Value);
+            (ulong, long) source = ((ulong)applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value);
             long? due = applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null;
             var letter = new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments) { Source = source, TimerDue = due };
             applier.Outbox.AddDeadLetter(letter, reason);

@@ -28,5 +28,5 @@ internal sealed record Waiter(Slot Slot, long Since, CommandId CommandId, string
     /// <summary>Whether it is a transaction that has waited too long to begin. Behind a key that each holds until a dead group is given up, the last would wait for hours, and commit long after its caller has gone.</summary>
     public bool IsOverdue(long logTime) => Message is BeginTransaction && logTime - Since > TransactionTable.LongestWait.Ticks;
 
-    protected override CommandId IdAt(GroupId group, Slot slot) => CommandId;
+    protected override CommandId IdAt(GroupId group, Slot slot, ulong timerSalt) => CommandId;
 }
