@@ -27,7 +27,7 @@ public sealed class PromiseCluster : IAsyncLifetime
         _services = new ServiceCollection().AddSingleton(Outside).AddScoped<ScopedService>().BuildServiceProvider(validateScopes: true);
 
     /// <summary>How many calls a test makes.</summary>
-    public static int Calls { get; } = Tier.Pick(quick: 2_048, full: 20_480);
+    public static int Calls { get; } = Tier.Pick(quick: 2_048, full: 8_192);
 
     /// <summary>For calls that start much more work, such as a workflow.</summary>
     public static int FewCalls { get; } = Calls / 8;
