@@ -65,7 +65,13 @@ public sealed partial class Lease
 
     /// <summary>Run by the holder's timer. Renewing and releasing cancel that.</summary>
     [Command(Internal = true)]
-    internal void Expire(CommandContext context) => PassOn(context);
+    internal void Expire(CommandContext context)
+    {
+        if (_holder?.Until <= context.Time)
+        {
+            PassOn(context);
+        }
+    }
 
     private static bool IsValid(TimeSpan duration) => duration > TimeSpan.Zero && duration <= TimeSpan.FromMinutes(10);
 
