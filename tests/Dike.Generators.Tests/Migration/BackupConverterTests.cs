@@ -20,7 +20,7 @@ public sealed class BackupConverterTests
             TimeSpan.Zero,
             [new("old", old.Type.Schema.Text, 1), new("next", next.Type.Schema.Text, 1)],
             [new("M", "M", 1, [new(1, "old", 0, 0, 0, 0, 1, 0, []), new(2, "next", 0, 0, 0, 0, 1, 0, [])])]);
-        var converter = new BackupConverter(new StateMachineCollection().Add(next.Type));
+        var converter = new BackupConverter(new StateMachineCollection().Add(next.Type), new Node.Directory.FeatureGate());
 
         converter.Write(Payloads.Encode(writer => writer.Bytes([0, 0, 0, 0, .. Payloads.Encode(manifest.Write).Span])).Span);
         converter.Write(Payloads.Encode(writer => writer.Bytes([.. ChunkOf(1, old), .. ChunkOf(2, next)])).Span);

@@ -1,5 +1,4 @@
 using Dike.Paxos;
-using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;

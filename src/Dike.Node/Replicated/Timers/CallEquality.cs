@@ -4,7 +4,7 @@ namespace Dike.Node.Replicated;
 /// <param name="contract">The group's machine. Without one, only bytes are compared.</param>
 internal sealed class CallEquality(MachineContract? contract)
 {
-    /// <summary>False below <see cref="Wire.FeatureLevels.EqualArguments"/>, where only the same bytes are equal.</summary>
+    /// <summary>False below <see cref="Dike.Wire.FeatureLevels.EqualArguments"/>, where only the same bytes are equal.</summary>
     public bool ComparesValues { get; set; }
 
     /// <summary>What to index a call by. It is the same at every level, so that timers from before the level are found.</summary>
