@@ -214,7 +214,7 @@ public sealed partial class Witness
         Outside.Note(effect);
         if (effect.Attempt == 1)
         {
-            await Task.Delay(Timeout.Infinite, effect.CancellationToken);
+            await new TaskCompletionSource().Task.WaitAsync(effect.CancellationToken);
         }
 
         return effect.Id;
@@ -224,7 +224,7 @@ public sealed partial class Witness
     internal static Task HangForGood(EffectContext effect)
     {
         Outside.Note(effect);
-        return Task.Delay(Timeout.Infinite, effect.CancellationToken);
+        return new TaskCompletionSource().Task.WaitAsync(effect.CancellationToken);
     }
 
     private static Reply Behave(Conduct conduct) => conduct switch

@@ -78,12 +78,7 @@ internal sealed class GroupCore
         _proposer = new Proposer(_replica, _commands, _applier, _versions, holder, options);
         _leadership = new Leadership(_replica, Members);
         _responder = new Responder(_commands, _applier, _leadership);
-        var events = new EventReads(_applier, options.Cluster, options.DurabilityOf(Machine));
-        _reader = new Reader(_replica, _applier, _leadership, _proposer.Clock)
-        {
-            Events = events,
-            WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
-        };
+        _reader = MakeReader();
         _redirects = new Redirects(_commands, _responder, _reader, _leadership);
         _abandoned = new AbandonedCalls(_commands, _reader, _responder);
         _hold = new HostHold(_applier, _responder, options.Work);
@@ -604,4 +599,10 @@ internal sealed class GroupCore
     }
 
     private void Leave() => _isInside = false;
+
+    private Reader MakeReader() => new(_replica, _applier, _leadership, _proposer.Clock)
+    {
+        Events = new EventReads(_applier, _options.Cluster, _options.DurabilityOf(Machine)),
+        WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
+    };
 }
