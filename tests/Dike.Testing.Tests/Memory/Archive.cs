@@ -6,6 +6,7 @@ public sealed partial class Archive
 {
     public const int ResultBytes = 256 << 10;
 
+    private readonly Queue<Deferred<byte[]>> _readers = [];
     private int _fetches;
     private Deferred<int> _ticket;
 
@@ -25,6 +26,17 @@ public sealed partial class Archive
 
     [Command]
     public Reply<int> Wait() => Reply.Defer(out _ticket);
+
+    [Command]
+    public Reply<byte[]> Order()
+    {
+        Reply<byte[]> later = Reply.Defer(out Deferred<byte[]> ticket);
+        _readers.Enqueue(ticket);
+        return later;
+    }
+
+    [Command]
+    public void Deliver(CommandContext context) => context.Complete(_readers.Dequeue(), new byte[4 * ResultBytes]);
 
     [Query]
     public int Fetches() => _fetches;

@@ -54,6 +54,27 @@ public sealed class FullSessionsTests : IAsyncDisposable
         Assert.Equal(kept + 3, await Client.Archive("a").FetchesAsync());
     }
 
+    [Fact]
+    public async Task CommandsThatAnswerAbandonedWaits_AreRefusedInTheEnd()
+    {
+        await StartAsync(FeatureLevels.Newest);
+        using var abandon = new CancellationTokenSource();
+        Task orders = Task.WhenAll(Enumerable.Range(0, 40).Select(_ => Client.Archive("a").OrderAsync(abandon.Token)));
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
+        await abandon.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => orders);
+
+        await Assert.ThrowsAsync<DikeOverloadedException>(async () =>
+        {
+            for (int call = 0; call < 40; call++)
+            {
+                await Client.Archive("a").DeliverAsync();
+                await _cluster.AdvanceTimeAsync(TimeSpan.FromMilliseconds(20));
+            }
+        });
+        Assert.InRange(SessionBytes >> 20, 20, 22);
+    }
+
     [Theory]
     [InlineData(7, 0)]
     [InlineData(6, 2)]

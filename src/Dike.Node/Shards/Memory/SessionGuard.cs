@@ -14,6 +14,9 @@ internal sealed class SessionGuard(ShardSetup setup, GroupTable groups)
     /// <summary>Sessions may take this fraction of the heap. A snapshot needs their size twice more.</summary>
     private const int FullDivisor = 6;
 
+    /// <summary>From this fraction on, a command that frees a result is refused too, because it may answer the tickets of abandoned calls.</summary>
+    private const int OverfullDivisor = 5;
+
     /// <summary>From this fraction on, sessions that a waiting command holds back stop growing. It is also the limit while a heap is full.</summary>
     private const int CrowdedDivisor = 16;
 
@@ -62,7 +65,7 @@ internal sealed class SessionGuard(ShardSetup setup, GroupTable groups)
 
         // A refusal would also lose the acknowledgement, and with it the session's way to shrink.
         Session? session = incoming.Applier.Sessions.Find(call.CommandId);
-        if (session is { Open: [var oldest, ..] } && oldest.Sequence <= call.AnsweredUpTo)
+        if (session is { Open: [var oldest, ..] } && oldest.Sequence <= call.AnsweredUpTo && _bytes < _heapBytes / OverfullDivisor)
         {
             return null;
         }
