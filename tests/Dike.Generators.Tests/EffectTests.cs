@@ -88,7 +88,7 @@ public sealed class EffectTests
         await attempt;
 
         Assert.Equal(expected, Deliver(handler.EncodeSuccess(request.Id, attempt)));
-        Assert.Equal("gave up", Deliver(handler.EncodeFailure(request.Id, "gave up")));
+        Assert.Equal("gave up", Deliver(handler.EncodeFailure(request.Id, "gave up", mayHaveHappened: true)));
 
         string? Deliver(byte[] result)
         {

@@ -138,7 +138,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     {
         (CodeWriter write, CodeWriter read) = Begin(codec);
         string value = $"(value.Succeeded ? value.Value : default({emitter.Part(codec, codec.ConstructorParts[1]).Type}))";
-        EmitMembers(codec, [.. codec.Parts.Select(part => part.Member == "Value" ? value : "value." + part.Member)], write, read);
+        EmitMembers(codec, [.. codec.Parts.Select(part => part.Member == "Value" ? value : MemberOf(codec, part, "value"))], write, read);
         string[] arguments = [.. codec.ConstructorParts.Select(index => LocalsOf(codec)[index])];
         read.Line($"return new {codec.Type}({arguments[0]}, {arguments[1]}.GetValueOrDefault(), {string.Join(", ", arguments.Skip(2))});");
         emitter.EmitPair(codec, write.ToBody(), read.ToBody());
@@ -227,7 +227,7 @@ internal sealed class ObjectCodecs(CodecEmitter emitter)
     private static bool IsFilledLater(CodecPart part) => part.Field is { Comparer: not ComparerSource.Default };
 
     public static string MemberOf(CodecModel codec, CodecPart part, string owner) =>
-        part.Field is null ? $"{owner}.{part.Member}" : FieldOf(codec, part, part.Field, owner);
+        part.Field is null ? $"{owner}.{part.WrittenFrom ?? part.Member}" : FieldOf(codec, part, part.Field, owner);
 
     private static string FieldOf(CodecModel codec, CodecPart part, FieldModel field, string owner) => $"{AccessorOf(codec, part)}{field.TypeArguments}.{field.Method}({(codec.IsReference ? "" : "ref ")}{owner})";
 

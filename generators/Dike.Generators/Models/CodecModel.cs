@@ -29,6 +29,9 @@ internal sealed record CodecPart(string Codec, string Member, decimal Id, string
     /// <summary>Null unless it is a member of another assembly whose field is assigned if constructor or setters have stored something else.</summary>
     public FieldModel? Correction { get; init; }
 
+    /// <summary>Null unless the member is written from another property, which has this name.</summary>
+    public string? WrittenFrom { get; init; }
+
     /// <summary>Null unless it is a member.</summary>
     public InitialModel? Initial { get; init; }
 

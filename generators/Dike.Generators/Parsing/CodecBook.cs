@@ -196,6 +196,7 @@ internal sealed class CodecBook(TypeClassifier types, Compilation compilation)
             Initial = AddedMembers.ValueOf(members, index, types, _calls),
             IsOptional = _inArguments.Contains(entry) && OptionalMembers.Has(members, index, types, _calls),
             IsPrivate = !members.Members[index].IsReadable,
+            WrittenFrom = EffectShapes.WrittenFrom(shape.Type, members.Members[index].Name),
             Field = entry.SkipsConstructor ? ToModel(members.Members[index], ComparerSource.Default)
                 : members.FieldMembers.Contains(index) ? ToModel(members.Members[index], MemberComparers.Of(members, index, types))
                 : null,

@@ -54,6 +54,12 @@ internal static class EffectShapes
     public static bool IsResultWithValue(ITypeSymbol type) =>
         SymbolNames.Is(type, KnownNames.EffectResultOfT) || SymbolNames.Is(type, KnownNames.AskResultOfT);
 
+    /// <summary>The property that holds an effect's error together with <c>MayHaveHappened</c>; null for any other member.</summary>
+    public static string? WrittenFrom(ITypeSymbol type, string member) =>
+        member == "Error" && (SymbolNames.Is(type, KnownNames.EffectResult) || SymbolNames.Is(type, KnownNames.EffectResultOfT))
+            ? "StoredError"
+            : null;
+
     /// <summary>The shape of an <c>EffectResult</c> or <c>AskResult</c>, the same from source and from metadata; null for other types.</summary>
     public static TypeShape? OfResult(INamedTypeSymbol type, Compilation compilation)
     {

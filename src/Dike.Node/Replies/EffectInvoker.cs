@@ -29,6 +29,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
     private readonly ConcurrentDictionary<(AttemptPolicy, Type, bool), long> _nextLineMs = new();
     private readonly ConcurrentDictionary<AttemptPolicy, ImmutableList<string>> _abandoned = new();
 
+    private int MaxResultBytes => options.Limits.MaxCommandBytes / 2;
+
     /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
     public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, GroupTelemetry? group, Task cancelled)
     {
@@ -77,7 +79,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return Fail(attempt, error, startMs);
         }
 
-        return attempt is EffectAttempt effect ? End(effect, done, null)
+        return attempt is EffectAttempt effect ? FinalOutcomes.OfSuccess(effect.Policy, effect.Id, done!, MaxResultBytes)
             : new AttemptOutcome(null, IsFinal: true) { Elapsed = _platform.Time.GetElapsedTime(start) };
     }
 
@@ -167,32 +169,6 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
     }
 
-    /// <summary>A success that cannot be stored becomes a dead letter. To report it as a failure would be a wrong answer.</summary>
-    private AttemptOutcome End(EffectAttempt attempt, Task? done, string? error)
-    {
-        (EffectHandler handler, Guid id) = (attempt.Policy.Handler, attempt.Effect.EffectId);
-        if (handler.Result is not { } command)
-        {
-            return new AttemptOutcome(error, IsFinal: true);
-        }
-
-        try
-        {
-            byte[] result = error is null ? handler.EncodeSuccess(id, done!) : handler.EncodeFailure(id, error);
-            return result.Length > options.Limits.MaxCommandBytes / 2 ? Unstored("it takes more than half of Dike:Limits:MaxCommandBytes.")
-                : attempt.Policy.Machine.Check(command.Tag, result) == Fit.No ? Unstored("it has a null where its type allows none.")
-                : new AttemptOutcome(error, IsFinal: true, result);
-        }
-#pragma warning disable CA1031 // Writing a value runs the getters and converters of its type.
-        catch (Exception refusal)
-#pragma warning restore CA1031
-        {
-            return Unstored(refusal.Message);
-        }
-
-        static AttemptOutcome Unstored(string why) => new(OutboxTable.Shorten($"It ran, but its result cannot be stored: {why}"), IsFinal: true);
-    }
-
     private AttemptOutcome Fail(WorkAttempt attempt, Exception error, long startMs)
     {
         long nowMs = _platform.MonotonicMs;
@@ -209,7 +185,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
 
         string text = OutboxTable.Shorten(error is PermanentEffectException ? error.Message : $"{error.GetType()}: {error.Message}");
-        return isFinal ? End((EffectAttempt)attempt, null, text)
-            : new AttemptOutcome(text, IsFinal: false) { RetryAfterMs = waitMs, GiveUpAtMs = giveUpAtMs };
+        if (isFinal && attempt is EffectAttempt effect)
+        {
+            bool isDeclined = error is PermanentEffectException && effect.MayFailCertainly;
+            return FinalOutcomes.OfFailure(effect.Policy, effect.Id, text, mayHaveHappened: !isDeclined, MaxResultBytes);
+        }
+
+        return new AttemptOutcome(text, IsFinal: false) { RetryAfterMs = waitMs, GiveUpAtMs = giveUpAtMs };
     }
 }

@@ -53,5 +53,8 @@ internal static class FeatureLevels
     /// <summary>A delivery says at which log time it was sent, and a failed timer keeps the time at which it was due.</summary>
     public const int CarriedTimes = 7;
 
+    /// <summary>The error of an effect may say that nothing happened.</summary>
+    public const int CertainFailures = 7;
+
     public const int Newest = KeyedIds;
 }

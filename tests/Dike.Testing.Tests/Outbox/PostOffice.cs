@@ -22,17 +22,10 @@ internal sealed class PostOffice(DeployScript run) : IDikeConsumer, IServiceProv
     /// <summary>The leader of partition 0.</summary>
     public VirtualNode Leader => run.Cluster.LeaderOf(run.Cluster.Rings.Single(ring => ring.Name == nameof(Mailer)).Partitions[0].Group)!;
 
-    public static Task RunAsync(int nodes, Func<DeployScript, PostOffice, Task> script) => DeployScript.RunAsync(nodes, async run =>
-    {
-        var office = new PostOffice(run);
-        run.Cluster.Services = office;
-        await run.StopAllAsync();
-        await run.StartAsync(Build<Mailer>, run.Nodes);
-        await run.Cluster.UntilAsync("the rings", () => run.Cluster.Rings.Length >= 2);
-        await run.Cluster.BalanceAsync();
-        await run.Cluster.SettleAsync();
-        await script(run, office);
-    });
+    public static Task RunAsync(int nodes, Func<DeployScript, PostOffice, Task> script) => RunAsync(nodes, Build<Mailer>, script);
+
+    public static Task RunAsync(int nodes, Action<StateMachineCollection> build, Func<DeployScript, PostOffice, Task> script) =>
+        DeployScript.RunAsync(nodes, run => OpenAsync(run, build, script));
 
     public static void Build<T>(StateMachineCollection machines)
         where T : class, IStateMachine<T> =>
@@ -68,5 +61,17 @@ internal sealed class PostOffice(DeployScript run) : IDikeConsumer, IServiceProv
     {
         Events.AddRange(events.Select(one => (one.Id, Now)));
         return Consume();
+    }
+
+    private static async Task OpenAsync(DeployScript run, Action<StateMachineCollection> build, Func<DeployScript, PostOffice, Task> script)
+    {
+        var office = new PostOffice(run);
+        run.Cluster.Services = office;
+        await run.StopAllAsync();
+        await run.StartAsync(build, run.Nodes);
+        await run.Cluster.UntilAsync("the rings", () => run.Cluster.Rings.Length >= 2);
+        await run.Cluster.BalanceAsync();
+        await run.Cluster.SettleAsync();
+        await script(run, office);
     }
 }

@@ -15,5 +15,8 @@ internal sealed class EffectAttempt(EffectPolicy policy, OutboxItem effect) : Wo
     /// <summary>If set, the effect does not give up until so long after this attempt has started.</summary>
     public long? GraceMs { get; init; }
 
+    /// <summary>Whether the group has <see cref="Dike.Wire.FeatureLevels.CertainFailures"/>.</summary>
+    public bool MayFailCertainly { get; init; }
+
     public long GiveUpAt(long startMs) => Math.Max(GiveUpAtMs, (startMs + GraceMs) ?? GiveUpAtMs);
 }

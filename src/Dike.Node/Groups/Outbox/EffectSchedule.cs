@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Dike.Node.Replicated;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
@@ -191,6 +192,7 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
             // What cuts a leader off from its peers may cut it off from the service too.
             GiveUpAtMs = (leadership.IsCutOff ? null : run.GiveUpAtMs ?? (now.MonotonicMs + queue.Policy.GiveUpAfterMs - ageMs)) ?? long.MaxValue,
             GraceMs = run.GiveUpAtMs is null ? Math.Min(queue.Policy.GiveUpAfterMs ?? 0, MaxGraceMs) : null,
+            MayFailCertainly = applier.Tables.Level >= FeatureLevels.CertainFailures,
             Trace = run.Trace?.Value,
         });
     }

@@ -33,7 +33,7 @@ internal static class ReplierRules
 
     public static void Refuse(OutboxItem request, string reason, Applier applier)
     {
-        string error = OutboxTable.Shorten($"{applier.Contract.Name}.{request.Ask!.Command} was not applied. {reason}");
+        string error = OutboxTable.Shorten(AskErrors.NotApplied(applier.Contract.Name, request.Ask!.Command, reason));
         Send(request, request.Ask with { Outcome = AskOutcome.Failed, Error = error }, default, applier);
     }
 

@@ -9,7 +9,7 @@ public enum AskOutcome
     /// <summary>The command rejected the request, and changed nothing.</summary>
     Rejected,
 
-    /// <summary>The command threw, was discarded, or has a value that cannot be brought back. The error says whether it was applied.</summary>
+    /// <summary>The command threw, was discarded, or has a value that cannot be brought back. See <see cref="AskResult.MayHaveHappened"/>.</summary>
     Failed,
 
     /// <summary>No reply came in time. The command may have been applied, or may be applied later.</summary>

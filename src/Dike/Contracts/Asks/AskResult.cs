@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text;
 
 namespace Dike;
 
@@ -18,4 +20,17 @@ public readonly record struct AskResult(Guid Id, AskOutcome Outcome = AskOutcome
     /// <summary>Whether the command was applied and has replied.</summary>
     [MemberNotNullWhen(false, nameof(Error))]
     public bool Succeeded => Outcome == AskOutcome.Succeeded;
+
+    /// <summary>
+    /// False only if the command certainly changed nothing: it rejected, threw or no longer exists. True for a success, a timeout, a discarded
+    /// request, and a value that cannot be brought back.
+    /// </summary>
+    public bool MayHaveHappened => AskErrors.MayHaveHappened(Outcome, Error);
+
+    /// <summary>It prints the members of release 0.4 only, because logged commands may have stored this string.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(CultureInfo.InvariantCulture, $"Id = {Id}, Code = {Code}, Outcome = {Outcome}, Error = {Error}, Succeeded = {Succeeded}");
+        return true;
+    }
 }

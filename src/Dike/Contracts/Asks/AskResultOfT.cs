@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text;
 
 namespace Dike;
 
@@ -24,4 +26,18 @@ public readonly record struct AskResult<T>(Guid Id, T? Value, AskOutcome Outcome
     [MemberNotNullWhen(true, nameof(Value))]
     [MemberNotNullWhen(false, nameof(Error))]
     public bool Succeeded => Outcome == AskOutcome.Succeeded;
+
+    /// <summary>
+    /// False only if the command certainly changed nothing: it rejected, threw or no longer exists. True for a success, a timeout, a discarded
+    /// request, and a value that cannot be brought back.
+    /// </summary>
+    public bool MayHaveHappened => AskErrors.MayHaveHappened(Outcome, Error);
+
+    /// <summary>It prints the members of release 0.4 only, because logged commands may have stored this string.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(CultureInfo.InvariantCulture, $"Id = {Id}, Code = {Code}, Value = {Value?.ToString()}, Outcome = {Outcome}, ");
+        builder.Append(CultureInfo.InvariantCulture, $"Error = {Error}, Succeeded = {Succeeded}");
+        return true;
+    }
 }

@@ -1,4 +1,8 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Serialization;
 
 namespace Dike;
 
@@ -6,17 +10,40 @@ namespace Dike;
 /// <typeparam name="T">The type of its value.</typeparam>
 /// <param name="Id">What starting the effect returned.</param>
 /// <param name="Value">What it returned, or the default if it gave up.</param>
-/// <param name="Error">Why it gave up, or null. An attempt may have reached the service all the same.</param>
+/// <param name="Error">Why it gave up, or null.</param>
 public readonly record struct EffectResult<T>(Guid Id, T? Value, string? Error = null)
 {
     /// <summary>What the effect returned, or the default if it gave up.</summary>
     public T? Value { get; } = Error is null ? Value : default;
 
-    /// <summary>Why it gave up, or null. An attempt may have reached the service all the same.</summary>
-    public string? Error { get; } = Error;
+    /// <summary>Why it gave up, or null. See <see cref="MayHaveHappened"/> before you treat it as not done.</summary>
+    public string? Error => EffectErrors.WithoutMark(StoredError);
 
     /// <summary>Whether the effect returned.</summary>
     [MemberNotNullWhen(true, nameof(Value))]
     [MemberNotNullWhen(false, nameof(Error))]
     public bool Succeeded => Error is null;
+
+    /// <summary>
+    /// False only if the effect certainly did nothing, as when it threw <see cref="PermanentEffectException"/>.
+    /// After any other failure, an attempt may have reached the service. True for a success.
+    /// </summary>
+    /// <remarks>A unit test makes a declined result with <c>new(id, default, "declined") { MayHaveHappened = false }</c>.</remarks>
+    public bool MayHaveHappened
+    {
+        get => EffectErrors.MayHaveHappened(StoredError);
+        init => StoredError = EffectErrors.ToStored(StoredError, value);
+    }
+
+    /// <summary>For generated code: <see cref="Error"/> and <see cref="MayHaveHappened"/> in one string, which the constructor takes.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    [JsonIgnore]
+    public string? StoredError { get; private init; } = Error;
+
+    /// <summary>It prints the members of release 0.4 only, because logged commands may have stored this string.</summary>
+    private bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(CultureInfo.InvariantCulture, $"Id = {Id}, Value = {Value?.ToString()}, Error = {Error}, Succeeded = {Succeeded}");
+        return true;
+    }
 }
