@@ -45,6 +45,11 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return new AttemptOutcome($"{keys.Count} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
         }
 
+        if (attempt is EffectAttempt waiting && !waiting.TryBegin())
+        {
+            return null;
+        }
+
         // The attempt that made room for this one has left its span behind.
         Activity.Current = null;
         TagList tags = [new(Instrumentation.NodeTag, options.Node.Name), new("dike.effect", attempt.Policy.Name)];
@@ -54,7 +59,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         long startMs = _platform.MonotonicMs;
         long start = _platform.Time.GetTimestamp();
         (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
-        if (error is null && options.RepeatsEffect?.Invoke() == true)
+        if (error is null && attempt is not EffectAttempt { IsLast: true } && options.RepeatsEffect?.Invoke() == true)
         {
             (done, error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
         }
@@ -92,6 +97,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         // A task of its own, so that the timeout also holds for an effect that blocks, or ignores its token.
         Task body = _platform.RunEffectAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(true), token);
         Task wait = Task.WhenAny(body, cancelled).WaitAsync(attempt.Policy.Timeout, _platform.Time, stopping);
+        Exception? inCallback = null;
+        if (attempt is EffectAttempt effect && await Task.WhenAny(wait, effect.Interruption.Task).ConfigureAwait(false) != wait)
+        {
+            inCallback = Cancel(source);
+        }
+
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (body.IsCompleted)
         {
@@ -99,7 +110,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
 
         _ = CountAsAbandonedAsync(attempt.Policy, attempt.Key, body);
-        Exception? inCallback = Cancel(source);
+        inCallback ??= Cancel(source);
         return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Options.Timeout}.", inCallback));
     }
 
@@ -176,7 +187,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         // The clock counts whole milliseconds, so one more keeps the retry from coming early.
         long? waitMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms } ? Math.Min((long)ms + 1, MaxRetryAfterMs) : null;
-        bool isFinal = attempt is EffectAttempt && (error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
+        bool isFinal = attempt is EffectAttempt own && (own.IsLast || error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
         (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal || attempt is ConsumerBatch { Parks: true });
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {

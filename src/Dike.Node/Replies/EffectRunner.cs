@@ -65,6 +65,9 @@ internal sealed class EffectRunner(
         }
     }
 
+    /// <summary>Elsewhere, because it runs the user's callbacks.</summary>
+    public void Interrupt(EffectAttempt attempt) => _ = _platform.RunAsync(() => Task.FromResult(attempt.Interruption.TrySetResult()));
+
     public long NextStartMs(AttemptPolicy policy)
     {
         lock (_lock)

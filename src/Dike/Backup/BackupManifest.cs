@@ -45,7 +45,7 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
-        bool hasFlags = HasOutbox || HasEvents || Partitions.Any(partition => partition.NeedsFormat4);
+        bool hasFlags = HasOutbox || HasEvents || Partitions.Any(partition => partition.NeedsFormat4 || partition.NeedsFormat5);
         foreach (PartitionSummary partition in HasIdempotencyKeys || hasFlags ? Partitions : [])
         {
             writer.Int32(partition.IdempotencyKeys);

@@ -13,6 +13,7 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
     // The first byte of an outbox item: its kind, below two flags.
     private const int WorkKinds = 0x40;
     private const int Message = 1;
+    private const int Stopped = 11;
 
     private readonly ArrayBufferWriter<byte> _item = new();
 
@@ -62,7 +63,14 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
     /// <summary>Messages from two children would overtake each other, and the receiver's one mark would drop the later arrival.</summary>
     private string KeyOfWork(ref WireReader reader)
     {
-        bool isMessage = reader.Byte() % WorkKinds == Message;
+        byte kind = reader.Byte();
+        if (kind == Stopped)
+        {
+            _ = reader.Byte();
+            kind = reader.Byte();
+        }
+
+        bool isMessage = kind % WorkKinds == Message;
         string key = reader.String(KeyRing.MaxKeyBytes);
         return !isMessage ? key : throw RestoreCheck.Refusal(
             $"Ring '{parent.Ring}' cannot get more partitions from this backup, because key '{ErrorText.ShortKey(key)}' has a message under way. "

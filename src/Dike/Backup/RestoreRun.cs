@@ -34,7 +34,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", reader.Manifest.Id, cancellationToken), reader.Manifest, plan);
 
         // Earlier nodes cannot look up the idempotency key of a transaction that had fewer parts.
-        RoutingTable table = await run.CheckAsync(plan.SplitsAny ? FeatureLevels.Background : reader.Level).ConfigureAwait(false);
+        RoutingTable table = await run.CheckAsync(Math.Max(plan.SplitsAny ? FeatureLevels.Background : 0, reader.Level)).ConfigureAwait(false);
         if (run.Converts)
         {
             await run.ConvertAsync(reader, take: null, options.Progress).ConfigureAwait(false);

@@ -225,7 +225,7 @@ public sealed partial class CommandContext
 
         if (every is not null)
         {
-            _neededLevel = Wire.FeatureLevels.Background;
+            _neededLevel = Math.Max(_neededLevel, Wire.FeatureLevels.Background);
         }
 
         (_timers ??= []).Add(request);

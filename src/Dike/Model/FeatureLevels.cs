@@ -56,5 +56,8 @@ internal static class FeatureLevels
     /// <summary>The error of an effect may say that nothing happened.</summary>
     public const int CertainFailures = 7;
 
+    /// <summary>A command may stop an effect, whose result command still runs. Snapshots and backups may hold stopped effects.</summary>
+    public const int StoppedEffects = 7;
+
     public const int Newest = KeyedIds;
 }

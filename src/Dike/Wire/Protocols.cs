@@ -41,6 +41,9 @@ internal static class Protocols
     /// <summary>Nodes take <see cref="CancelCall"/>, and calls that carry a <see cref="SessionRelease"/>.</summary>
     public const ushort AbandonedCalls = 6;
 
+    /// <summary>Backups may have what feature level 7 adds.</summary>
+    public const ushort BackupFormat5 = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -29,6 +29,12 @@ internal sealed partial class Courier
     public Guid Send(CommandContext context) => context.Start(this).Carry();
 
     [Command]
+    public void Halt(Guid id, bool interrupts, CommandContext context) => context.StopEffect(id, interrupts);
+
+    [Command]
+    public void SendAndHalt(CommandContext context) => context.StopEffect(context.Start(this).Carry(), interrupts: false);
+
+    [Command]
     public void Prepare(CommandContext context)
     {
         context.Start(this).Weigh();

@@ -19,6 +19,9 @@ internal abstract class TermJob<TTerm>(Replica replica, Applier applier, Propose
     /// <summary>Whether it leads and has applied what earlier leaders logged, so that its tables lack no work.</summary>
     public bool HasCaughtUp => IsInEpoch && applier.Applied >= _inherited;
 
+    /// <summary>The last slot that an earlier leader has logged.</summary>
+    protected Slot Inherited => _inherited;
+
     protected Replica Replica => replica;
 
     protected Applier Applier => applier;

@@ -27,6 +27,9 @@ internal interface IWorkHost
     /// <summary>Takes back an attempt that still waits for its turn.</summary>
     bool TryRecall(WorkAttempt attempt);
 
+    /// <summary>Cancels the token of a running attempt. The group still hears of its end.</summary>
+    void Interrupt(EffectAttempt attempt);
+
     /// <summary>When the next attempt starts, if all wait for the rate limit; otherwise 0.</summary>
     long NextStartMs(AttemptPolicy policy);
 }

@@ -1,12 +1,14 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Dike.Node.Replicated;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
 /// <summary>When a leader tries which effect. Each method has its own queue, so a service that hangs delays no other. Not replicated.</summary>
-internal sealed class EffectSchedule(Applier applier, Leadership leadership, HostHold hold, GroupOptions options)
+/// <remarks>No other schedule has seen the effects that commands leave after the slot <c>ownAfter</c>.</remarks>
+internal sealed class EffectSchedule(Applier applier, Leadership leadership, HostHold hold, GroupOptions options, long ownAfter)
 {
     /// <summary>How long an effect is retried whose time an outage has used up. With all of it anew, deploys could keep it forever.</summary>
     private const long MaxGraceMs = 5 * TimeSpan.MillisecondsPerMinute;
@@ -20,6 +22,9 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
 
     /// <summary>The last failure, while some effect waits for a retry; otherwise null.</summary>
     public string? Error { get => _failing > 0 ? field : null; private set; }
+
+    /// <summary>The effects that have ended since the job last cleared this list.</summary>
+    public List<EffectEnd> Ends { get; } = [];
 
     /// <summary>The monotonic time of the next attempt: 0 while one runs, and null if none will.</summary>
     public long? NextDueMs => _table.Head.IsPaused ? null
@@ -35,6 +40,10 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         foreach (OutboxItem effect in _table.Effects.MayHaveAfter(_queuedThrough) ? _table.Effects.After(_queuedThrough) : [])
         {
             Add(effect, now.MonotonicMs);
+            if (effect.Stop != EffectStop.None)
+            {
+                FollowStop(effect.Sequence, outputs);
+            }
         }
 
         if (_heldForHost.Count > 0)
@@ -57,20 +66,23 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         }
     }
 
-    /// <returns>Whether the effect has ended by this attempt.</returns>
-    public bool Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now)
+    public void Ended(EffectAttempt attempt, AttemptOutcome outcome, in Moment now)
     {
         if (!_runs.TryGetValue(attempt.Effect.Sequence, out Run? run) || run.Attempt != attempt)
         {
-            return false;
+            return;
         }
 
-        run.Attempt = null;
-        run.Queue!.Ready.Release(run.Key);
+        Release(run, attempt);
+        if (run.IsStopped && !outcome.IsFinal)
+        {
+            outcome = FinalOutcomes.OfFailure(attempt.Policy, attempt.Id, outcome.Error!, mayHaveHappened: true);
+        }
+
         if (outcome.IsFinal)
         {
-            Remove(run);
-            return true;
+            End(run, attempt.Effect, outcome);
+            return;
         }
 
         Fail(run, $"{attempt.Policy.Name}: {outcome.Error}");
@@ -81,7 +93,6 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         long latestMs = giveUpAtMs > now.MonotonicMs ? giveUpAtMs : now.MonotonicMs + TimeSpan.MillisecondsPerSecond;
         long usualMs = Math.Min(latestMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence));
         Enqueue(run, (now.MonotonicMs + outcome.RetryAfterMs) ?? usualMs);
-        return false;
     }
 
     /// <summary>Follows an operator's order.</summary>
@@ -101,6 +112,10 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
             {
                 Remove(run);
             }
+            else if (run.IsStopped)
+            {
+                FollowStop(run.Sequence, outputs);
+            }
             else if (run.Attempt is null && !run.IsInLine)
             {
                 Enqueue(run, retriesNow ? 0 : run.DueMs);
@@ -118,6 +133,38 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         }
     }
 
+    /// <summary>Ends an effect that its key has stopped, unless an attempt runs. That one is then the last.</summary>
+    public void FollowStop(long sequence, GroupOutputs outputs)
+    {
+        if (!_runs.TryGetValue(sequence, out Run? run) || run.Queue is not { } queue || _table.Effects.Find(sequence) is not { } effect)
+        {
+            return;
+        }
+
+        Invariant.Require(effect.Stop != EffectStop.None, $"effect {sequence} is not stopped");
+        run.IsStopped = true;
+        if (run.Attempt is { } attempt && !attempt.TryWithdraw())
+        {
+            attempt.IsLast = true;
+            if (effect.Stop == EffectStop.Attempt)
+            {
+                options.Work?.Interrupt(attempt);
+            }
+
+            return;
+        }
+
+        Cancel(run, outputs);
+
+        // In a restored group, the old cluster may have run even a new effect under the same id.
+        bool isUntried = !run.HasBegun && effect.LeftAtSlot > ownAfter && applier.Tables.Restore.Id == 0;
+
+        // Without a result command it just goes, because a dead letter would ask an operator to retry it.
+        End(run, effect, queue.Policy.Handler.Result is null
+            ? new AttemptOutcome(null, IsFinal: true)
+            : FinalOutcomes.OfFailure(queue.Policy, effect.EffectId, EffectErrors.Stopped, mayHaveHappened: !isUntried));
+    }
+
     public void Stop(GroupOutputs outputs)
     {
         foreach (Run run in _runs.Values)
@@ -131,9 +178,15 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         if (run.Attempt is { } attempt)
         {
             outputs.CancelledAttempts.Add(attempt);
-            run.Attempt = null;
-            run.Queue!.Ready.Release(run.Key);
+            Release(run, attempt);
         }
+    }
+
+    private static void Release(Run run, EffectAttempt attempt)
+    {
+        run.HasBegun |= !attempt.TryWithdraw();
+        run.Attempt = null;
+        run.Queue!.Ready.Release(run.Key);
     }
 
     private static void Enqueue(Run run, long dueMs) => run.Queue?.Due.Enqueue(run, (run.DueMs = dueMs, run.Sequence));
@@ -176,14 +229,15 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
     {
         run.IsInLine = false;
 
-        // The result of an earlier leader's attempt may have arrived.
-        if (_table.Effects.Find(run.Sequence) is not { } effect)
+        // The result of an earlier leader's attempt may have arrived. A stopped effect may still have stood in line.
+        if (run.IsStopped || _table.Effects.Find(run.Sequence) is not { } effect)
         {
             queue.Ready.Release(run.Key);
             Remove(run);
             return;
         }
 
+        Invariant.Require(effect.Stop == EffectStop.None, $"effect {run.Sequence} is tried after its stop");
         long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Since) / TimeSpan.TicksPerMillisecond;
         outputs.Attempts.Add(run.Attempt = new EffectAttempt(queue.Policy, effect)
         {
@@ -195,6 +249,12 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
             MayFailCertainly = applier.Tables.Level >= FeatureLevels.CertainFailures,
             Trace = run.Trace?.Value,
         });
+    }
+
+    private void End(Run run, OutboxItem effect, AttemptOutcome outcome)
+    {
+        Remove(run);
+        Ends.Add(new EffectEnd(run.Queue!.Policy, effect, outcome, run.Trace?.Value));
     }
 
     private void Fail(Run run, string error)
@@ -230,6 +290,11 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
 
         /// <summary>Null until it has failed under this leader, and again after a pause or a lost quorum.</summary>
         public long? GiveUpAtMs { get; set; }
+
+        public bool IsStopped { get; set; }
+
+        /// <summary>Whether the node has called the effect for an attempt that is over.</summary>
+        public bool HasBegun { get; set; }
 
         public int Attempts { get; set; }
 

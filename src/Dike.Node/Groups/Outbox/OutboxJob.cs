@@ -10,6 +10,9 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 {
     private const int MaxAcknowledged = 4_096;
 
+    // An earlier term of the same ballot may have tried the effects up to this slot.
+    private long _seenThrough;
+
     public override bool IsBusy => Replica.IsLeader && (Applier.Outbox.HasWork || Current is { IsIdle: false });
 
     /// <summary>A result that the group refuses does not count, because it may be waiting for the handover.</summary>
@@ -60,36 +63,25 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
     public override void Ended(WorkAttempt attempt, AttemptOutcome outcome, in Moment now, GroupOutputs outputs)
     {
-        if (attempt is not EffectAttempt own || Current is not { } term || !term.Effects.Ended(own, outcome, now))
+        if (attempt is EffectAttempt own && Current is { } term)
         {
-            return;
-        }
-
-        OutboxItem effect = own.Effect;
-        if (outcome.Result is { } arguments)
-        {
-            term.Results.Add(own, arguments);
-        }
-        else if (outcome.Error is { } error)
-        {
-            term.GivenUp.Add(new GiveUp(effect.Sequence, error));
-            outputs.FailedWork.Add(new FailedWork(attempt.Policy.Name, effect.Key, error));
-        }
-        else
-        {
-            term.Done.Add(effect.Sequence);
+            term.Effects.Ended(own, outcome, now);
+            term.TakeEnds(outputs);
         }
     }
 
     protected override Term BeginTerm()
     {
         Applier.Outbox.Cancelled = [];
-        return new(Applier, new EffectSchedule(Applier, leadership, hold, options), options);
+        Applier.Outbox.Stopped = [];
+        return new(Applier, new EffectSchedule(Applier, leadership, hold, options, Math.Max(Inherited.Value, _seenThrough)), options);
     }
 
     protected override void EndTerm(Term term, GroupOutputs outputs)
     {
+        _seenThrough = Replica.Last.Value;
         term.Table.Cancelled = null;
+        term.Table.Stopped = null;
         term.Effects.Stop(outputs);
     }
 
@@ -98,6 +90,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         term.FollowOrders(outputs);
         term.Router.Advance(now.MonotonicMs, Applier.LogTime, isBusy: Replica.Last > Applier.Applied, outputs);
         term.Effects.Advance(now, outputs);
+        term.TakeEnds(outputs);
         term.Results.Advance(now.MonotonicMs, outputs);
         if (term.Done.Count + term.GivenUp.Count == 0 || !IsLogDue(now)
             || !Log([.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp], now, outputs))
@@ -126,7 +119,29 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
         public List<GiveUp> GivenUp { get; } = [];
 
-        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count == 0 && _orders == Table.Orders;
+        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count + Table.Stopped!.Count == 0 && _orders == Table.Orders;
+
+        public void TakeEnds(GroupOutputs outputs)
+        {
+            foreach (EffectEnd end in Effects.Ends)
+            {
+                if (end.Outcome.Result is { } arguments)
+                {
+                    Results.Add(end, arguments);
+                }
+                else if (end.Outcome.Error is { } error)
+                {
+                    GivenUp.Add(new GiveUp(end.Effect.Sequence, error));
+                    outputs.FailedWork.Add(new FailedWork(end.Policy.Name, end.Effect.Key, error));
+                }
+                else
+                {
+                    Done.Add(end.Effect.Sequence);
+                }
+            }
+
+            Effects.Ends.Clear();
+        }
 
         public void FollowOrders(GroupOutputs outputs)
         {
@@ -136,6 +151,12 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
             }
 
             Table.Cancelled.Clear();
+            foreach (long sequence in Table.Stopped!)
+            {
+                Effects.FollowStop(sequence, outputs);
+            }
+
+            Table.Stopped.Clear();
             if (_orders != Table.Orders)
             {
                 Router.Recheck(_orders.Retries != Table.Orders.Retries);

@@ -19,9 +19,9 @@ internal sealed class ResultLanes(GroupDescription group, GroupOptions options)
 
     public string? ErrorOf(uint effect) => Find(effect) is { Count: > 0, Error: { } error } ? $"A result cannot be logged yet. {error}" : null;
 
-    public void Add(EffectAttempt attempt, byte[] arguments)
+    public void Add(EffectEnd end, byte[] arguments)
     {
-        (OutboxItem effect, MethodContract command) = (attempt.Effect, attempt.Policy.Handler.Result!);
+        (OutboxItem effect, MethodContract command) = (end.Effect, end.Policy.Handler.Result!);
         if (Find(effect.Method) is not { } lane)
         {
             _lanes.Add((effect.Method, lane = new Lane(SystemCommandKind.Results, group.Ring, group.Group.Value, options.MaxDeliveryBytes)));
@@ -29,8 +29,8 @@ internal sealed class ResultLanes(GroupDescription group, GroupOptions options)
 
         lane.Add(new Parcel(
             effect with { Key = $"{effect.EffectId:N}", Method = command.Tag, Arguments = arguments, PeerRing = group.Ring, PeerKey = effect.Key },
-            Signature.Of(attempt.Policy.Machine, command),
-            attempt.Trace is { } trace ? new(trace) : null));
+            Signature.Of(end.Policy.Machine, command),
+            end.Trace is { } trace ? new(trace) : null));
     }
 
     public void Advance(long nowMs, GroupOutputs outputs)

@@ -314,7 +314,7 @@ internal sealed class Applier
     {
         Slot slot = States.Applying = at.Slot;
         BeforeEntry?.Invoke(slot);
-        Outbox.BeginSlot();
+        Outbox.BeginSlot(slot);
         UInt128? stateHash = null;
         switch (entry.Kind)
         {

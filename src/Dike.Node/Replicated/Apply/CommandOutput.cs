@@ -96,6 +96,10 @@ internal sealed record CommandOutput(
                 OutboxRules.CancelEffects(draft.Item, table.Outbox, table.Type.Contract.Scope);
                 ErasureRules.Commit(draft.Item, table);
             }
+            else if (draft.Item.Kind == WorkKind.EffectStop)
+            {
+                OutboxRules.StopEffect(draft.Item, table.Outbox, table.Type.Contract.Scope);
+            }
             else if (draft.Item.Kind == WorkKind.Event)
             {
                 table.Events.Commit(draft.Item);

@@ -214,7 +214,7 @@ internal sealed class CallMigration
             Drafts = [.. output.Drafts.SelectMany(ConvertOrDrop)],
         });
 
-    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind == WorkKind.EffectCancellation ? [draft]
+    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind is WorkKind.EffectCancellation or WorkKind.EffectStop ? [draft]
         : draft.Item.Ask is not null ? [ConvertRequest(draft)]
         : Drops(draft.Item.Method) && (draft.Signature?.Machine ?? _contract.Name) == _contract.Name ? []
         : draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]

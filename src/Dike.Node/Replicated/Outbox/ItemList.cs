@@ -22,6 +22,9 @@ internal sealed class ItemList
     /// <summary>The part of <see cref="Bytes"/> that failed timers take.</summary>
     public long TimerBytes { get; private set; }
 
+    /// <summary>How many of its items are stopped effects.</summary>
+    public int Stopped { get; private set; }
+
     /// <summary>Null until it has had a parked event.</summary>
     public ParkedEvents? Parked { get; private set; }
 
@@ -97,6 +100,7 @@ internal sealed class ItemList
         Bytes += bytes;
         LoopBytes += item.Chain is { HasLooped: true } ? bytes : 0;
         TimerBytes += item.IsTimer ? bytes : 0;
+        Stopped += item.Stop == EffectStop.None ? 0 : sign;
         if (item.Kind == WorkKind.Event)
         {
             (Parked ??= new()).Note(item, isAdded: sign > 0);

@@ -15,12 +15,14 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             : request.Kind == RequestKind.Effect ? WorkKind.Effect
             : request.Kind == RequestKind.Event ? WorkKind.Event
             : request.Kind == RequestKind.EffectCancellation ? WorkKind.EffectCancellation
+            : request.Kind == RequestKind.EffectStop ? WorkKind.EffectStop
             : WorkKind.Cancellation;
         var item = new OutboxItem(kind, context.Key, request.Method.Tag, request.Arguments)
         {
             PeerRing = signature is null ? "" : request.To.Ring,
             PeerKey = request.To.Key,
             EffectId = request.Id,
+            Stop = request.Stop,
             SignatureId = signature?.Id ?? 0,
             IsOrphan = isForgotten && (kind == WorkKind.Effect || request.ReplyCommand is not null),
             Ask = request.ReplyCommand is null ? null : new AskNote(request.Id, context.Kind, request.Method.Name, request.ReplyTag)

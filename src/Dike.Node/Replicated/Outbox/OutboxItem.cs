@@ -32,6 +32,12 @@ internal enum WorkKind : byte
 
     /// <summary>Only in bytes: a failed timer that ends with the time at which it was due. It is read as <see cref="Received"/>.</summary>
     DatedTimer = 9,
+
+    /// <summary>Only in a <see cref="CommandOutput"/>: the effect to stop.</summary>
+    EffectStop = 10,
+
+    /// <summary>Only in bytes: an <see cref="OutboxItem.Stop"/>, and then the item that has it.</summary>
+    Stopped = 11,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -73,6 +79,12 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Whether the key was forgotten since it started this effect, so that the result is dropped.</summary>
     public bool IsOrphan { get; init; }
 
+    /// <summary>How far its key has stopped this effect. Needs <see cref="FeatureLevels.StoppedEffects"/>.</summary>
+    public EffectStop Stop { get; init; }
+
+    /// <summary>The slot whose command has left it. Not replicated: 0 once it has been through a snapshot or among the dead letters.</summary>
+    public long LeftAtSlot { get; init; }
+
     /// <summary>Null unless a message has caused it. Needs <see cref="FeatureLevels.Background"/>.</summary>
     public MessageChain? Chain { get; init; }
 
@@ -109,6 +121,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public static OutboxItem Read(ref WireReader reader)
     {
         byte kind = reader.Byte();
+        EffectStop stop = EffectStop.None;
+        if (kind == (byte)WorkKind.Stopped)
+        {
+            stop = (EffectStop)reader.Byte();
+            kind = reader.Byte();
+        }
+
         var item = new OutboxItem((WorkKind)(kind % AskBit), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue))
         {
             Sequence = reader.Int64(),
@@ -122,7 +141,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             Failure = reader.Bool() ? reader.String(int.MaxValue) : null,
             Chain = kind >= ChainBit ? MessageChain.Read(ref reader) : null,
             Ask = (kind & AskBit) != 0 ? AskNote.Read(ref reader) : null,
+            Stop = stop,
         };
+        if (!Enum.IsDefined(stop))
+        {
+            throw new InvalidFrameException($"an effect has the unknown stop {stop}");
+        }
+
         if (item.Kind == WorkKind.DatedTimer)
         {
             return item with { Kind = WorkKind.Received, TimerDue = reader.Int64() };
@@ -137,6 +162,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// </param>
     public void Write(WireWriter writer, bool isWhole = true)
     {
+        if (Stop != EffectStop.None)
+        {
+            Invariant.Require(Kind is WorkKind.Effect or WorkKind.EffectStop, $"item {Sequence} of kind {Kind} is stopped");
+            writer.Byte((byte)WorkKind.Stopped);
+            writer.Byte((byte)Stop);
+        }
+
         bool hasCall = isWhole || Kind != WorkKind.Message;
         WorkKind kind = TimerDue is null ? Kind : WorkKind.DatedTimer;
         writer.Byte((byte)((int)kind | (Chain is null ? 0 : ChainBit) | (Ask is null ? 0 : AskBit)));

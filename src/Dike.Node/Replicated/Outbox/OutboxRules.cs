@@ -52,6 +52,25 @@ internal static class OutboxRules
             && (isAll || item.EffectId == request.EffectId);
     }
 
+    /// <summary>Marks an effect, so that no leader begins another attempt. A dead letter is marked too, or its retry would begin one.</summary>
+    public static void StopEffect(OutboxItem request, OutboxTable table, StateScope scope)
+    {
+        Invariant.Require(request.Stop != EffectStop.None, $"the stop of effect {request.EffectId} stops nothing");
+        OutboxItem[] found = Array.FindAll(table.OwnedBy(request.Key), Matches);
+        if (found.Length == 0 && scope == StateScope.Partition)
+        {
+            found = [.. table.Effects.All.Concat(table.DeadLetters.All).Where(Matches).Take(1)];
+        }
+
+        foreach (OutboxItem effect in found.Where(one => one.Stop < request.Stop))
+        {
+            table.ListOf(effect).Replace(effect with { Stop = request.Stop });
+            table.Stopped?.Add(effect.Sequence);
+        }
+
+        bool Matches(OutboxItem item) => item.Kind == WorkKind.Effect && item.EffectId == request.EffectId;
+    }
+
     private static int ReceiveMessages(Delivery delivery, Applier applier, Slot slot)
     {
         OutboxTable table = applier.Outbox;
@@ -104,6 +123,7 @@ internal static class OutboxRules
             Method = letter.Step.Method,
             Arguments = letter.Step.Arguments,
             Source = (outbox, letter.Sequence),
+            Stop = EffectStop.None,
         });
         return true;
     }

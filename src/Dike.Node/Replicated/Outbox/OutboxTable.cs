@@ -16,6 +16,7 @@ internal sealed class OutboxTable
     private readonly SortedDictionary<string, Queue<long>> _inboxes = new(StringComparer.Ordinal);
     private readonly Dictionary<string, List<long>> _byKey = new(StringComparer.Ordinal);
     private long _slotStart;
+    private Slot _slot;
     private ulong _seed;
 
     public OutboxHead Head { get; set; } = new();
@@ -55,10 +56,13 @@ internal sealed class OutboxTable
     /// <summary>Takes the sequences of cancelled effects, while a leader runs them. Not replicated.</summary>
     public List<long>? Cancelled { get; set; }
 
+    /// <summary>Likewise for stopped effects.</summary>
+    public List<long>? Stopped { get; set; }
+
     public long LogTime { get; private set; }
 
     /// <summary>Whether a leader has something to do.</summary>
-    public bool HasWork => Messages.Count + Inbox.Count > 0 || (Effects.Count > 0 && !Head.IsPaused);
+    public bool HasWork => Messages.Count + Inbox.Count + Effects.Stopped > 0 || (Effects.Count > 0 && !Head.IsPaused);
 
     /// <summary>The keys that have items in the <see cref="Inbox"/>, with the number of those.</summary>
     public IEnumerable<(string Key, int Count)> Receivers => _inboxes.Select(inbox => (inbox.Key, inbox.Value.Count));
@@ -88,8 +92,9 @@ internal sealed class OutboxTable
     /// Gives each slot its own range of sequences, so that a skipped command, or one that other code replays, does not renumber the items of the
     /// next. The ranges follow log time, so that a group which lost the end of its log does not use a delivered sequence again.
     /// </summary>
-    public void BeginSlot()
+    public void BeginSlot(Slot slot)
     {
+        _slot = slot;
         _slotStart = (Math.Max(_slotStart, Head.LastSequence) | (SequencesPerSlot - 1)) + 1;
         Head.LastSequence = Head.LastSequence == 0 ? 0 : _slotStart;
     }
@@ -104,7 +109,7 @@ internal sealed class OutboxTable
 
         long sequence = NextSequence();
         MessageChain? chain = Cause.Message is { } cause ? MessageChain.After(cause, Cause.Ring) : null;
-        Add(draft.Item with { Sequence = sequence, Since = LogTime, Source = (Head.Id, sequence), Chain = chain });
+        Add(draft.Item with { Sequence = sequence, Since = LogTime, Source = (Head.Id, sequence), Chain = chain, LeftAtSlot = _slot.Value });
         if (chain is { HasLooped: true })
         {
             LoopTraffic = (LoopTraffic.Run, LoopTraffic.Left + 1);
@@ -120,7 +125,7 @@ internal sealed class OutboxTable
     }
 
     /// <summary>Adds an item to the end of its list, under a new sequence.</summary>
-    public void Append(OutboxItem item) => Add(item with { Sequence = NextSequence(), Since = LogTime });
+    public void Append(OutboxItem item) => Add(item with { Sequence = NextSequence(), Since = LogTime, LeftAtSlot = 0 });
 
     public void Add(OutboxItem item)
     {

@@ -85,6 +85,7 @@ internal sealed class GroupCapture
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
         NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any()
             || applier.Outbox.ToArray().Any(item => item.Ask is not null),
+        NeedsFormat5 = applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0,
         Outbox = outbox,
         Events = events,
     };

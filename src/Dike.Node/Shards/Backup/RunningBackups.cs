@@ -40,6 +40,11 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
         }
 
         PartitionSummary summary = spool.Capture(applier, setup.Identity.Name);
+        if (summary.NeedsFormat5 && request.Client.Protocol < Protocols.BackupFormat5)
+        {
+            return request.Failed("it holds an effect that a workflow has stopped, which this client cannot back up. Use release 0.5 or later");
+        }
+
         if (summary.NeedsFormat4 && request.Client.Protocol < Protocols.Background)
         {
             return request.Failed("it uses a feature, such as schedules, that this client cannot back up. Use release 0.4 or later");

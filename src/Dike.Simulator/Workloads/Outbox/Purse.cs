@@ -17,6 +17,12 @@ internal enum PostingKind
 
     /// <summary>Its entry is the value of the reply, or the negated outcome.</summary>
     Answered,
+
+    /// <summary>A command has stopped an effect. Its entry is 0.</summary>
+    Stopped,
+
+    /// <summary>The result of a stopped effect says that no attempt began. Its entry is 0.</summary>
+    Untried,
 }
 
 /// <param name="Kind">What happened.</param>
@@ -81,6 +87,27 @@ internal abstract class PurseBase
     protected void PostTime(PostingKind kind, int entry, CommandContext context) =>
         Post(kind, entry, context.Time.UtcTicks.ToString(CultureInfo.InvariantCulture));
 
+    /// <summary>From level 7, some purchases stop their own bill, and some the one before, which may be in any phase.</summary>
+    protected void PostBill(int entry, Guid id, CommandContext context)
+    {
+        Posting? previous = _postings.FindLast(one => one.Kind == PostingKind.Started);
+        Post(PostingKind.Started, entry, $"{id}");
+        if (context.Secret is not null && entry % 3 == 0)
+        {
+            Guid stopped = entry % 4 == 0 || previous is null ? id : Guid.Parse(previous.Other);
+            context.StopEffect(stopped, interrupts: entry % 2 == 0);
+            Post(PostingKind.Stopped, 0, $"{stopped:N}");
+        }
+    }
+
+    protected void PostFailure(Guid id, string? error, bool mayHaveHappened)
+    {
+        if (error == EffectErrors.Stopped && !mayHaveHappened)
+        {
+            Post(PostingKind.Untried, 0, $"{id:N}");
+        }
+    }
+
     /// <summary>Some runs throw, which must not end the schedule.</summary>
     /// <returns>Whether this run is the last.</returns>
     protected bool PostRenewal(int entry, CommandContext context)
@@ -139,7 +166,7 @@ internal sealed partial class Purse : PurseBase
     [Command]
     public Reply Buy(int entry, CommandContext context)
     {
-        Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
+        PostBill(entry, context.Start(this).Bill(entry), context);
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
         Draw(context);
         return End(entry);
@@ -184,6 +211,7 @@ internal sealed partial class Purse : PurseBase
     {
         context.Cancel(this).Remind(result.Value);
         Post(PostingKind.Ended, result.Value, $"{result.Id}");
+        PostFailure(result.Id, result.Error, result.MayHaveHappened);
     }
 
     [Command]
@@ -222,7 +250,7 @@ internal sealed partial class WidePurse : PurseBase
     [Command]
     public Reply Buy(int entry, CommandContext context)
     {
-        Post(PostingKind.Started, entry, $"{context.Start(this).Bill(entry)}");
+        PostBill(entry, context.Start(this).Bill(entry), context);
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
         Draw(context);
         return End(entry);
@@ -267,6 +295,7 @@ internal sealed partial class WidePurse : PurseBase
     {
         context.Cancel(this).Remind((int)result.Value);
         Post(PostingKind.Ended, (int)result.Value, $"{result.Id}");
+        PostFailure(result.Id, result.Error, result.MayHaveHappened);
     }
 
     [Command]

@@ -36,7 +36,8 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
                 continue;
             }
 
-            run.Require(ids[entry].SequenceEqual([id]), $"Entry {entry} was started as {id}, and billed as [{string.Join(", ", ids[entry])}].");
+            bool isRight = ids[entry].SequenceEqual([id]) ? !Has(PostingKind.Untried, id) : !ids.Contains(entry) && Has(PostingKind.Stopped, id);
+            run.Require(isRight, $"Entry {entry} was started as {id}, and billed as [{string.Join(", ", ids[entry])}].");
             run.Require(results[id].ToArray() is [int value] && (value == 0 || value == entry), $"Entry {entry} has {results[id].Count()} results.");
         }
 
@@ -93,6 +94,8 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
         int expected = outcome switch { Outcome.Applied => 1, Outcome.Unknown => Math.Min(times[0], 1), _ => 0 };
         run.Require(times.All(count => count == expected), $"Entry {entries[0]} ({outcome}) ran {string.Join(" and ", times)} times.");
     }
+
+    private bool Has(PostingKind kind, string id) => All(kind).Any(posting => Guid.Parse(posting.Other) == Guid.Parse(id));
 
     private bool WasCancelled(string id) => purses.Values.Any(purse => purse.SkipWhile(one => one.Other != id).Skip(1)
         .FirstOrDefault(one => one.Other == id || one.Kind == PostingKind.Cancelled) is { Kind: PostingKind.Cancelled });

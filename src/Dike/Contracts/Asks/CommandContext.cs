@@ -60,7 +60,7 @@ public sealed partial class CommandContext
             ReplyTag = Contract is { } own ? FindReplyCommand(own, replyCommand) : 0,
             Timeout = timeout,
         };
-        _neededLevel = FeatureLevels.Background;
+        _neededLevel = Math.Max(_neededLevel, FeatureLevels.Background);
         _requestedBytes += arguments.Length;
         (_requests ??= []).Add(request);
         return request.Id;

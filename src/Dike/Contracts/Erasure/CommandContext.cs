@@ -30,7 +30,7 @@ public sealed partial class CommandContext
 
         IsErased = true;
         IsForgotten = true;
-        _neededLevel = Wire.FeatureLevels.Background;
+        _neededLevel = Math.Max(_neededLevel, Wire.FeatureLevels.Background);
         byte[] tag = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(tag, KeyTag.Of(Ring ?? Kind, Key));
 

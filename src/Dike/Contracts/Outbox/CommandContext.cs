@@ -109,6 +109,15 @@ public sealed partial class CommandContext
     /// <summary>Cancels all effects and requests that this key has started so far, as <see cref="CancelEffect"/> cancels one.</summary>
     public void CancelAllEffects() => RequestCancellation(Guid.Empty);
 
+    /// <summary>
+    /// Lets no further attempt of an effect begin, if this command succeeds. Its result command still runs once: with the outcome of the running
+    /// attempt, or else with <see cref="EffectErrors.Stopped"/>. Nothing happens if the effect has ended, or the id is that of a request.
+    /// </summary>
+    /// <param name="id">The effect's id.</param>
+    /// <param name="interrupts">Whether the running attempt has its token cancelled. The node waits for its end in either case.</param>
+    internal void StopEffect(Guid id, bool interrupts) =>
+        RequestEnd(RequestKind.EffectStop, id, FeatureLevels.StoppedEffects, interrupts ? EffectStop.Attempt : EffectStop.Retries);
+
     internal CommandRequest Request<T>(
         RequestKind kind, MachineContract machine, MethodContract method, T arguments, Encode<T> encode, (string? Ring, string Key) to = default)
     {
@@ -146,7 +155,9 @@ public sealed partial class CommandContext
 
     private string RingOf(MachineContract machine, string? chosen) => chosen ?? (machine.Name == Kind ? Ring : null) ?? machine.Name;
 
-    private void RequestCancellation(Guid id)
+    private void RequestCancellation(Guid id) => RequestEnd(RequestKind.EffectCancellation, id, FeatureLevels.Background, EffectStop.None);
+
+    private void RequestEnd(RequestKind kind, Guid id, int level, EffectStop stop)
     {
         if (_frozen || Requests.Count >= CommandRequest.MaxCount)
         {
@@ -155,8 +166,8 @@ public sealed partial class CommandContext
                 : "One command may leave 10,000 messages, effects, events and cancellations. Use CancelAllEffects().");
         }
 
-        _neededLevel = FeatureLevels.Background;
-        (_requests ??= []).Add(new(RequestKind.EffectCancellation, null, CommandRequest.NoMethod, [], null) { Id = id, To = ("", "") });
+        _neededLevel = Math.Max(_neededLevel, level);
+        (_requests ??= []).Add(new(kind, null, CommandRequest.NoMethod, [], null) { Id = id, To = ("", ""), Stop = stop });
     }
 
     private IEnumerable<CommandRequest> RequestsOf(RequestKind kind) => Requests.Where(request => request.Kind == kind);

@@ -8,6 +8,7 @@ internal enum RequestKind
     Effect,
     Event,
     EffectCancellation,
+    EffectStop,
 }
 
 /// <summary>A message, effect, event or cancellation of timers. The context buffers it, and it counts only if the command succeeds.</summary>
@@ -29,6 +30,9 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
 
     /// <summary>The id of an effect, a request or a workflow's step. In a cancellation, an empty one stands for all.</summary>
     public Guid Id { get; init; }
+
+    /// <summary>What a <see cref="RequestKind.EffectStop"/> stops.</summary>
+    public EffectStop Stop { get; init; }
 
     /// <summary>The wire name of the command that gets the outcome of a message. Null unless it was asked for.</summary>
     public string? ReplyCommand { get; init; }
