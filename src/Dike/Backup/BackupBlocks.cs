@@ -18,8 +18,8 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     /// <summary>As format 3, but items may need <see cref="Wire.FeatureLevels.Background"/>.</summary>
     public const byte FormatWithSchedules = 4;
 
-    /// <summary>As format 4, but items may need feature level 7.</summary>
-    public const byte FormatWithStops = 5;
+    /// <summary>As format 4, but items may have origins or be stopped effects, which needs feature level 7.</summary>
+    public const byte FormatWithOrigins = 5;
 
     private const int FirstReadBytes = 4096;
 
@@ -88,10 +88,10 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     {
         await TakeAsync(_field.AsMemory(0, Magic.Length + 1)).ConfigureAwait(false);
         Format = _field[Magic.Length];
-        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithStops)
+        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithOrigins)
         {
             throw new InvalidDataException(_field.AsSpan().StartsWith(Magic)
-                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithStops}. Use the release that wrote it."
+                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithOrigins}. Use the release that wrote it."
                 : "This is not a Dike backup. If it is compressed or encrypted, unpack it first.");
         }
     }

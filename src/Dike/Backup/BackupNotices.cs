@@ -16,6 +16,10 @@ internal static class BackupNotices
     private const string Events = "Readers of events must start over, because their cursors are refused. Consumers continue where the backup has "
         + "them. What they built from later events is not undone, so check or rebuild it.";
 
+    private const string NewIds = "A call that the old cluster has made keeps its id if the backup's timers, schedules, messages or effects lead to "
+        + "it again. It gets a new id, so a service may act twice, if a client sends a lost command or signal again, if arguments on the way hold "
+        + "the time or a new GUID or have otherwise changed, or if a release before 0.5 left the work or took the backup.";
+
     public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, BackupOptions options, IEnumerable<RingRoute> leftOut)
     {
         IEnumerable<string> notices = leftOut.Select(ring =>
@@ -40,7 +44,8 @@ internal static class BackupNotices
         bool hasOthers = manifest.HasOutbox && before.Rings.ExceptBy(manifest.Rings.Select(ring => ring.Name), ring => ring.Name).Any();
         string pause = $"Effects are paused and consumers are held in {string.Join(", ", paused)}, "
             + "because the old cluster may have run them since the backup. "
-            + "Review them with 'dike outbox list' and 'dike consumers list', then run 'dike outbox resume' (in code: Admin.ResumeEffectsAsync).";
+            + "Review them with 'dike outbox list' and 'dike consumers list', then run 'dike outbox resume' (in code: Admin.ResumeEffectsAsync). "
+            + NewIds;
         info = hasOthers ? info with { Notices = [OtherRings] } : info;
         info = manifest.HasEvents ? info with { Notices = info.Notices.Add(Events) } : info;
         return paused.IsEmpty ? info : info with { PausedRings = paused, Notices = info.Notices.Add(pause) };

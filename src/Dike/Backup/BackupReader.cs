@@ -10,7 +10,7 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
     public BackupManifest Manifest => manifest;
 
     /// <summary>The feature level that a restore needs.</summary>
-    public int Level => blocks.Format == BackupBlocks.FormatWithStops ? FeatureLevels.StoppedEffects
+    public int Level => blocks.Format == BackupBlocks.FormatWithOrigins ? FeatureLevels.Origins
         : blocks.Format == BackupBlocks.FormatWithSchedules ? FeatureLevels.Background
         : manifest.HasOutbox || manifest.HasEvents ? FeatureLevels.Outbox
         : blocks.Format == BackupBlocks.FormatWithLayouts ? FeatureLevels.Revisions

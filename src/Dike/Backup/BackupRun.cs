@@ -56,7 +56,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         try
         {
             BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
-            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat5) ? BackupBlocks.FormatWithStops
+            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat5) ? BackupBlocks.FormatWithOrigins
                 : manifest.Partitions.Any(one => one.NeedsFormat4) ? BackupBlocks.FormatWithSchedules
                 : manifest.Partitions.Any(one => one.NeedsFormat3) ? BackupBlocks.FormatWithLayouts
                 : manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys

@@ -14,6 +14,7 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
     private const int WorkKinds = 0x40;
     private const int Message = 1;
     private const int Stopped = 11;
+    private const int WithOrigin = 12;
 
     private readonly ArrayBufferWriter<byte> _item = new();
 
@@ -52,7 +53,7 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
         string key = reader.String(KeyRing.MaxKeyBytes);
         return kind switch
         {
-            BackupItemKind.State or BackupItemKind.Timer => key,
+            BackupItemKind.State or BackupItemKind.Timer or BackupItemKind.TimerWithOrigin => key,
             BackupItemKind.Event => StoredEvent.Read(ref reader).Key,
             BackupItemKind.Outbox => KeyOfWork(ref reader),
             BackupItemKind.Idempotency or BackupItemKind.Layout or BackupItemKind.OutboxHead or BackupItemKind.FeedHead => null,
@@ -64,6 +65,12 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
     private string KeyOfWork(ref WireReader reader)
     {
         byte kind = reader.Byte();
+        if (kind == WithOrigin)
+        {
+            _ = reader.UInt128();
+            kind = reader.Byte();
+        }
+
         if (kind == Stopped)
         {
             _ = reader.Byte();

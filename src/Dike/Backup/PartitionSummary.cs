@@ -35,7 +35,7 @@ internal sealed record PartitionSummary(
     /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithSchedules"/>.</summary>
     public bool NeedsFormat4 { get; init; }
 
-    /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithStops"/>.</summary>
+    /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithOrigins"/>.</summary>
     public bool NeedsFormat5 { get; init; }
 
     public bool NeedsFormat3 => NeedsFormat5 || NeedsFormat4 || HasLayouts || Outbox is not null || Events is not null;

@@ -94,7 +94,8 @@ internal sealed class RestorePlan
         {
             Index = lastIndex,
             Keys = _counts.GetValueOrDefault((new(ring.Name, index), BackupItemKind.State)),
-            Timers = _counts.GetValueOrDefault((new(ring.Name, index), BackupItemKind.Timer)),
+            Timers = _counts.GetValueOrDefault((new(ring.Name, index), BackupItemKind.Timer))
+                + _counts.GetValueOrDefault((new(ring.Name, index), BackupItemKind.TimerWithOrigin)),
         };
     }
 }

@@ -59,5 +59,8 @@ internal static class FeatureLevels
     /// <summary>A command may stop an effect, whose result command still runs. Snapshots and backups may hold stopped effects.</summary>
     public const int StoppedEffects = 7;
 
+    /// <summary>Timers, messages and effects carry an origin, so that work which runs again after a restore gives its effects the same ids.</summary>
+    public const int Origins = 7;
+
     public const int Newest = KeyedIds;
 }

@@ -26,4 +26,7 @@ internal enum BackupItemKind : byte
 
     /// <summary>An empty key, then a <see cref="StoredEvent"/>.</summary>
     Event = 8,
+
+    /// <summary>Key, origin, and then the fields of a <see cref="Timer"/>. Needs backup format 5.</summary>
+    TimerWithOrigin = 9,
 }

@@ -84,7 +84,7 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
         await target.Client.Admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters));
         await target.RunUntilIdleAsync();
 
-        Assert.Equal(3, file[7]);
+        Assert.Equal(5, file[7]);
         Assert.True(await target.Client.PlanWithoutBill("plan").IsStuckAsync());
     }
 

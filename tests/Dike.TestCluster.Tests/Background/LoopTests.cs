@@ -20,7 +20,7 @@ public sealed class LoopTests : BackgroundCluster<Echo>
         DikeOutboxEntry letter = Assert.Single(await EntriesAsync());
         int pings = (await Echo.CountsAsync()).Pings;
         Assert.Equal(("An operator has stopped its loop.", pings), (letter.LastError, (await Cluster.Client.Echo("notes").CountsAsync()).Notes));
-        Assert.Equal(3, (await Cluster.Client.BackUpAsync())[7]);
+        Assert.Equal(5, (await Cluster.Client.BackUpAsync())[7]);
 
         await Admin.RetryOutboxEntryAsync(letter.Id);
         await WaitAsync(0.2);

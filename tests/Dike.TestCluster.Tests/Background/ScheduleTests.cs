@@ -115,7 +115,7 @@ public sealed class ScheduleTests : BackgroundCluster<Plan>
     }
 
     [Fact]
-    public async Task Backup_WithSchedules_HasFormat4()
+    public async Task Backup_WithSchedules_HasFormat5()
     {
         await StartAsync();
         await Plan.EveryAsync(Hour);
@@ -123,11 +123,11 @@ public sealed class ScheduleTests : BackgroundCluster<Plan>
 
         byte[] file = await Cluster.Client.BackUpAsync();
 
-        Assert.Equal(4, file[7]);
+        Assert.Equal(5, file[7]);
         Assert.Equal(2, (await DikeBackup.VerifyAsync(new MemoryStream(file))).Rings.Single().Timers);
     }
 
-    /// <summary>The file is that of the test above.</summary>
+    /// <summary>The file is that of the test above, as format 4 has it.</summary>
     [Fact]
     public async Task StoredBackup_KeepsItsSchedules()
     {

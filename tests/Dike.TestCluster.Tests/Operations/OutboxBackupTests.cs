@@ -22,7 +22,7 @@ public sealed class OutboxBackupTests
         await target.Client.Admin.CreateRingAsync("Depot", 1, 3, "far");
         await SettleAsync(target);
 
-        Assert.Equal(3, file[7]);
+        Assert.Equal(5, file[7]);
         Assert.Equal(new BackupRing("Depot", "Depot", 4, 3, 3, 0) { Messages = 1, Effects = 2, DeadLetters = 1 }, info.Rings.Single());
         Assert.Equal("Depot", info.PausedRings.Single());
         Assert.Matches("dike outbox resume", info.Notices.Single());

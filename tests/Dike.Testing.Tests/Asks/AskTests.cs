@@ -169,16 +169,16 @@ public sealed class AskTests
     });
 
     [Fact]
-    public Task Backup_WithRequests_HasFormat4() => WithPendingAsync(async run =>
+    public Task Backup_WithRequests_HasFormat5() => WithPendingAsync(async run =>
     {
         using var file = new MemoryStream();
 
         await DikeBackup.CreateAsync(run.Client, file, new() { Rings = { nameof(Buyer), nameof(Shelf) } });
 
-        Assert.Equal(4, file.ToArray()[7]);
+        Assert.Equal(5, file.ToArray()[7]);
     });
 
-    /// <summary>The file is that of the test above.</summary>
+    /// <summary>The file is that of the test above, as format 4 has it.</summary>
     [Theory]
     [InlineData(false, "<2>; <3>")]
     [InlineData(true, "<2000>; <3000>")]

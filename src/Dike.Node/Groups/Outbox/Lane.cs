@@ -83,7 +83,11 @@ internal sealed class Lane(SystemCommandKind kind, string ownRing, int group, in
                 break;
             }
 
-            letters.Add(new Letter(item.Sequence, item.Key, new(item.Method, item.PeerKey, item.Arguments), item.Chain) { Ask = item.Ask });
+            letters.Add(new Letter(item.Sequence, item.Key, new(item.Method, item.PeerKey, item.Arguments), item.Chain)
+            {
+                Ask = item.Ask,
+                Origin = kind == SystemCommandKind.Messages ? item.IdOrigin : null,
+            });
             signatures.AddRange(known is null ? [signature] : []);
             traces.AddRange(trace is null ? [] : [(item.Sequence, trace.Value)]);
         }

@@ -119,7 +119,8 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
         public List<GiveUp> GivenUp { get; } = [];
 
-        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count + Table.Stopped!.Count == 0 && _orders == Table.Orders;
+        public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count + Table.Stopped!.Count == 0
+            && _orders == Table.Orders;
 
         public void TakeEnds(GroupOutputs outputs)
         {

@@ -46,7 +46,7 @@ internal sealed record CommandOutput(
         return new CommandOutput(forgotten, [.. timers], [.. answers]);
     }
 
-    /// <summary>Leaves out <see cref="Forgotten"/>, which a prepared transaction stores as a flag of each key.</summary>
+    /// <summary>Leaves out <see cref="Forgotten"/>, which a prepared transaction stores as a flag of each key, and the origins of timers.</summary>
     public void Write(WireWriter writer)
     {
         writer.Int32(Timers.Length);
@@ -140,13 +140,19 @@ internal sealed record CommandOutput(
     }
 
     // A separate method, or every command would allocate the closure.
-    private static CommandOutput Collect(CommandContext context, bool dropsTimers, Occasion at, int firstTimer) => new(
-        dropsTimers ? [context.Key] : [],
-        dropsTimers ? [] : [.. context.Timers.Select((timer, index) => PendingTimer.Of(timer, context.Key, at, firstTimer + index))],
-        [.. context.Completions.Select(completion => (completion.CommandId, StoredResult.Of(completion)))])
+    private static CommandOutput Collect(CommandContext context, bool dropsTimers, Occasion at, int firstTimer)
     {
-        Drafts = [.. context.Requests.Select(request => OutboxDraft.Of(request, context, dropsTimers))],
-    };
+        var origins = new WorkOrigins(context);
+        return new(
+            dropsTimers ? [context.Key] : [],
+            dropsTimers ? [] : [.. context.Timers.Select(TimerOf)],
+            [.. context.Completions.Select(completion => (completion.CommandId, StoredResult.Of(completion)))])
+        {
+            Drafts = [.. context.Requests.Select(request => OutboxDraft.Of(request, context, dropsTimers, origins.Of(request)))],
+        };
+
+        PendingTimer TimerOf(TimerRequest timer, int index) => PendingTimer.Of(timer, context.Key, at, firstTimer + index, origins.Of(timer));
+    }
 
     private void WriteAll(WireWriter writer)
     {

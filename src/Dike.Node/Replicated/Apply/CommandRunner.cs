@@ -252,6 +252,7 @@ internal sealed class CommandRunner
         Sender = (_held as OutboxItem)?.Sender,
         Level = Level(),
         Secret = _at.Header.Secret,
+        HeldOrigin = _held?.OriginOfRun(),
     };
 
     private CommandOutcome RunOnNew(in LogEntry entry)
@@ -520,6 +521,7 @@ internal sealed class CommandRunner
         DueAt = command.Held?.DueAt,
         Sender = (command.Held as OutboxItem)?.Sender,
         Secret = command.Stretch.Secret,
+        HeldOrigin = command.Held?.OriginOfRun(),
     };
 
     private CommandOutput TakeOutput() => CommandOutput.Of(_scratch.ContextIfUsed, _type.Contract.Scope, _at);

@@ -97,7 +97,7 @@ internal sealed class RestoreTable
         (var kind, string key) = ((BackupItemKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes));
         foreach (RecordKind records in RecordTable.Kinds)
         {
-            if (records.InBackup == kind && records.Restore(applier.Tables, key, ref reader, item, slot))
+            if (records.Restores(kind) && records.Restore(applier.Tables, key, ref reader, item, slot))
             {
                 return;
             }

@@ -12,6 +12,12 @@ internal abstract record HeldCommand(string Key, uint Method, ReadOnlyMemory<byt
     /// <summary>The <see cref="CommandContext.DueAt"/> of its command.</summary>
     public virtual DateTimeOffset? DueAt => null;
 
+    /// <summary>The secret from which the ids of all that it causes derive. Null below <see cref="Wire.FeatureLevels.Origins"/>.</summary>
+    public IdSecret? IdOrigin { get; init; }
+
+    /// <summary>The <see cref="CommandContext.HeldOrigin"/> of its command.</summary>
+    public virtual IdSecret? OriginOfRun() => IdOrigin;
+
     /// <summary>The command, as an entry that runs at a slot.</summary>
     /// <remarks>Only a timer needs the <see cref="BatchHeader.TimerSalt"/> of the slot's batch.</remarks>
     public LogEntry ToCommand(GroupId group, Slot slot, Holder holder, ulong timerSalt = 0) =>

@@ -14,6 +14,9 @@ internal readonly record struct Letter(long Sequence, string Sender, Transaction
     /// <summary>Null unless it is a request or a reply. With one, the method is written as 0, and again before the note.</summary>
     public AskNote? Ask { get; init; }
 
+    /// <summary>The <see cref="HeldCommand.IdOrigin"/> of a message. A result takes that of its effect.</summary>
+    public IdSecret? Origin { get; init; }
+
     public bool HasCommand => Step.Method != AskNote.NoMethod;
 
     /// <summary>A request or reply whose command cannot run. It is still logged, so that the asker hears of it.</summary>
@@ -43,15 +46,30 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
 
     public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Where(letter => letter.HasCommand).Select(letter => letter.Step)];
 
-    public override int Level => Letters.Any(letter => letter.Ask is not null) ? FeatureLevels.Background : base.Level;
+    public override int Level => HasOrigins ? FeatureLevels.Origins
+        : Letters.Any(letter => letter.Ask is not null) ? FeatureLevels.Background
+        : base.Level;
 
-    public static Delivery Read(SystemCommandKind kind, ref WireReader reader) =>
-        new(kind, reader.Int32(), reader.UInt64(), reader.String(FrameLimits.MaxNameBytes), reader.List(ReadLetter))
+    private bool HasOrigins => Letters.Any(static letter => letter.Origin is not null);
+
+    public static Delivery Read(SystemCommandKind kind, ref WireReader reader)
+    {
+        var delivery = new Delivery(kind, reader.Int32(), reader.UInt64(), reader.String(FrameLimits.MaxNameBytes), reader.List(ReadLetter))
         {
             Signatures = reader.List(Signature.Read),
             Traces = reader.List(static (ref item) => (item.Int64(), CallExtras.ReadTrace(ref item))),
-            SentAt = reader.Remaining > 0 ? reader.Int64() : null,
+            SentAt = reader.Remaining > 0 && reader.Int64() is > 0 and long sentAt ? sentAt : null,
         };
+        if (reader.Remaining == 0)
+        {
+            return delivery;
+        }
+
+        ImmutableArray<IdSecret?> origins = reader.List(OriginCodec.ReadOptional);
+        return origins.Length == delivery.Letters.Length
+            ? delivery with { Letters = [.. delivery.Letters.Zip(origins, static (letter, origin) => letter with { Origin = origin })] }
+            : throw new InvalidFrameException($"{delivery.Letters.Length} letters have {origins.Length} origins");
+    }
 
     /// <summary>Each message runs at a slot of its own.</summary>
     public override IEnumerable<LogEntry> FollowUps(Holder leader) => Letters.Select(letter => LogEntry.Receive(leader, letter.Step.Key));
@@ -81,7 +99,12 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
             writer.Int64(traced.Sequence);
             new CallExtras { Trace = traced.Trace }.WriteTrace(writer);
         });
-        if (SentAt is { } sentAt)
+        if (HasOrigins)
+        {
+            writer.Int64(SentAt ?? 0);
+            writer.List(Letters, letter => OriginCodec.WriteOptional(writer, letter.Origin));
+        }
+        else if (SentAt is { } sentAt)
         {
             writer.Int64(sentAt);
         }

@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// <param name="IsOwn">Whether the method is of the group's own machine, so that all replicas must have the same arguments. Not stored.</param>
 internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signature, bool IsOwn = false)
 {
-    public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten)
+    public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten, IdSecret? origin = null)
     {
         Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine!, request.Method) : null;
         WorkKind kind = signature is not null ? WorkKind.Message
@@ -30,6 +30,7 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
                 Due = context.Time.UtcTicks + request.Timeout?.Ticks ?? 0,
             },
             Origin = context.CommandId,
+            IdOrigin = origin,
         };
         return new OutboxDraft(item, signature, request.Machine?.Name == context.Kind);
     }

@@ -38,6 +38,9 @@ internal enum WorkKind : byte
 
     /// <summary>Only in bytes: an <see cref="OutboxItem.Stop"/>, and then the item that has it.</summary>
     Stopped = 11,
+
+    /// <summary>Only in bytes: a <see cref="HeldCommand.IdOrigin"/>, and then the item that has it, which may be <see cref="Stopped"/>.</summary>
+    WithOrigin = 12,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -121,6 +124,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public static OutboxItem Read(ref WireReader reader)
     {
         byte kind = reader.Byte();
+        IdSecret? origin = null;
+        if (kind == (byte)WorkKind.WithOrigin)
+        {
+            origin = OriginCodec.Read(ref reader);
+            kind = reader.Byte();
+        }
+
         EffectStop stop = EffectStop.None;
         if (kind == (byte)WorkKind.Stopped)
         {
@@ -142,6 +152,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             Chain = kind >= ChainBit ? MessageChain.Read(ref reader) : null,
             Ask = (kind & AskBit) != 0 ? AskNote.Read(ref reader) : null,
             Stop = stop,
+            IdOrigin = origin,
         };
         if (!Enum.IsDefined(stop))
         {
@@ -162,6 +173,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// </param>
     public void Write(WireWriter writer, bool isWhole = true)
     {
+        if (IdOrigin is not null)
+        {
+            Invariant.Require(Kind is < WorkKind.Cancellation or WorkKind.Wait, $"item {Sequence} of kind {Kind} has an origin");
+            writer.Byte((byte)WorkKind.WithOrigin);
+            OriginCodec.Write(writer, IdOrigin);
+        }
+
         if (Stop != EffectStop.None)
         {
             Invariant.Require(Kind is WorkKind.Effect or WorkKind.EffectStop, $"item {Sequence} of kind {Kind} is stopped");

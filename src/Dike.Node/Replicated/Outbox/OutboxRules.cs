@@ -94,6 +94,7 @@ internal static class OutboxRules
                     Source = (delivery.Outbox, sequence),
                     Chain = chain,
                     Ask = letter.Ask,
+                    IdOrigin = letter.Origin,
                 });
             }
         }

@@ -120,7 +120,7 @@ internal sealed class OutboxTable
         {
             long next = NextSequence();
             OutboxItem wait = draft.Item with { Kind = WorkKind.Wait, Method = ask.ReplyMethod, Arguments = default, SignatureId = 0 };
-            Add(wait with { Sequence = next, Since = LogTime, Source = (Head.Id, next) });
+            Add(wait with { Sequence = next, Since = LogTime, Source = (Head.Id, next), IdOrigin = draft.Item.IdOrigin?.OriginOfReply() });
         }
     }
 

@@ -69,6 +69,9 @@ internal abstract class RecordKind(SnapshotSection section)
         return [];
     }
 
+    /// <summary>Whether <see cref="Restore"/> takes items of this kind.</summary>
+    public virtual bool Restores(BackupItemKind kind) => InBackup == kind;
+
     /// <summary>Adds the record of a backup item, of which <paramref name="reader"/> has read the kind and the key.</summary>
     /// <returns>False if the table has that record already, or takes no such item.</returns>
     /// <exception cref="InvalidFrameException">The item is invalid. The message becomes replicated state.</exception>
@@ -100,7 +103,7 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
         {
             output.ResetWrittenCount();
             string key = WriteItem(writer, record);
-            return new BackupItem(InBackup!.Value, key, output.WrittenMemory);
+            return new BackupItem(KindOf(record), key, output.WrittenMemory);
         });
     }
 
@@ -121,6 +124,8 @@ internal abstract class RecordKind<T>(SnapshotSection section) : RecordKind(sect
     protected virtual int EstimateBytes(T record) => 0;
 
     protected virtual (IEnumerable<T> Records, int Count) ForBackup(RecordTable table) => (All(table), Count(table));
+
+    protected virtual BackupItemKind KindOf(T record) => InBackup!.Value;
 
     /// <returns>The key that the record belongs to, or an empty one.</returns>
     protected virtual string WriteItem(WireWriter writer, T record)

@@ -19,12 +19,15 @@ internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnl
     public override DateTimeOffset? DueAt => new DateTimeOffset(Id.Due, TimeSpan.Zero);
 
     /// <summary>The timer that a command on a key has asked for, as the one with this number among those of its slot.</summary>
-    public static PendingTimer Of(in TimerRequest wanted, string key, in Occasion at, int ordinal) =>
+    public static PendingTimer Of(in TimerRequest wanted, string key, in Occasion at, int ordinal, IdSecret? origin) =>
         new(new TimerId(at.LogTime + wanted.Call.Delay.Ticks, at.Slot, ordinal), key, wanted.Method, wanted.Arguments)
         {
             Every = wanted.Every,
+            IdOrigin = origin,
             PlansAfter = wanted.Every is { IsCron: true } ? at.LogTime : 0,
         };
+
+    public override IdSecret? OriginOfRun() => Every is null ? IdOrigin : IdOrigin?.OriginOfRun(Id.Due);
 
     /// <summary>Whether a cancellation of this call means it.</summary>
     public bool IsNamedBy(HeldCommand call, CallEquality calls) =>

@@ -12,11 +12,15 @@ internal sealed class TimerRecords() : RecordKind<PendingTimer>(SnapshotSection.
 
     protected override bool HasView => true;
 
+    public override bool Restores(BackupItemKind kind) => kind is BackupItemKind.Timer or BackupItemKind.TimerWithOrigin;
+
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
     {
+        IdSecret? origin = (BackupItemKind)item[0] == BackupItemKind.TimerWithOrigin ? OriginCodec.Read(ref reader) : null;
+
         // Timers arrive in due order, and their new ids keep it.
         var id = new TimerId(reader.Int64(), slot, table.Timers.Count);
-        var timer = new PendingTimer(id, key, reader.UInt32(), default);
+        var timer = new PendingTimer(id, key, reader.UInt32(), default) { IdOrigin = origin };
         if (id.Due < 0)
         {
             timer = TimerCodec.ReadSchedule(ref reader, timer with { Id = id with { Due = ~id.Due } });
@@ -30,12 +34,23 @@ internal sealed class TimerRecords() : RecordKind<PendingTimer>(SnapshotSection.
 
     protected override IEnumerable<PendingTimer> All(RecordTable table) => table.Timers.All;
 
-    protected override void Write(WireWriter writer, PendingTimer record, bool hasMessages) => TimerCodec.Write(writer, record);
+    protected override void Write(WireWriter writer, PendingTimer record, bool hasMessages)
+    {
+        TimerCodec.Write(writer, record);
+        OriginCodec.Write(writer, record.IdOrigin);
+    }
 
-    protected override PendingTimer Read(ref WireReader reader) => TimerCodec.Read(ref reader);
+    protected override PendingTimer Read(ref WireReader reader)
+    {
+        PendingTimer timer = TimerCodec.Read(ref reader);
+        return reader.Remaining > 0 ? timer with { IdOrigin = OriginCodec.Read(ref reader) } : timer;
+    }
+
+    protected override BackupItemKind KindOf(PendingTimer record) => record.IdOrigin is null ? BackupItemKind.Timer : BackupItemKind.TimerWithOrigin;
 
     protected override string WriteItem(WireWriter writer, PendingTimer record)
     {
+        OriginCodec.Write(writer, record.IdOrigin);
         writer.Int64(record.Every is null ? record.Id.Due : ~record.Id.Due);
         writer.UInt32(record.Method);
         TimerCodec.WriteSchedule(writer, record);

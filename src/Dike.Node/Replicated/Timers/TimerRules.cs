@@ -27,19 +27,25 @@ internal static class TimerRules
         // The next run is set first, so that this one can cancel it, and cannot end it by failing.
         if (timer.Every is not null)
         {
-            applier.Timers.Add(timer.Repeated(applier.LogTime));
+            applier.Timers.Add(timer.Repeated(applier.LogTime) with { IdOrigin = timer.IdOrigin ?? Adopt(context) });
         }
 
         StoredResult result = applier.Execute(timer, entry.Holder, context);
         if (result.AwaitsLevel)
         {
-            applier.Timers.Add(timer with { Id = new TimerId(applier.LogTime + TimeSpan.TicksPerSecond, slot, 0), Every = null });
+            var later = new TimerId(applier.LogTime + TimeSpan.TicksPerSecond, slot, 0);
+            applier.Timers.Add(timer with { Id = later, Every = null, IdOrigin = timer.OriginOfRun() });
         }
         else if (!result.KeepsChanges)
         {
             Fail(timer, result, applier.Holds(entry.Holder), context);
         }
     }
+
+    /// <summary>An origin for a schedule from before its level, which may run for years. No command has a negative index.</summary>
+    private static IdSecret? Adopt(in SystemContext context) => context.Applier.Tables.Level >= FeatureLevels.Origins
+        ? context.At.Header.Secret?.FreshOrigin(context.At.Header.Seed, -context.At.Slot.Value)
+        : null;
 
     /// <summary>A rejection is the machine's own decision, so only an exception leaves a dead letter.</summary>
     private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)
@@ -52,7 +58,7 @@ internal static class TimerRules
             (ulong, long) source = ((ulong)applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value);
             long? due = applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null;
             var letter = new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments) { Source = source, TimerDue = due };
-            applier.Outbox.AddDeadLetter(letter, reason);
+            applier.Outbox.AddDeadLetter(letter with { IdOrigin = timer.OriginOfRun() }, reason);
         }
 
         if (isHolder)

@@ -21,6 +21,9 @@ internal sealed class TimerTable
     // In the length of the key: the times of a schedule follow the key.
     private const int ScheduleBit = 0x8000;
 
+    // Likewise: an origin follows the key, before those times.
+    private const int OriginBit = 0x4000;
+
     // From the id to the method, the length of the key, the key and the arguments.
     private readonly PackedMap _byId = new();
 
@@ -34,6 +37,9 @@ internal sealed class TimerTable
 
     /// <summary>How many of them repeat.</summary>
     public int Schedules { get; private set; }
+
+    /// <summary>How many of them have an origin.</summary>
+    public int Origins { get; private set; }
 
     public long MemoryBytes => _byId.Bytes + _byKey.Bytes;
 
@@ -83,11 +89,19 @@ internal sealed class TimerTable
     {
         (int before, byte[] index, int keyBytes) = (Count, IndexKey(timer.Key, timer, timer.Id), Encoding.UTF8.GetByteCount(timer.Key));
         ReadOnlySpan<byte> times = timer.Every is null ? [] : EncodeSchedule(timer);
-        Span<byte> value = _byId.Put(index.AsSpan(HashBytes), HeadBytes + keyBytes + times.Length + timer.Arguments.Length);
+        int originBytes = timer.IdOrigin is null ? 0 : IdSecret.Bytes;
+        int parts = (times.IsEmpty ? 0 : ScheduleBit) | (originBytes == 0 ? 0 : OriginBit);
+        Span<byte> value = _byId.Put(index.AsSpan(HashBytes), HeadBytes + keyBytes + originBytes + times.Length + timer.Arguments.Length);
         MemoryMarshal.Write(value, timer.Method);
-        MemoryMarshal.Write(value[sizeof(uint)..], checked((ushort)(keyBytes | (times.IsEmpty ? 0 : ScheduleBit))));
+        MemoryMarshal.Write(value[sizeof(uint)..], checked((ushort)(keyBytes | parts)));
         Encoding.UTF8.GetBytes(timer.Key, value[HeadBytes..]);
-        times.CopyTo(value[(HeadBytes + keyBytes)..]);
+        if (timer.IdOrigin is { } origin)
+        {
+            BinaryPrimitives.WriteUInt128LittleEndian(value[(HeadBytes + keyBytes)..], origin.Value);
+            Origins++;
+        }
+
+        times.CopyTo(value[(HeadBytes + keyBytes + originBytes)..]);
         timer.Arguments.Span.CopyTo(value[^timer.Arguments.Length..]);
         _byKey.Put(index, 0);
         Invariant.Require(Count == before + 1 && _byKey.Count == Count && timer.Id.Due >= 0, $"{timer.Id} of {Count}, {_byKey.Count} by key");
@@ -98,7 +112,7 @@ internal sealed class TimerTable
 
     /// <summary>
     /// Adds a schedule in the place of the one with the same name. With the same times its next run stays, or a command that sets it at
-    /// every call would keep it from ever running.
+    /// every call would keep it from ever running. So does its origin, because a restore may lose that command.
     /// </summary>
     public void Set(PendingTimer schedule)
     {
@@ -109,7 +123,7 @@ internal sealed class TimerTable
         if (known is [var same] && same.Every!.Text == schedule.Every.Text)
         {
             Take(same.Id, same.Id.Due);
-            Add(schedule with { Id = same.Id, PlansAfter = same.PlansAfter });
+            Add(schedule with { Id = same.Id, PlansAfter = same.PlansAfter, IdOrigin = same.IdOrigin ?? schedule.IdOrigin });
             return;
         }
 
@@ -131,6 +145,7 @@ internal sealed class TimerTable
         Invariant.Require(wasThere && _byKey.Count == Count, $"{id} of {Count}, {_byKey.Count} by key");
         _methods[timer.Method]--;
         Schedules -= timer.Every is null ? 0 : 1;
+        Origins -= timer.IdOrigin is null ? 0 : 1;
         return timer;
     }
 
@@ -178,8 +193,10 @@ internal sealed class TimerTable
     private static PendingTimer Unpack(TimerId id, ReadOnlySpan<byte> value)
     {
         int length = MemoryMarshal.Read<ushort>(value[sizeof(uint)..]);
-        int end = HeadBytes + (length & ~ScheduleBit);
-        var timer = new PendingTimer(id, Encoding.UTF8.GetString(value[HeadBytes..end]), MemoryMarshal.Read<uint>(value), value[end..].ToArray());
+        int end = HeadBytes + (length & ~(ScheduleBit | OriginBit));
+        IdSecret? origin = (length & OriginBit) == 0 ? null : new(BinaryPrimitives.ReadUInt128LittleEndian(value[end..]));
+        byte[] rest = value[(end + (origin is null ? 0 : IdSecret.Bytes))..].ToArray();
+        var timer = new PendingTimer(id, Encoding.UTF8.GetString(value[HeadBytes..end]), MemoryMarshal.Read<uint>(value), rest) { IdOrigin = origin };
         if (length < ScheduleBit)
         {
             return timer;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -24,10 +25,13 @@ internal static class TransactionCodec
 
         /// <summary>The id and the last agent of such a transaction. Needs <see cref="FeatureLevels.FastTransactions"/>.</summary>
         LastAgent = 8,
+
+        /// <summary>The id of such a transaction, and an optional origin for each of its timers. Needs <see cref="FeatureLevels.Origins"/>.</summary>
+        TimerOrigins = 9,
     }
 
     public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Prepared.Count(one => one.Layout != 0)
-        + table.Prepared.Count(IsDelegated)
+        + table.Prepared.Count(IsDelegated) + table.Prepared.Count(HasTimerOrigins)
         + table.Prepared.Count(HasDrafts) + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
@@ -37,6 +41,7 @@ internal static class TransactionCodec
         .Concat(Items(ItemKind.Layout, table.Prepared.Where(one => one.Layout != 0), WriteLayout))
             .Concat(Items(ItemKind.Drafts, table.Prepared.Where(HasDrafts), WriteDrafts))
             .Concat(Items(ItemKind.LastAgent, table.Prepared.Where(IsDelegated), WriteLastAgent))
+            .Concat(Items(ItemKind.TimerOrigins, table.Prepared.Where(HasTimerOrigins), WriteTimerOrigins))
             .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
@@ -71,6 +76,9 @@ internal static class TransactionCodec
                 break;
             case ItemKind.LastAgent:
                 ReadLastAgent(ref reader, table);
+                break;
+            case ItemKind.TimerOrigins:
+                ReadTimerOrigins(ref reader, table);
                 break;
             case ItemKind.Waiter:
                 var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
@@ -152,6 +160,29 @@ internal static class TransactionCodec
 
         table.Remove(transaction);
         table.Add(transaction with { Effects = effects with { Output = effects.Output with { Drafts = reader.List(OutboxDraft.Read) } } });
+    }
+
+    private static bool HasTimerOrigins(PreparedTransaction transaction) =>
+        transaction.Effects is { } effects && effects.Output.Timers.Any(timer => timer.IdOrigin is not null);
+
+    private static void WriteTimerOrigins(WireWriter writer, PreparedTransaction transaction)
+    {
+        transaction.Id.Write(writer);
+        writer.List(transaction.Effects!.Output.Timers, timer => OriginCodec.WriteOptional(writer, timer.IdOrigin));
+    }
+
+    private static void ReadTimerOrigins(ref WireReader reader, TransactionTable table)
+    {
+        PreparedTransaction? transaction = table.Find(TransactionId.Read(ref reader));
+        ImmutableArray<IdSecret?> origins = reader.List(OriginCodec.ReadOptional);
+        if (transaction is not { Effects: { } effects } || effects.Output.Timers.Length != origins.Length)
+        {
+            throw new InvalidFrameException("origins do not fit the timers of a transaction");
+        }
+
+        ImmutableArray<PendingTimer> timers = [.. effects.Output.Timers.Zip(origins, (timer, origin) => timer with { IdOrigin = origin })];
+        table.Remove(transaction);
+        table.Add(transaction with { Effects = effects with { Output = effects.Output with { Timers = timers } } });
     }
 
     private static bool IsDelegated(PreparedTransaction transaction) => transaction.LastAgent is not null;

@@ -121,7 +121,7 @@ internal sealed class BackupConverter(StateMachineCollection machines, FeatureGa
                 Add(partition, new(kind, key, Payloads.Encode((stored with { Data = data }).Write)));
             }
         }
-        else if (RecordTable.Kinds.FirstOrDefault(one => one.InBackup == kind)
+        else if (RecordTable.Kinds.FirstOrDefault(one => one.Restores(kind))
             ?.Restore(partition.Table, key, ref reader, item.Span, Slot.First) != true)
         {
             throw new InvalidFrameException($"An item has the unknown kind {(byte)kind}.");

@@ -26,14 +26,18 @@ internal sealed class GroupCapture
     private readonly WireWriter _writer;
     private long _counted;
 
-    public GroupCapture(Applier applier, BackupSpool spool, string node)
+    public GroupCapture(Applier applier, BackupSpool spool, string node, bool keepsOrigins)
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
         (IEnumerable<BackupItem> Items, int Count)[] kinds =
             [.. RecordTable.Kinds.Select(kind => (kind.Capture(applier.Tables, out int count), count))];
         _frozen = _states.Dirty?.Freeze(applier.Applied);
-        _others = kinds.SelectMany(kind => kind.Items).Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
-        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier));
+        IEnumerable<BackupItem> records = kinds.SelectMany(kind => kind.Items, (_, item) => keepsOrigins ? item : item.WithoutOrigin());
+        _others = records.Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
+        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier)) with
+        {
+            NeedsFormat5 = NeedsFormat5(applier, keepsOrigins),
+        };
         _writer = new WireWriter(_head);
         _cursor = new StateCursor(_states);
         _states.Changing += _frozen is null ? BeforeChange : null;
@@ -85,10 +89,12 @@ internal sealed class GroupCapture
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
         NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any()
             || applier.Outbox.ToArray().Any(item => item.Ask is not null),
-        NeedsFormat5 = applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0,
         Outbox = outbox,
         Events = events,
     };
+
+    private static bool NeedsFormat5(Applier applier, bool keepsOrigins) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
+        || (keepsOrigins && (applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null)));
 
     private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
         ? new EventSummary(events.After(0).Count(), NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))

@@ -39,8 +39,10 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
             return request.Failed(failure);
         }
 
-        PartitionSummary summary = spool.Capture(applier, setup.Identity.Name);
-        if (summary.NeedsFormat5 && request.Client.Protocol < Protocols.BackupFormat5)
+        // Nearly every timer has an origin, and the backups of an older tool must not fail for that.
+        bool knowsFormat5 = request.Client.Protocol >= Protocols.BackupFormat5;
+        PartitionSummary summary = spool.Capture(applier, setup.Identity.Name, keepsOrigins: knowsFormat5);
+        if (summary.NeedsFormat5 && !knowsFormat5)
         {
             return request.Failed("it holds an effect that a workflow has stopped, which this client cannot back up. Use release 0.5 or later");
         }

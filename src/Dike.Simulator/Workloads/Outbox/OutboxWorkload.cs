@@ -14,6 +14,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     private readonly Deployer? _deployer = seed % 8 == 0 ? new(isCalm: false, () => [new MachineType<Purse>(), new MachineType<WidePurse>()]) : null;
     private readonly List<(int[] Entries, Outcome Outcome)> _calls = [];
     private readonly List<(int Entry, Guid Id)> _requests = [];
+    private readonly List<(int Entry, Guid Id)> _mails = [];
     private (byte[] File, int CallsBefore)? _backup;
     private int _lastEntry;
 
@@ -50,7 +51,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
 
     protected override async Task OperateAsync(SimulationContext run)
     {
-        run.Cluster.Services = new Biller(run, _requests);
+        run.Cluster.Services = new Biller(run, _requests, _mails);
         await (_deployer?.RunAsync(run) ?? PauseAsync(run, 3000)).ConfigureAwait(true);
         for (int attempt = 0; Seed % 4 == 1 && _backup is null && attempt < 2; attempt++)
         {
@@ -127,7 +128,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     private async Task RestoreAsync(SimulationContext run, byte[] file)
     {
         int requests = _requests.Count;
-        run.Cluster.Services = new Biller(run, _requests);
+        run.Cluster.Services = new Biller(run, _requests, _mails);
         await RetryAsync(run, _ => DikeBackup.RestoreAsync(run.Client, new MemoryStream(file))).ConfigureAwait(true);
         await PauseAsync(run, 500).ConfigureAwait(true);
         run.Require(_requests.Count == requests, "A restored cluster has run an effect before it was resumed.");
@@ -151,6 +152,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         audit.CheckSchedules();
         audit.CheckDraws(await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).DrawsAsync())).ConfigureAwait(true));
         audit.CheckEffects(_requests, firstRequest);
+        audit.CheckMails(_mails);
         foreach ((int index, (int[] entries, Outcome outcome)) in _calls.Index())
         {
             audit.CheckCall(entries, index < certainCalls ? outcome : Outcome.Unknown);

@@ -75,6 +75,9 @@ internal abstract class PurseBase
     [Query]
     public string[] Draws() => [.. _draws];
 
+    /// <summary>From level 7, some purchases lead by a timer and a message to a mail, which a restore must repeat under its first id.</summary>
+    protected static bool IsThanked(int entry, CommandContext context) => context.Secret is not null && entry % 2 == 0;
+
     protected void Draw(CommandContext context)
     {
         _draws.Add($"{context.NewGuid()}");
@@ -168,9 +171,23 @@ internal sealed partial class Purse : PurseBase
     {
         PostBill(entry, context.Start(this).Bill(entry), context);
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
+        if (IsThanked(entry, context))
+        {
+            context.After(this, TimeSpan.FromMilliseconds(700)).Thank(entry);
+        }
+
         Draw(context);
         return End(entry);
     }
+
+    [Command(Internal = true)]
+    public void Thank(int entry, CommandContext context) => context.Send<Purse>("a").Write(entry);
+
+    [Command(Internal = true)]
+    public void Write(int entry, CommandContext context) => context.Start(this).Mail(entry);
+
+    [Effect]
+    public static Task Mail(int entry, EffectContext effect) => Biller.MailAsync(entry, effect);
 
     [Command]
     public Reply Subscribe(int entry, CommandContext context)
@@ -252,9 +269,23 @@ internal sealed partial class WidePurse : PurseBase
     {
         PostBill(entry, context.Start(this).Bill(entry), context);
         context.After(this, TimeSpan.FromMilliseconds(300)).Remind(entry);
+        if (IsThanked(entry, context))
+        {
+            context.After(this, TimeSpan.FromMilliseconds(700)).Thank(entry);
+        }
+
         Draw(context);
         return End(entry);
     }
+
+    [Command(Internal = true)]
+    public void Thank(int entry, CommandContext context) => context.Send<WidePurse>("a").Write(entry);
+
+    [Command(Internal = true)]
+    public void Write(int entry, CommandContext context) => context.Start(this).Mail(entry);
+
+    [Effect]
+    public static Task Mail(int entry, EffectContext effect) => Biller.MailAsync(entry, effect);
 
     [Command]
     public Reply Subscribe(int entry, CommandContext context)

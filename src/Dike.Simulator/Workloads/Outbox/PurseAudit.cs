@@ -49,6 +49,17 @@ internal sealed class PurseAudit(SimulationContext run, Dictionary<string, Posti
         }
     }
 
+    /// <summary>Each mail has one id of its own, in this cluster and in the one that it was restored from.</summary>
+    public void CheckMails(List<(int Entry, Guid Id)> mails)
+    {
+        foreach (IGrouping<int, (int Entry, Guid Id)> entry in mails.Distinct().GroupBy(mail => mail.Entry))
+        {
+            run.Require(entry.Count() == 1, $"Entry {entry.Key} was mailed under {entry.Count()} ids.");
+        }
+
+        run.Require(mails.Distinct().CountBy(mail => mail.Id).All(id => id.Value == 1), "Two entries were mailed under one id.");
+    }
+
     /// <summary>A request has one reply with its true outcome or a timeout, or none if the waiting was cancelled.</summary>
     public void CheckRequests()
     {

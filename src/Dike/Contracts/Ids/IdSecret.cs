@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Dike;
 
-/// <summary>The 128 secret bits from which one batch of commands, or one round of a workflow, derives its ids.</summary>
+/// <summary>The 128 secret bits from which a batch of commands, a piece of pending work or a round of a workflow derives its ids.</summary>
 /// <remarks>
 /// An id is the first half of the SHA-256 of the secret, a purpose and an input, so no id gives away the secret or another id. Cutting the hash
 /// rules out length extension, and HMAC would take three times as long. The results are replicated, so only a feature level may change them.
@@ -24,6 +24,11 @@ internal sealed record IdSecret(UInt128 Value)
         DrawnGuid = 1,
         DrawnSecret = 2,
         NamedGuid = 3,
+        FreshOrigin = 4,
+        WorkOrigin = 5,
+        EffectId = 6,
+        RunOrigin = 7,
+        ReplyOrigin = 8,
     }
 
     /// <summary>Gives 128 bits the layout of version 4, which alone some services take as an idempotency key.</summary>
@@ -43,6 +48,24 @@ internal sealed record IdSecret(UInt128 Value)
 
     /// <inheritdoc cref="DrawGuid"/>
     public IdSecret DrawSecret(ulong seed, long index, long ordinal) => new(Draw(Purpose.DrawnSecret, seed, index, ordinal));
+
+    /// <summary>Of a batch's secret: the origin of a command that has none stored.</summary>
+    public IdSecret FreshOrigin(ulong seed, long index) => new(Draw(Purpose.FreshOrigin, seed, index, 0));
+
+    /// <summary>Of a command's origin: that of a timer, message or effect which it leaves.</summary>
+    /// <param name="call">A hash of what is called.</param>
+    /// <param name="ordinal">How many equal calls the command has left before.</param>
+    public IdSecret OriginOf(UInt128 call, int ordinal) => new(Draw(Purpose.WorkOrigin, (ulong)call, (long)(call >> 64), ordinal));
+
+    /// <summary>Of a command's origin: the id of an effect that it starts.</summary>
+    /// <inheritdoc cref="OriginOf"/>
+    public Guid EffectIdOf(UInt128 call, int ordinal) => ToGuid(Draw(Purpose.EffectId, (ulong)call, (long)(call >> 64), ordinal));
+
+    /// <summary>Of a schedule's origin: that of one run. A count of runs would not do, because one run stands for all that were missed.</summary>
+    public IdSecret OriginOfRun(long due) => new(Draw(Purpose.RunOrigin, 0, due, 0));
+
+    /// <summary>Of a request's origin, which the asked command takes: that of the reply command.</summary>
+    public IdSecret OriginOfReply() => new(Draw(Purpose.ReplyOrigin, 0, 0, 0));
 
     /// <summary>The id of an effect, a request or a step. Equal origins give equal ids.</summary>
     public Guid GuidOf(string origin)

@@ -126,7 +126,7 @@ public sealed partial class CommandContext
         var request = new CommandRequest(kind, machine, method, bytes, arguments is ValueTuple ? null : arguments)
         {
             To = (RingOf(machine, to.Ring), to.Key ?? ""),
-            Id = kind == RequestKind.Effect ? NextEffectId(method) : default,
+            Id = kind == RequestKind.Effect ? NextEffectId(method, bytes) : default,
         };
         if (kind == RequestKind.Cancellation)
         {
@@ -201,8 +201,10 @@ public sealed partial class CommandContext
     /// Indexes repeat when a backup is restored twice, and groups shared seeds in the logs of 0.4, so neither alone would do. Only earlier effects
     /// of the same method count, so that an edited handler which replays the command gets the same id.
     /// </summary>
-    private Guid NextEffectId(MethodContract method) =>
-        NextId(method, $"{_requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id}");
+    /// <remarks>A held command may run again after a restore, at another slot and on another state, so only its origin and the call count.</remarks>
+    private Guid NextEffectId(MethodContract method, byte[] arguments) => HeldOrigin is null
+        ? NextId(method, $"{_requests?.FindLast(earlier => ReferenceEquals(earlier.Method, method))?.Id}")
+        : (_effectIds ??= new(this)).NextEffectId(method.Tag, arguments);
 
     private Guid NextId(MethodContract method, string previous)
     {

@@ -31,6 +31,9 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
     /// <summary>The id of an effect, a request or a workflow's step. In a cancellation, an empty one stands for all.</summary>
     public Guid Id { get; init; }
 
+    /// <summary>The origin of a message or effect, in place of the one that its command would derive. No other request may have it.</summary>
+    public IdSecret? Origin { get; init; }
+
     /// <summary>What a <see cref="RequestKind.EffectStop"/> stops.</summary>
     public EffectStop Stop { get; init; }
 
