@@ -31,8 +31,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
     private int MaxResultBytes => options.Limits.MaxCommandBytes / 2;
 
-    /// <returns>Null if the attempt was cancelled, or the node stops.</returns>
-    public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, GroupTelemetry? group, Task cancelled)
+    /// <returns>Null if the attempt was cancelled, or the node stops. An interrupted attempt only has its token cancelled.</returns>
+    public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, GroupTelemetry? group, Task cancelled, Task interrupted)
     {
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
@@ -45,11 +45,6 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return new AttemptOutcome($"{keys.Count} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
         }
 
-        if (attempt is EffectAttempt waiting && !waiting.TryBegin())
-        {
-            return null;
-        }
-
         // The attempt that made room for this one has left its span behind.
         Activity.Current = null;
         TagList tags = [new(Instrumentation.NodeTag, options.Node.Name), new("dike.effect", attempt.Policy.Name)];
@@ -58,10 +53,10 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             : Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
         long startMs = _platform.MonotonicMs;
         long start = _platform.Time.GetTimestamp();
-        (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
-        if (error is null && attempt is not EffectAttempt { IsLast: true } && options.RepeatsEffect?.Invoke() == true)
+        (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled, interrupted).ConfigureAwait(false);
+        if (error is null && attempt.Phase != AttemptPhase.Last && options.RepeatsEffect?.Invoke() == true)
         {
-            (done, error) = await InvokeInTimeAsync(attempt, cancelled).ConfigureAwait(false);
+            (done, error) = await InvokeInTimeAsync(attempt, cancelled, interrupted).ConfigureAwait(false);
         }
 
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
@@ -84,11 +79,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return Fail(attempt, error, startMs);
         }
 
-        return attempt is EffectAttempt effect ? FinalOutcomes.OfSuccess(effect.Policy, effect.Id, done!, MaxResultBytes)
+        return attempt is EffectAttempt effect
+            ? FinalOutcomes.OfSuccess(effect.Policy, () => effect.Policy.Handler.EncodeSuccess(effect.Id, done!), MaxResultBytes)
             : new AttemptOutcome(null, IsFinal: true) { Elapsed = _platform.Time.GetElapsedTime(start) };
     }
 
-    private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(WorkAttempt attempt, Task cancelled)
+    private async Task<(Task? Done, Exception? Error)> InvokeInTimeAsync(WorkAttempt attempt, Task cancelled, Task interrupted)
     {
         using var source = new CancellationTokenSource();
         CancellationToken token = source.Token;
@@ -98,7 +94,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         Task body = _platform.RunEffectAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(true), token);
         Task wait = Task.WhenAny(body, cancelled).WaitAsync(attempt.Policy.Timeout, _platform.Time, stopping);
         Exception? inCallback = null;
-        if (attempt is EffectAttempt effect && await Task.WhenAny(wait, effect.Interruption.Task).ConfigureAwait(false) != wait)
+        if (await Task.WhenAny(wait, interrupted).ConfigureAwait(false) != wait)
         {
             inCallback = Cancel(source);
         }
@@ -187,7 +183,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         // The clock counts whole milliseconds, so one more keeps the retry from coming early.
         long? waitMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms } ? Math.Min((long)ms + 1, MaxRetryAfterMs) : null;
-        bool isFinal = attempt is EffectAttempt own && (own.IsLast || error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
+        bool isFinal = attempt is EffectAttempt
+            && (attempt.Phase == AttemptPhase.Last || error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
         (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal || attempt is ConsumerBatch { Parks: true });
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {

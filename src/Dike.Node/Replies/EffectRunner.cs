@@ -22,6 +22,7 @@ internal sealed class EffectRunner(
     private readonly Dictionary<AttemptPolicy, Gate> _gates = [];
     private readonly HashSet<WorkAttempt> _waiting = [];
     private readonly Dictionary<WorkAttempt, TaskCompletionSource> _cancellations = [];
+    private readonly Dictionary<WorkAttempt, TaskCompletionSource> _interruptions = [];
 
     public HostPhase Phase => options.HostPhase() switch
     {
@@ -65,8 +66,31 @@ internal sealed class EffectRunner(
         }
     }
 
-    /// <summary>Elsewhere, because it runs the user's callbacks.</summary>
-    public void Interrupt(EffectAttempt attempt) => _ = _platform.RunAsync(() => Task.FromResult(attempt.Interruption.TrySetResult()));
+    public bool TryWithdraw(WorkAttempt attempt)
+    {
+        lock (_lock)
+        {
+            if (attempt.Phase == AttemptPhase.Waiting)
+            {
+                attempt.Phase = AttemptPhase.Withdrawn;
+            }
+
+            return attempt.Phase == AttemptPhase.Withdrawn;
+        }
+    }
+
+    public void MakeLast(WorkAttempt attempt, bool interrupts)
+    {
+        lock (_lock)
+        {
+            attempt.Phase = AttemptPhase.Last;
+            if (interrupts && _interruptions.Remove(attempt, out TaskCompletionSource? interruption))
+            {
+                // Elsewhere, because it runs the user's callbacks.
+                _ = _platform.RunAsync(() => Task.FromResult(interruption.TrySetResult()));
+            }
+        }
+    }
 
     public long NextStartMs(AttemptPolicy policy)
     {
@@ -81,7 +105,7 @@ internal sealed class EffectRunner(
         long nowMs = _platform.MonotonicMs;
         while (gate.NextStartMs <= nowMs && gate.Turns.TryTake(out (GroupId Group, WorkAttempt Attempt) next))
         {
-            if (!_waiting.Remove(next.Attempt))
+            if (!_waiting.Remove(next.Attempt) || next.Attempt.Phase == AttemptPhase.Withdrawn)
             {
                 gate.Turns.Release((next.Group, next.Attempt.Key));
                 continue;
@@ -90,8 +114,11 @@ internal sealed class EffectRunner(
             double spacingMs = next.Attempt.Policy.SpacingMs;
             gate.NextStartMs = Math.Max(gate.NextStartMs, nowMs - Math.Max(0, TimerGrainMs - spacingMs)) + spacingMs;
             var cancellation = new TaskCompletionSource();
+            var interruption = new TaskCompletionSource();
             _cancellations.Add(next.Attempt, cancellation);
-            _ = _platform.RunAsync(() => RunAsync(gate, next.Group, next.Attempt, cancellation.Task));
+            _interruptions.Add(next.Attempt, interruption);
+            next.Attempt.Phase = AttemptPhase.Begun;
+            _ = _platform.RunAsync(() => RunAsync(gate, next.Group, next.Attempt, cancellation.Task, interruption.Task));
         }
 
         if (gate is { IsAsleep: false, Turns.HasWaiting: true } && gate.NextStartMs > nowMs && !stopping.IsCancellationRequested)
@@ -111,19 +138,20 @@ internal sealed class EffectRunner(
         }
     }
 
-    private async Task RunAsync(Gate gate, GroupId group, WorkAttempt attempt, Task cancelled)
+    private async Task RunAsync(Gate gate, GroupId group, WorkAttempt attempt, Task cancelled, Task interrupted)
     {
         // The group must hear of the attempt even if the host's logger or a trace listener throws.
         AttemptOutcome? outcome = new("the node could not run it", IsFinal: false);
         try
         {
-            outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value), cancelled).ConfigureAwait(false);
+            outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value), cancelled, interrupted).ConfigureAwait(false);
         }
         finally
         {
             lock (_lock)
             {
                 _cancellations.Remove(attempt);
+                _interruptions.Remove(attempt);
                 gate.Turns.Release((group, attempt.Key));
                 StartNext(gate);
             }

@@ -27,8 +27,11 @@ internal interface IWorkHost
     /// <summary>Takes back an attempt that still waits for its turn.</summary>
     bool TryRecall(WorkAttempt attempt);
 
-    /// <summary>Cancels the token of a running attempt. The group still hears of its end.</summary>
-    void Interrupt(EffectAttempt attempt);
+    /// <summary>True if an attempt has not begun, and now never will, in whichever queue it waits.</summary>
+    bool TryWithdraw(WorkAttempt attempt);
+
+    /// <summary>Says that an attempt which has begun is the last, and perhaps cancels its token. The group still hears of its end.</summary>
+    void MakeLast(WorkAttempt attempt, bool interrupts);
 
     /// <summary>When the next attempt starts, if all wait for the rate limit; otherwise 0.</summary>
     long NextStartMs(AttemptPolicy policy);

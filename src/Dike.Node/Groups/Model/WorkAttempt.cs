@@ -17,6 +17,22 @@ internal abstract class WorkAttempt(Guid id, string key)
     public required int Number { get; init; }
 
     public ActivityContext? Trace { get; init; }
+
+    /// <summary>Only the <see cref="IWorkHost"/> changes it, under its lock.</summary>
+    public AttemptPhase Phase { get; set; }
+}
+
+internal enum AttemptPhase
+{
+    Waiting,
+
+    /// <summary>It will never begin.</summary>
+    Withdrawn,
+
+    Begun,
+
+    /// <summary>It has begun, and its effect was stopped since.</summary>
+    Last,
 }
 
 /// <summary>How an attempt has ended.</summary>

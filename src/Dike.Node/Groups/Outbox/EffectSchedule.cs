@@ -73,7 +73,9 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
             return;
         }
 
-        Release(run, attempt);
+        run.HasBegun = true;
+        run.Attempt = null;
+        run.Queue!.Ready.Release(run.Key);
         if (run.IsStopped && !outcome.IsFinal)
         {
             outcome = FinalOutcomes.OfFailure(attempt.Policy, attempt.Id, outcome.Error!, mayHaveHappened: true);
@@ -143,14 +145,9 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
 
         Invariant.Require(effect.Stop != EffectStop.None, $"effect {sequence} is not stopped");
         run.IsStopped = true;
-        if (run.Attempt is { } attempt && !attempt.TryWithdraw())
+        if (run.Attempt is { } attempt && !TryWithdraw(attempt))
         {
-            attempt.IsLast = true;
-            if (effect.Stop == EffectStop.Attempt)
-            {
-                options.Work?.Interrupt(attempt);
-            }
-
+            options.Work?.MakeLast(attempt, interrupts: effect.Stop == EffectStop.Attempt);
             return;
         }
 
@@ -173,23 +170,20 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         }
     }
 
-    private static void Cancel(Run run, GroupOutputs outputs)
+    private static void Enqueue(Run run, long dueMs) => run.Queue?.Due.Enqueue(run, (run.DueMs = dueMs, run.Sequence));
+
+    private void Cancel(Run run, GroupOutputs outputs)
     {
         if (run.Attempt is { } attempt)
         {
             outputs.CancelledAttempts.Add(attempt);
-            Release(run, attempt);
+            run.HasBegun |= !TryWithdraw(attempt);
+            run.Attempt = null;
+            run.Queue!.Ready.Release(run.Key);
         }
     }
 
-    private static void Release(Run run, EffectAttempt attempt)
-    {
-        run.HasBegun |= !attempt.TryWithdraw();
-        run.Attempt = null;
-        run.Queue!.Ready.Release(run.Key);
-    }
-
-    private static void Enqueue(Run run, long dueMs) => run.Queue?.Due.Enqueue(run, (run.DueMs = dueMs, run.Sequence));
+    private bool TryWithdraw(EffectAttempt attempt) => options.Work?.TryWithdraw(attempt) == true;
 
     private void Add(OutboxItem effect, long nowMs)
     {
@@ -293,7 +287,7 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
 
         public bool IsStopped { get; set; }
 
-        /// <summary>Whether the node has called the effect for an attempt that is over.</summary>
+        /// <summary>Whether the node has begun an attempt that is over by now.</summary>
         public bool HasBegun { get; set; }
 
         public int Attempts { get; set; }

@@ -5,8 +5,7 @@ namespace Dike.Node.Groups;
 /// <summary>Makes the outcome that ends an effect, with the arguments of its result command.</summary>
 internal static class FinalOutcomes
 {
-    public static AttemptOutcome OfSuccess(EffectPolicy effect, Guid id, Task done, int maxBytes) =>
-        Of(effect, null, () => effect.Handler.EncodeSuccess(id, done), maxBytes);
+    public static AttemptOutcome OfSuccess(EffectPolicy effect, Func<byte[]> encode, int maxBytes) => Of(effect, null, encode, maxBytes);
 
     public static AttemptOutcome OfFailure(EffectPolicy effect, Guid id, string error, bool mayHaveHappened, int maxBytes = int.MaxValue) =>
         Of(effect, error, () => effect.Handler.EncodeFailure(id, error, mayHaveHappened), maxBytes);

@@ -86,31 +86,7 @@ internal sealed record CommandOutput(
 
         foreach (OutboxDraft draft in Drafts)
         {
-            if (draft.Item.Kind == WorkKind.Cancellation)
-            {
-                table.Timers.Cancel(draft.Item);
-                FailedTimerRules.Cancel(draft.Item, table.Outbox, table.Timers.Calls);
-            }
-            else if (draft.Item.Kind == WorkKind.EffectCancellation)
-            {
-                OutboxRules.CancelEffects(draft.Item, table.Outbox, table.Type.Contract.Scope);
-                ErasureRules.Commit(draft.Item, table);
-            }
-            else if (draft.Item.Kind == WorkKind.EffectStop)
-            {
-                OutboxRules.StopEffect(draft.Item, table.Outbox, table.Type.Contract.Scope);
-            }
-            else if (draft.Item.Kind == WorkKind.Event)
-            {
-                table.Events.Commit(draft.Item);
-
-                // A command that forgets a new key changes no state, and must still wake the readers.
-                table.States.Touched?.Invoke(draft.Item.Key);
-            }
-            else
-            {
-                table.Outbox.Commit(draft);
-            }
+            Commit(draft, table);
         }
 
         foreach (PendingTimer timer in Timers)
@@ -136,6 +112,35 @@ internal sealed record CommandOutput(
                 StoredResult? kept = table.Sessions.Find(commandId)?.Find(commandId.Sequence);
                 applied.Add(new AppliedCommand(commandId, Admission.Known, kept?.Slot == answer.Slot ? kept : answer));
             }
+        }
+    }
+
+    private static void Commit(in OutboxDraft draft, RecordTable table)
+    {
+        if (draft.Item.Kind == WorkKind.Cancellation)
+        {
+            table.Timers.Cancel(draft.Item);
+            FailedTimerRules.Cancel(draft.Item, table.Outbox, table.Timers.Calls);
+        }
+        else if (draft.Item.Kind == WorkKind.EffectCancellation)
+        {
+            OutboxRules.CancelEffects(draft.Item, table.Outbox, table.Type.Contract.Scope);
+            ErasureRules.Commit(draft.Item, table);
+        }
+        else if (draft.Item.Kind == WorkKind.EffectStop)
+        {
+            OutboxRules.StopEffect(draft.Item, table.Outbox, table.Type.Contract.Scope);
+        }
+        else if (draft.Item.Kind == WorkKind.Event)
+        {
+            table.Events.Commit(draft.Item);
+
+            // A command that forgets a new key changes no state, and must still wake the readers.
+            table.States.Touched?.Invoke(draft.Item.Key);
+        }
+        else
+        {
+            table.Outbox.Commit(draft);
         }
     }
 
