@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
 
@@ -19,6 +20,9 @@ internal static class ErasureRules
         table.Events.Retained.Erase(request.Key);
         table.Erasures[tag] = table.States.Applying.Value;
         EraseResults([tag], table);
+        Invariant.Require(table.Outbox.OwnedBy(request.Key).Length == 0, $"an erased key keeps an effect, a wait or a result");
+        Invariant.Require(!table.Timers.Of(request.Key).Any(), $"an erased key keeps a timer");
+        Invariant.Require(!table.Events.Retained.After(0, request.Key).Any(), $"an erased key keeps an event");
     }
 
     /// <summary>Takes the values and texts out of the keys' stored results. The results stay, so a repeat does not run again.</summary>

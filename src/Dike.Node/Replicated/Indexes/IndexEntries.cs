@@ -42,11 +42,12 @@ internal sealed class IndexEntries(LayerLease? top)
     /// <param name="entry">The entry.</param>
     /// <param name="isPresent">Whether to add it.</param>
     /// <param name="frozen">The frozen layer that gets its state, or null.</param>
-    public void Set(ReadOnlySpan<byte> entry, bool isPresent, IOrderedMap? frozen = null)
+    /// <returns>False if the entry to remove is missing. On disk, that would take a read to find out, so it is always true.</returns>
+    public bool Set(ReadOnlySpan<byte> entry, bool isPresent, IOrderedMap? frozen = null)
     {
         if (entry.IsEmpty)
         {
-            return;
+            return true;
         }
 
         if (top is not null)
@@ -59,8 +60,10 @@ internal sealed class IndexEntries(LayerLease? top)
         }
         else
         {
-            _memory.Remove(entry);
+            return _memory.Remove(entry);
         }
+
+        return true;
     }
 
     /// <summary>Puts a new layer on top. The former one takes the entries of the states that are written to <paramref name="states"/>.</summary>

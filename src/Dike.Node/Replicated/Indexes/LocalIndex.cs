@@ -1,5 +1,6 @@
 using System.Buffers;
 using Dike.Node.Packed;
+using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
 
@@ -30,7 +31,8 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
         ReadOnlySpan<byte> added = reader.EntryOf(key, state, _current);
         if (!removed.SequenceEqual(added))
         {
-            entries.Set(removed, isPresent: false, frozen);
+            bool wasPresent = entries.Set(removed, isPresent: false, frozen);
+            Invariant.Require(wasPresent || !IsBuilt, $"a built index lacks the entry of a key that changes");
             entries.Set(added, isPresent: true, frozen);
             _mayHaveUnreadable |= added.StartsWith(IndexEncoding.Unreadable);
         }
@@ -39,6 +41,7 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     /// <summary>Indexes the next keys. Commands wait meanwhile.</summary>
     public void BuildSlice(PackedStates states, int keys)
     {
+        Invariant.Require(!IsBuilt && keys > 0, $"a slice of {keys} keys, after {KeysRead}");
         long bytes = 0;
         foreach ((int count, KeyRecord record) in states.RecordsFrom(_unread).Index())
         {
