@@ -51,7 +51,14 @@ public sealed class TimeOrderTests
         Task[] callers = [.. Enumerable.Range(0, Callers).Select(caller => CallAsync(cluster.Client, caller, rounds))];
         for (int move = 0; !callers.All(caller => caller.IsCompleted); move++)
         {
-            await cluster.Client.Admin.Cluster.TransferLeadershipAsync("Stamper", move % Partitions, TestCluster.NameOf(move % 3));
+            try
+            {
+                await cluster.Client.Admin.Cluster.TransferLeadershipAsync("Stamper", move % Partitions, TestCluster.NameOf(move % 3));
+            }
+            catch (CommandRejectedException refusal) when (refusal.RejectionCode == "node-unusable")
+            {
+                // A node that has just started, or whose heartbeat is late, gets its turn later.
+            }
         }
 
         await Task.WhenAll(callers);
