@@ -53,7 +53,8 @@ public sealed class DescriptorTests
             return;
         }
 
-        if (id is DIKE0100_WorkflowInvalid.Id or DIKE0101_ForeignAwait.Id or DIKE0103_CompensationSkipped.Id)
+        if (id is DIKE0100_WorkflowInvalid.Id or DIKE0101_ForeignAwait.Id or DIKE0103_CompensationSkipped.Id
+            or DIKE0104_RaceLoserGoesOn.Id or DIKE0105_BlockIsUnclear.Id)
         {
             await Task.WhenAll(page.Split("```csharp").Skip(1).Select(block => MarkedLines.AssertAsync(Verify.WithUsings(block.Split("```")[0]))));
             return;

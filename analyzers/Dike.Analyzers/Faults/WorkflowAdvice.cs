@@ -14,7 +14,7 @@ internal static class WorkflowAdvice
         Advice = finding.Fault switch
         {
             Fault.Thread => Replacing(finding.Steps.LastOrDefault()?.Member?.Name),
-            Fault.Cancellation => "race the step against flow.Delay with WorkflowTask.WhenAny",
+            Fault.Cancellation => "use flow.Within(time, () => ...), or call Cancel() on the task",
             Fault.BroadCatch => "it would swallow a cancel; catch WorkflowStepException, or throw again",
             Fault.EffectCall => finding.Advice.Replace("in a command, write context.Start(this)", "write await flow.Start()"),
             _ when finding.Advice.Contains("context.Send") => "use flow.Ask",

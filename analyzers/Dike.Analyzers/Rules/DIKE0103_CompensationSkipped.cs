@@ -16,7 +16,7 @@ internal static class DIKE0103_CompensationSkipped
         RuleCategory.State,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A cancel interrupts a delay or a signal also in a catch or finally, and StartOver runs no finally.",
+        description: "A cancel interrupts a delay or a signal in a catch, and StartOver runs no finally.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     /// <summary>Checks an await, which stands in a method, local function or lambda.</summary>
@@ -30,12 +30,16 @@ internal static class DIKE0103_CompensationSkipped
                 site.Ancestors().Any(outer => outer is TryStatementSyntax { Finally: { } clause } && !clause.Contains(site))
                     ? "StartOver never returns, so the finally around it does not run; call it after the try statement"
                     : null,
+            _ when site.Ancestors().Any(RunsToItsEnd) => null,
             _ when site.Ancestors().FirstOrDefault(Compensation.IsClause) is { } clause && WaitsBeforeACall(site, clause, within.ContainingType) =>
                 "a cancel would interrupt this wait, and the calls after it; set flow.IsCancellable = false first",
             _ => null,
         };
         return problem is null ? null : Diagnostic.Create(Descriptor, site.GetLocation(), problem);
     }
+
+    private static bool RunsToItsEnd(SyntaxNode clause) => clause is FinallyClauseSyntax
+        || (clause is CatchClauseSyntax { Declaration.Type: var caught } && caught.GetLastToken().ValueText == "WorkflowCancelledException");
 
     private static bool WaitsBeforeACall(SyntaxNode site, SyntaxNode clause, INamedTypeSymbol type)
     {

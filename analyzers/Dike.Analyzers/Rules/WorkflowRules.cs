@@ -49,6 +49,11 @@ internal static class WorkflowRules
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Signal" or "Start" or "Ask" } }
             when model.GetOperation(node, cancellation) is IInvocationOperation call =>
             [DIKE0100_WorkflowInvalid.Check(call, model.GetEnclosingSymbol(node.SpanStart, cancellation)?.ContainingType)],
+        InvocationExpressionSyntax race when race.Expression.DescendantTokens().Any(token => token.ValueText == "WhenAny")
+            && model.GetOperation(node, cancellation) is IInvocationOperation { TargetMethod.Name: "WhenAny" } call =>
+            [DIKE0104_RaceLoserGoesOn.Check(call)],
+        TryStatementSyntax statement when model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol { IsAsync: true } within =>
+            [DIKE0105_BlockIsUnclear.Check(statement, within, model)],
         AwaitExpressionSyntax when model.GetOperation(node, cancellation) is IAwaitOperation awaiting
             && model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol within =>
             [DIKE0101_ForeignAwait.Check(awaiting, within), DIKE0103_CompensationSkipped.Check(awaiting, within)],

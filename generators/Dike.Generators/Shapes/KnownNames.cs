@@ -28,6 +28,7 @@ internal static class KnownNames
     public const string QueryContext = "Dike.QueryContext";
     public const string DeterministicRandom = "Dike.DeterministicRandom";
     public const string ScheduleOfT = "Dike.Schedule`1";
+    public const string WorkflowBlocksAttribute = "Dike.Workflows.DikeWorkflowBlocksAttribute";
     public const string WorkflowAttribute = "Dike.Workflows.WorkflowAttribute";
     public const string AwaitsAttribute = "Dike.Workflows.AwaitsAttribute`1";
     public const string WorkflowContext = "Dike.Workflows.WorkflowContext";

@@ -37,6 +37,8 @@ internal sealed class WorkflowShape
 
     public string? KeepFor => Option<string?>(Current, "KeepFor", null);
 
+    public string? KeepEarlySignalsFor => Option<string?>(Current, "KeepEarlySignalsFor", null);
+
     /// <summary>The effects that it can await: those whose result no command of the user takes.</summary>
     public IEnumerable<IMethodSymbol> Effects =>
         from method in MachineLevels.MembersOf(Machine).OfType<IMethodSymbol>()
@@ -108,7 +110,8 @@ internal sealed class WorkflowShape
             return $"Continues has '{wrong}'; write the hashes that the refused deploy names, or *";
         }
 
-        return Durations.FindFaultOfDelay("KeepFor", Option<string?>(method, "KeepFor", null));
+        return Durations.FindFaultOfDelay("KeepFor", Option<string?>(method, "KeepFor", null))
+            ?? Durations.FindFaultOfDelay("KeepEarlySignalsFor", Option<string?>(method, "KeepEarlySignalsFor", null));
     }
 
     /// <summary>A static method, such as an effect, is only an overload of the generated one.</summary>

@@ -42,6 +42,9 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
     private static string AccessOf(params IEnumerable<ITypeSymbol?> types) =>
         types.All(type => type is null || MachineParser.IsPublic(type)) ? "public" : "internal";
 
+    private static string SpanOf(string? time) =>
+        time is null ? "null" : $"new global::System.TimeSpan({DefaultValues.Literal((long)Durations.TicksOf(time))})";
+
     private static string Generic(string type, ITypeSymbol? value) => value is null ? type : $"{type}<{TypeNames.ForClient(value)}>";
 
     /// <summary>The attributes by which an argument migrates, for a parameter or a field that holds it.</summary>
@@ -114,9 +117,11 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
 
         void Outcome(string step, string access, string type, ITypeSymbol? value)
         {
-            string arguments =
-                List("result.Id", type == "AskResult" ? "result.Code" : "null", "result.Error", value is null ? "null" : "result.Value");
-            Command("Internal = true", access, WorkflowShape.CommandOf(step), [$"global::Dike.{Generic(type, value)} result"], "Receive", arguments);
+            bool isEffect = type == "EffectResult";
+            string failure = isEffect ? "result.Error, result.MayHaveHappened" : "result.Code, result.Error";
+            string arguments = List("result.Id", failure, value is null ? "null" : "result.Value");
+            string[] parameters = [$"global::Dike.{Generic(type, value)} result"];
+            Command("Internal = true", access, WorkflowShape.CommandOf(step), parameters, isEffect ? "ReceiveEffect" : "Receive", arguments);
         }
     }
 
@@ -161,7 +166,8 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
             "[",
             .. workflow.Methods.Select(MethodOf),
             "],",
-            workflow.KeepFor is { } time ? $"new global::System.TimeSpan({DefaultValues.Literal((long)Durations.TicksOf(time))}));" : "null);",
+            $"{SpanOf(workflow.KeepFor)})"
+                + (workflow.KeepEarlySignalsFor is { } time ? $" {{ KeepEarlySignalsFor = {SpanOf(time)} }};" : ";"),
         ];
         writer.Code.Line(GeneratedCode);
         writer.Method(

@@ -16,6 +16,7 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
         ForInstance(new("show", "Shows an instance's steps, and what it waits for."), ShowAsync),
         Retry(),
         Cancel(),
+        Expire(),
     };
 
     private static Option<T?> Choice<T>(string name, string description)
@@ -65,6 +66,15 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
         return ForInstance(
             new("cancel", "Cancels an instance. It may still be compensating afterwards.") { mode },
             (parsed, ring, key) => OrderAsync(parsed, ring, key, "WorkflowCancel", $"{parsed.GetValue(mode) ?? WorkflowCancelMode.Wait}"));
+    }
+
+    private Command Expire()
+    {
+        var ring = new Argument<string>("RING") { Description = "The ring, which by default has its machine's name." };
+        return Connected(
+            new("expire", "Applies an added or shortened KeepFor to the instances that have ended. It forgets those past it.") { ring },
+            async (parsed, client, token) => await new WorkflowExpiryJob(terminal, parsed.GetValue(_json))
+                .RunAsync(await WorkflowRing.FindAsync(client, parsed.GetRequiredValue(ring), token), token));
     }
 
     private Command ForInstance(Command command, Func<ParseResult, WorkflowRing, string, Task<int>> run)

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Dike.Cli.Calls;
@@ -43,6 +44,14 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
     {
         byte[] arguments = new CallArguments(machine.Schema, TextWriter.Null).Encode(machine.Find(command), [value]);
         return machine.Open(key).CallAsync(MethodOf(command), arguments, CallJob.WriteRaw, cancellationToken);
+    }
+
+    public Task ApplyRetentionAsync(string key)
+    {
+        byte[] arguments = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(arguments, WorkflowCatalog.RetentionStep);
+        MethodContract timer = PublishedMachine.ContractOf(machine.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker)!);
+        return machine.Open(key).CallAsync(timer, arguments, CallJob.WriteRaw, cancellationToken);
     }
 
     /// <summary>The errors of attempts are not replicated, so they come from the leader's outbox.</summary>

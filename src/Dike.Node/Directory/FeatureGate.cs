@@ -63,13 +63,16 @@ internal sealed class FeatureGate(int? maxLevel = null)
         }
     }
 
+    private static string AlsoRecompile(int? level) => level == FeatureLevels.WorkflowScopes - 1 ? " and recompile its workflows" : "";
+
     private string PendingReason(int level)
     {
         IEnumerable<string> reasons = _offers
             .Where(offer => offer.Level is null || offer.Level < level)
             .Select(offer => offer.Level is null
                 ? $"node '{offer.Node}' is not connected"
-                : $"node '{offer.Node}' allows only level {offer.Level} (upgrade it, or raise its Dike:Cluster:MaxFeatureLevel)")
+                : $"node '{offer.Node}' allows only level {offer.Level} (upgrade it{AlsoRecompile(offer.Level)}, "
+                    + "or raise its Dike:Cluster:MaxFeatureLevel)")
             .DefaultIfEmpty("this node's replica of the directory has not applied it yet");
         return $"Feature level {level} is not active: {string.Join("; ", reasons)}.";
     }

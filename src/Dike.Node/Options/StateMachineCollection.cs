@@ -123,6 +123,11 @@ public sealed class StateMachineCollection
         ? new(new Retention(options.EventRetention.Ticks, options.MaxEventBytes), [.. options.Consumers])
         : FeedPolicy.Default;
 
+    /// <summary>Replicas with and without a recompiled workflow would cancel it differently, so the level waits for all nodes to have that.</summary>
+    internal int? LimitLevel(int? configured) => _byName.Values.Any(type => type.HasOldWorkflow)
+        ? Math.Min(configured ?? int.MaxValue, Dike.Wire.FeatureLevels.WorkflowScopes - 1)
+        : configured;
+
     internal MachineType? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Gives each class its cache limits, for a node that has no group open yet.</summary>

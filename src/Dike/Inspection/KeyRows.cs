@@ -71,7 +71,13 @@ internal sealed class KeyRows(KeyWork work, RepairCommands repairs)
         DateTimeOffset? due = timer.Due == 0 ? null : new DateTimeOffset(Math.Min(timer.Due, DateTime.MaxValue.Ticks), TimeSpan.Zero);
         if (timer.Method == WorkflowCatalog.Marker && BinaryPrimitives.TryReadInt32LittleEndian(timer.Arguments.First.Span, out int step))
         {
-            return new TimerRow(step == WorkflowCatalog.ExpiryStep ? "The workflow expires" : "The workflow continues", null, due, null);
+            string purpose = step switch
+            {
+                WorkflowCatalog.ExpiryStep => "The workflow expires",
+                WorkflowCatalog.SignalExpiryStep => "An early signal expires",
+                _ => "The workflow continues",
+            };
+            return new TimerRow(purpose, null, due, null);
         }
 
         return new TimerRow(timer.Method, Render(Schema, timer.Method, timer.Arguments), due, timer.Every.Length == 0 ? null : timer.Every);

@@ -46,7 +46,6 @@ internal sealed class RepairCommands(IReadOnlyList<string> connection)
     public RepairCommand[] ForWorkflow(string ring, string key) => key.Contains('\0', StringComparison.Ordinal) ? [] :
     [
         Make("Resume it", "workflows retry", ring, key),
-        Make("Run all steps again", "workflows retry --from-start", ring, key),
         Make("Cancel it", "workflows cancel", ring, key),
     ];
 

@@ -41,6 +41,9 @@ internal static class FeatureLevels
     /// <summary>Batches carry a secret, from which commands and workflows derive their ids by a keyed hash.</summary>
     public const int KeyedIds = 7;
 
+    /// <summary>A workflow's cancel goes by where a step stands in the code, not by its name. Early signals expire.</summary>
+    public const int WorkflowScopes = 7;
+
     /// <summary>Logs and snapshots may hold releases, by which a client frees results out of order.</summary>
     public const int SessionReleases = 7;
 

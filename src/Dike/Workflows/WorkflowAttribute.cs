@@ -17,4 +17,10 @@ public sealed class WorkflowAttribute : Attribute
 
     /// <summary>How long a completed or cancelled instance stays, such as <c>30d</c>. Then its key is forgotten. Default: for ever.</summary>
     public string? KeepFor { get; init; }
+
+    /// <summary>
+    /// How long a signal waits for the start of its instance, such as <c>7d</c>. It then becomes a dead letter.
+    /// Default: 30 days, or one day with <see cref="KeepFor"/>, because a late signal may then find the key empty.
+    /// </summary>
+    public string? KeepEarlySignalsFor { get; init; }
 }

@@ -3,7 +3,7 @@ namespace Dike.Workflows;
 /// <summary>What a cancel does about the effects, commands and workflows that an instance has under way.</summary>
 public enum WorkflowCancelMode
 {
-    /// <summary>Lets them end first, so that the workflow knows what it must compensate.</summary>
+    /// <summary>Lets running attempts end first, so that the workflow knows what it must compensate. No effect is tried again.</summary>
     Wait,
 
     /// <summary>Stops waiting for them, although they may still happen. Compensation runs.</summary>

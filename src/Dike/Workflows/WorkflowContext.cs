@@ -27,7 +27,19 @@ public class WorkflowContext
     public string? Progress { get; set; }
 
     /// <summary>While this is false, a cancel waits. Set it at a point of no return. Default: true.</summary>
-    public bool IsCancellable { get; set; } = true;
+    /// <remarks>It also holds up a <c>Within</c> or a cancel of the helper that sets it, or of that helper's callers.</remarks>
+    public bool IsCancellable
+    {
+        get;
+        set
+        {
+            field = value;
+            foreach (TaskScope scope in Replay.Runner.Running?.Path ?? [])
+            {
+                scope.IsUncancellable = !value;
+            }
+        }
+    } = true;
 
     internal WorkflowReplay Replay { get; }
 

@@ -54,6 +54,13 @@ public sealed class WorkflowContext<T> : WorkflowContext
     public WorkflowTask<TResult> EndRound<TResult>(object?[] input)
     {
         Replay.NextInput ??= input;
+
+        // The methods that await the new round never continue, so no cancel must wait for them.
+        foreach (TaskScope scope in Replay.Runner.Running?.Path ?? [])
+        {
+            scope.HasEnded = true;
+        }
+
         return new WorkflowTask<TResult>();
     }
 }

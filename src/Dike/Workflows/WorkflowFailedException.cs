@@ -4,7 +4,7 @@ namespace Dike.Workflows;
 /// <param name="status">Its status.</param>
 public sealed class WorkflowFailedException(WorkflowStatus status) : Exception(status.Phase switch
 {
-    WorkflowPhase.Failed => $"The workflow has failed. {status.Error?.TrimEnd('.')}. Retry or cancel it, with its client or 'dike workflows'.",
+    WorkflowPhase.Failed => $"The workflow has failed. {status.Error?.TrimEnd('.')}. {WorkflowAdvice.After(status.Error)}",
     WorkflowPhase.Cancelled => "The workflow was cancelled.",
     _ => "This key has no workflow. It was not started, or has expired.",
 })

@@ -6,7 +6,7 @@ namespace Dike.Workflows;
 /// <param name="Phase">Where it stands.</param>
 /// <param name="Progress">What it has last set as <see cref="WorkflowContext.Progress"/>.</param>
 /// <param name="WaitsFor">The names of the steps that it awaits.</param>
-/// <param name="Error">Why it has failed, or null.</param>
+/// <param name="Error">Why it has failed, or what its end has left, such as an unread signal; otherwise null.</param>
 /// <param name="IsCancelRequested">Whether somebody has cancelled it. It may still be compensating.</param>
 /// <param name="Code">The hash of the code that it is pinned to.</param>
 /// <param name="StartedAt">When it started, or last started over.</param>

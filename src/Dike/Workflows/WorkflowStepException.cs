@@ -17,6 +17,12 @@ public sealed class WorkflowStepException : Exception
     /// <summary>What went wrong. It is the same on all replicas, so the workflow may use it.</summary>
     public string Error { get; }
 
+    /// <summary>
+    /// Whether the call may have taken effect all the same, as when an effect gave up on timeouts. False if it was declined or rejected.
+    /// After <c>WhenAll</c>, it is true if that holds for any call that has failed. A child workflow that has started may have done some of its work.
+    /// </summary>
+    public bool MayHaveHappened => Steps.Exists(step => step.MayHaveHappened);
+
     /// <summary>The step, and the others that have failed in the same <c>WhenAll</c>. A retry runs them again.</summary>
     internal List<StoredStep> Steps { get; }
 }

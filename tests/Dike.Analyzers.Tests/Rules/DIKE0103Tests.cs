@@ -15,14 +15,36 @@ public sealed class DIKE0103Tests
                 try { await Slowly(flow); } catch (WorkflowStepException) { await flow.Delay(default); }
                 try { } finally { await flow.Start().Undo(); await flow.Delay(default); }
                 try { } finally { await flow.Ask<M>("other").Signal(new Go()); }
-                try { } finally { flow.IsCancellable = false; await Slowly(flow); }
-                try { } finally { await Slowly(flow); } // DIKE0103 IsCancellable = false
+                try { } finally { await Slowly(flow); }
+                try { } catch (WorkflowCancelledException) { await Slowly(flow); }
+                try { } catch (WorkflowStepException) { flow.IsCancellable = false; await Slowly(flow); }
+                try { } catch (WorkflowStepException) { await Slowly(flow); } // DIKE0103 IsCancellable = false
                 try { } catch (WorkflowStepException) { await flow.Signal<Go>(); await flow.Start().Undo(); } // DIKE0103 IsCancellable = false
                 try { await flow.StartOver(); } finally { await flow.Start().Undo(); } // DIKE0103 after the try statement
             }
 
             static async WorkflowTask Slowly(WorkflowContext<M> flow) { await flow.Delay(default); await flow.Start().Undo(); }
             [Effect] static Task Undo() => Task.Delay(1);
+        }
+        """));
+
+    [Fact]
+    public Task RetryLoopThatSwallowsACancel_IsReported() => MarkedLines.AssertAsync(Verify.WithUsings("""
+        using Dike.Workflows;
+        [StateMachine] partial class M
+        {
+            [Workflow] static async WorkflowTask Run(WorkflowContext<M> flow) => await Retry(flow); // DIKE0054 swallow a cancel
+
+            static async WorkflowTask Retry(WorkflowContext<M> flow)
+            {
+                for (int round = 0; round < 4; round++)
+                {
+                    try { await flow.Start().Pay(); return; }
+                    catch (System.Exception) { await flow.Delay(default); }
+                }
+            }
+
+            [Effect] static Task Pay() => Task.Delay(1);
         }
         """));
 }

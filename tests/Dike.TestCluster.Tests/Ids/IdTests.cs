@@ -94,6 +94,7 @@ public sealed class IdTests
         Assert.Equal(await EndRafflesAsync(held), await EndRafflesAsync(newest));
 
         await newest.Client.Raffle("late").StartHoldAsync();
+        await newest.AdvanceTimeAsync(TimeSpan.FromSeconds(11));
         byte[] file = await newest.Client.BackUpAsync();
         await using DikeTestCluster target = await DikeTestCluster.StartAsync(Options(LevelOfRelease4, nodes: 1));
         DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => target.Client.RestoreAsync(file));

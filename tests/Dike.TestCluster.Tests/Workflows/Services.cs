@@ -4,6 +4,7 @@ namespace Dike.TestCluster.Tests.Workflows;
 public sealed class Services : IServiceProvider
 {
     private readonly HashSet<Guid> _served = [];
+    private readonly Dictionary<string, TaskCompletionSource> _held = [];
 
     public List<string> Calls { get; } = [];
 
@@ -15,9 +16,16 @@ public sealed class Services : IServiceProvider
     /// <summary>Calls that are retried until they are taken off the list.</summary>
     public HashSet<string> Down { get; } = [];
 
-    public static Task<string> CallAsync(string call, EffectContext effect)
+    public bool IsStuck => Down.Count + _held.Count > 0;
+
+    public static async Task<string> CallAsync(string call, EffectContext effect)
     {
         var self = (Services)effect.Services.GetService(typeof(Services))!;
+        if (self._held.TryGetValue(call, out TaskCompletionSource? release))
+        {
+            await release.Task.WaitAsync(effect.CancellationToken);
+        }
+
         if (self.Down.Contains(call))
         {
             throw new IOException("down");
@@ -34,7 +42,16 @@ public sealed class Services : IServiceProvider
             self.Calls.Add(call);
         }
 
-        return Task.FromResult(call + " ok");
+        return call + " ok";
+    }
+
+    /// <summary>The attempts of this call run until they are released, or their token is cancelled.</summary>
+    public void Hold(string call) => _held[call] = new();
+
+    public void Release(string call)
+    {
+        _held.Remove(call, out TaskCompletionSource? release);
+        release!.SetResult();
     }
 
     public bool HasServed(Guid id) => _served.Contains(id);

@@ -34,10 +34,10 @@ public sealed class WorkflowCancelTests : WorkflowCluster
     [Fact]
     public async Task DuringACharge_WaitsForIt()
     {
-        Outside.Down.Add("charge ann");
+        Outside.Hold("charge ann");
         await BuyApprovedAsync();
         await ThenRunAsync(Purchase.CancelAsync());
-        Outside.Down.Clear();
+        Outside.Release("charge ann");
         await Cluster.RunUntilIdleAsync();
 
         Assert.Equal(("charge ann ok", 3), (await Purchase.WaitForBuyAsync(), await LeftAsync()));
@@ -46,7 +46,7 @@ public sealed class WorkflowCancelTests : WorkflowCluster
     [Fact]
     public async Task Abandon_GivesUpAHangingCall_AndCompensates()
     {
-        Outside.Down.Add("charge ann");
+        Outside.Hold("charge ann");
         await BuyApprovedAsync();
         await Purchase.CancelAsync();
         await ThenRunAsync(Purchase.CancelAsync(WorkflowCancelMode.Abandon));
@@ -82,10 +82,10 @@ public sealed class WorkflowCancelTests : WorkflowCluster
     [Fact]
     public async Task BetweenCalls_StartsNoFurtherOne()
     {
-        Outside.Down.Add("hotel");
+        Outside.Hold("hotel");
         await DrillAsync(Drill.Saga);
         await Exercise.CancelAsync();
-        Outside.Down.Clear();
+        Outside.Release("hotel");
         await Cluster.RunUntilIdleAsync();
 
         Assert.Equal(["hotel", "undo hotel"], Outside.Calls);
@@ -94,12 +94,13 @@ public sealed class WorkflowCancelTests : WorkflowCluster
     [Fact]
     public async Task OfParallelHelpers_StopsAll()
     {
-        Outside.Down.UnionWith(["a1", "b1"]);
+        Outside.Hold("a1");
+        Outside.Hold("b1");
         await DrillAsync(Drill.Parallel);
         await Exercise.CancelAsync();
-        Outside.Down.Remove("a1");
+        Outside.Release("a1");
         await ThenRunAsync(Task.CompletedTask);
-        Outside.Down.Clear();
+        Outside.Release("b1");
         await Cluster.RunUntilIdleAsync();
 
         Assert.Equal(["a1", "b1"], Outside.Calls);

@@ -35,7 +35,7 @@ public abstract class WorkflowCluster : IAsyncLifetime
     protected async Task ThenRunAsync(Task call)
     {
         await call;
-        await (Outside.Down.Count > 0 ? Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(3)) : Cluster.RunUntilIdleAsync());
+        await (Outside.IsStuck ? Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(3)) : Cluster.RunUntilIdleAsync());
     }
 
     protected async Task<WorkflowStatus> DrillAsync(Drill drill)

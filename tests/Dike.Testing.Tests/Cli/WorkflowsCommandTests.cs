@@ -60,8 +60,9 @@ public sealed class WorkflowsCommandTests
         await RefuseAsync(ExitCode.Failed, "'other'  not-started", "show", "Shipment", "other");
         await RefuseAsync(ExitCode.Failed, "would fail again", "retry", "Shipment", "bug");
         await UntilAsync("'bug'", "retry", "Shipment", "bug", "--from-start");
-        await UntilAsync("running, cancel requested", "cancel", "Shipment", "@stuck");
+        await UntilAsync("running, cancel requested|cancelled", "cancel", "Shipment", "@stuck");
         await UntilAsync(@"""phase"": ""Cancelled""", "cancel", "Shipment", "@stuck", "--mode", "abandon", "--json");
+        await UntilAsync("KeepFor now applies to 1 instances", "expire", "Shipment");
 
         string[] LineOf(string[] arguments) => ["workflows", .. arguments, "--node", nodes.AddressOfOneThatRuns];
 

@@ -13,7 +13,7 @@ public sealed class IdSecretTests
 
         Assert.Equal(Guid.Parse("8fb3a246-a19b-471f-8822-26b1438fdaad"), context.NewGuid());
         Assert.Equal(Guid.Parse("bdcd1da1-9570-4816-87bb-6916bd4b0313"), context.NewGuid());
-        Assert.Equal("0e63c4e3769a58561b32a0a3937b8d03", context.NewSecret()!.Value.ToString("x32", CultureInfo.InvariantCulture));
+        Assert.Equal("8565658570380a9134f5dd8c51794de1", context.NewSecret()!.Value.ToString("x32", CultureInfo.InvariantCulture));
         Assert.Equal(Guid.Parse("18e60179-9574-47b4-b94f-698697d9b7db"), CommandContext.IdFrom("clé", context.Secret));
     }
 
@@ -40,12 +40,12 @@ public sealed class IdSecretTests
     {
         var history = new WorkflowHistory { Phase = WorkflowPhase.Running, Pin = "ab", Seed = 5 };
         byte[] plain = [.. HistoryCodec.Write(history)];
-        history.Rules = WorkflowRules.KeyedIds;
+        history.Rules = WorkflowRules.Scopes;
         history.Secret = new IdSecret(new UInt128(1, 2));
         byte[] keyed = [.. HistoryCodec.Write(history)];
 
         Assert.Equal(1, plain[0]);
-        Assert.Equal([.. Convert.FromHexString("020201000000000000000200000000000000"), .. plain[1..]], keyed);
+        Assert.Equal([.. Convert.FromHexString("0202010000000000000002000000000000000000"), .. plain[1..]], keyed);
         Assert.Equal(history.Secret, HistoryCodec.Read([.. keyed]).Secret);
         Assert.Equal(WorkflowRules.Initial, HistoryCodec.Read([.. plain]).Rules);
         Assert.Throws<Dike.Wire.InvalidFrameException>(() => HistoryCodec.Read([2, 3, .. keyed[2..]]));

@@ -1,5 +1,6 @@
 using Dike.Node.Replicated;
 using Dike.Wire;
+using Dike.Workflows;
 
 namespace Dike.Node.Groups;
 
@@ -33,7 +34,7 @@ internal static class CallCheck
             return $"The machine '{contract.Name}' has no method with the number {call.Method:x8} on this node.";
         }
 
-        if (method.IsEffect || (method.IsInternal && !isDelivered))
+        if (method.IsEffect || (method.IsInternal && !isDelivered && !WorkflowCatalog.IsRetentionOrder(method, call.Arguments.Span)))
         {
             return $"{contract.Name}.{method.Name} is {(method.IsEffect ? "an effect" : "an internal command")}, which clients cannot call.";
         }

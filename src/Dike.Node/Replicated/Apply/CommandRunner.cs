@@ -191,6 +191,12 @@ internal sealed class CommandRunner
                 + "Start this node with the build that the other members run.");
         }
 
+        if (_type.HasOldWorkflow && Level() >= FeatureLevels.WorkflowScopes)
+        {
+            throw new GroupHaltedException(
+                at.Slot, $"Dike 0.4 has compiled the workflow {_type.Contract.Name}, and the group is at feature level 7. Recompile its project.");
+        }
+
         (_key, _commandId, _at, _held) = (entry.Key, entry.CommandId, at, held);
         _scratch.Prepare(_makeContext);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));

@@ -12,7 +12,7 @@ internal abstract record HeldCommand(string Key, uint Method, ReadOnlyMemory<byt
     /// <summary>The <see cref="CommandContext.DueAt"/> of its command.</summary>
     public virtual DateTimeOffset? DueAt => null;
 
-    /// <summary>The secret from which the ids of all that it causes derive. Null below <see cref="Wire.FeatureLevels.Origins"/>.</summary>
+    /// <summary>The secret from which the ids of all that it causes derive. Null below feature level 7.</summary>
     public IdSecret? IdOrigin { get; init; }
 
     /// <summary>The <see cref="CommandContext.HeldOrigin"/> of its command.</summary>

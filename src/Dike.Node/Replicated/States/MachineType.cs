@@ -72,6 +72,9 @@ internal abstract class MachineType
 
     public virtual bool HasWorkflow => false;
 
+    /// <summary>Whether Dike 0.4 has compiled its workflow, which then lacks what a cancel needs from level 7 on.</summary>
+    public virtual bool HasOldWorkflow => false;
+
     public virtual ImmutableArray<EffectPolicy> Effects => [];
 
     /// <summary>Whether some command is undone by running others again.</summary>
@@ -196,6 +199,9 @@ internal abstract class MachineType
 internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
+    // Generated code of 0.4 gives access to its engine in no other way.
+    private readonly WorkflowEngine<T>? _workflow = T.FindRefusal?.Target as WorkflowEngine<T>;
+
     public MachineType() => Guards = T.VersionGuards;
 
     public override MachineContract Contract { get; } = T.Contract;
@@ -215,6 +221,8 @@ internal sealed class MachineType<T> : MachineType
 
     public override bool HasWorkflow => T.FindRefusal is not null;
 
+    public override bool HasOldWorkflow => _workflow is { HasBlockTables: false };
+
     public override ImmutableArray<EffectPolicy> Effects { get; } = [.. T.Effects().Select(effect => new EffectPolicy(T.Contract, effect))];
 
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
@@ -232,11 +240,9 @@ internal sealed class MachineType<T> : MachineType
 
     public override int LevelOf(ReadOnlySpan<byte> state)
     {
-        // Generated code of 0.4 gives access to its engine in no other way.
-        if (T.FindRefusal?.Target is WorkflowEngine<T> engine && TryImport(state, out object? machine, out _)
-            && engine.Code.Read((T)machine).Rules >= WorkflowRules.KeyedIds)
+        if (_workflow is not null && TryImport(state, out object? machine, out _))
         {
-            return FeatureLevels.KeyedIds;
+            return HistoryCodec.LevelOf(_workflow.Catalog.HistoryOf(machine));
         }
 
         return FeatureLevels.Initial;
@@ -244,7 +250,14 @@ internal sealed class MachineType<T> : MachineType
 
     public override object Create() => T.Create();
 
-    public override void Invoke(object machine, ref MachineCall call) => T.Invoke((T)machine, ref call);
+    public override void Invoke(object machine, ref MachineCall call)
+    {
+        T.Invoke((T)machine, ref call);
+        if (_workflow is not null && call is { IsKept: true, LeavesState: false })
+        {
+            WorkflowLifetime<T>.FollowForget(_workflow, (T)machine, call.Context);
+        }
+    }
 
     public override void Visit(object machine, SharedObjects shared) => T.Visit((T)machine, shared);
 

@@ -180,8 +180,10 @@ internal sealed partial class Purse : PurseBase
         return End(entry);
     }
 
+#pragma warning disable CA1822 // A command is an instance method, even if it only sends.
     [Command(Internal = true)]
     public void Thank(int entry, CommandContext context) => context.Send<Purse>("a").Write(entry);
+#pragma warning restore CA1822
 
     [Command(Internal = true)]
     public void Write(int entry, CommandContext context) => context.Start(this).Mail(entry);
@@ -278,8 +280,10 @@ internal sealed partial class WidePurse : PurseBase
         return End(entry);
     }
 
+#pragma warning disable CA1822 // A command is an instance method, even if it only sends.
     [Command(Internal = true)]
     public void Thank(int entry, CommandContext context) => context.Send<WidePurse>("a").Write(entry);
+#pragma warning restore CA1822
 
     [Command(Internal = true)]
     public void Write(int entry, CommandContext context) => context.Start(this).Mail(entry);

@@ -6,6 +6,9 @@ internal enum Errand
     Insure,
     Charge,
     Apologize,
+
+    /// <summary>Voids a charge that a cancel has stopped without an answer, also one that arrives later.</summary>
+    TakeBack,
 }
 
 /// <summary>The outside services of a trip. They are slow, hang, lose answers and decline, and serve each id once.</summary>
@@ -23,7 +26,8 @@ internal sealed class Agency(SimulationContext run) : IServiceProvider
     private async Task<Guid> AnswerAsync(Errand errand, Seat seat, Guid id)
     {
         // All attempts of a charge must agree, because a deposed leader may still make one.
-        bool declines = errand == Errand.Charge ? seat.Ticket.ToByteArray()[0] % 4 == 0 : run.Random.Next(10) == 0;
+        bool declines = errand == Errand.Charge ? seat.Ticket.ToByteArray()[0] % 4 == 0
+            : errand != Errand.TakeBack && run.Random.Next(10) == 0;
         if (!declines)
         {
             Served.TryAdd(id, (errand, seat));

@@ -63,6 +63,18 @@ internal sealed class Traveller(SimulationContext run, int order)
     /// <summary>Waits for the end. An instance that has a timeout, a signal or a cancel must need no further signal.</summary>
     public async Task FinishAsync()
     {
+        // A signal whose start was lost would keep its timer for weeks.
+        for (int look = 0; _sent.Contains(Act.Consent) && !_applied.Contains(Act.Start); look++)
+        {
+            Require(look < 300, "does not start");
+            if ((await _trip.StatusAsync().ConfigureAwait(true)).Phase != WorkflowPhase.NotStarted)
+            {
+                break;
+            }
+
+            await StartAsync().ConfigureAwait(true);
+        }
+
         for (int look = 0; await TendAsync().ConfigureAwait(true) is { Phase: WorkflowPhase.Running or WorkflowPhase.Failed } status; look++)
         {
             Require(look < 300, $"stays {status.Phase}, and waits for [{string.Join(", ", status.WaitsFor)}]");
@@ -88,11 +100,12 @@ internal sealed class Traveller(SimulationContext run, int order)
 
         // The other modes do not wait to learn what their calls have done.
         bool isExact = Mode == WorkflowCancelMode.Wait || !_sent.Contains(Act.Cancel);
-        Require(!isExact || (charges.Length <= 1 && charges.FirstOrDefault() == receipt.GetValueOrDefault()), "has a wrong receipt");
+        Guid[] kept = [.. seats.SelectMany(KeptCharges)];
+        Require(!isExact || (kept.Length <= 1 && kept.FirstOrDefault() == receipt.GetValueOrDefault()), "has a wrong receipt");
         foreach (Seat seat in seats)
         {
             int releases = released.Count(seat.Equals);
-            int payments = served[(Errand.Charge, seat)].Count();
+            int payments = KeptCharges(seat).Count();
             Require(isExact ? releases + payments == 1 : releases <= 1, $"has paid a seat {payments} times, and released it {releases} times");
             Require(releases == 0 || served.Contains((Errand.Apologize, seat)), "has skipped a step of its compensation");
         }
@@ -102,6 +115,8 @@ internal sealed class Traveller(SimulationContext run, int order)
             Require(served.Contains((Errand.Quote, seats[^1])), "has skipped its quote");
             Require(served.Contains((Errand.Insure, seats[^1])) == (status.Progress == "insured"), "has mixed the steps of two builds");
         }
+
+        IEnumerable<Guid> KeptCharges(Seat seat) => served.Contains((Errand.TakeBack, seat)) ? [] : served[(Errand.Charge, seat)];
     }
 
     private void Require(bool holds, string fault) => run.Require(holds, $"Trip {order} {fault}. Its calls: {string.Join(", ", _sent)}.");

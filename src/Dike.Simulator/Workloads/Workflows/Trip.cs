@@ -77,6 +77,11 @@ internal sealed partial class Trip
 
             return receipt;
         }
+        catch (WorkflowCancelledException stop) when (stop.MayHaveHappened)
+        {
+            await flow.Start().TakeBack(seat);
+            throw;
+        }
         finally
         {
             if (receipt is null)
@@ -92,6 +97,9 @@ internal sealed partial class Trip
 
     [Effect(Timeout = "400ms", RetryDelay = "50ms", MaxRetryDelay = "400ms")]
     private static Task<Guid> Apologize(Seat seat, EffectContext effect) => Agency.CallAsync(Errand.Apologize, seat, effect);
+
+    [Effect(Timeout = "400ms", RetryDelay = "50ms", MaxRetryDelay = "400ms")]
+    private static Task<Guid> TakeBack(Seat seat, EffectContext effect) => Agency.CallAsync(Errand.TakeBack, seat, effect);
 }
 
 /// <summary>It inserts a step and retires the old method. Its bodies must equal those of <see cref="Trip"/>, or the pins differ.</summary>
@@ -126,6 +134,11 @@ internal sealed partial class InsuredTrip
 
             return receipt;
         }
+        catch (WorkflowCancelledException stop) when (stop.MayHaveHappened)
+        {
+            await flow.Start().TakeBack(seat);
+            throw;
+        }
         finally
         {
             if (receipt is null)
@@ -141,4 +154,7 @@ internal sealed partial class InsuredTrip
 
     [Effect(Timeout = "400ms", RetryDelay = "50ms", MaxRetryDelay = "400ms")]
     private static Task<Guid> Apologize(Seat seat, EffectContext effect) => Agency.CallAsync(Errand.Apologize, seat, effect);
+
+    [Effect(Timeout = "400ms", RetryDelay = "50ms", MaxRetryDelay = "400ms")]
+    private static Task<Guid> TakeBack(Seat seat, EffectContext effect) => Agency.CallAsync(Errand.TakeBack, seat, effect);
 }

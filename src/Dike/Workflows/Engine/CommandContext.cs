@@ -3,6 +3,9 @@ namespace Dike;
 // What a workflow needs to write a request at one point of a replay, and to make it only if the replay holds.
 public sealed partial class CommandContext
 {
+    /// <summary>Whether this command has started a step of its key's workflow, whose outcome needs that key.</summary>
+    internal bool HasStartedWorkflowStep { get; set; }
+
     /// <summary>The one request that an action makes. It has no effect until it is passed to <see cref="Leave"/>.</summary>
     internal static CommandRequest Capture(Action<CommandContext> action)
     {
@@ -15,6 +18,8 @@ public sealed partial class CommandContext
     internal Guid UniqueId() => NextId(CommandRequest.NoMethod, $"{NewGuid()}");
 
     internal void RequireLevel(int level) => _neededLevel = Math.Max(_neededLevel, level);
+
+    internal void SetOriginOfLastRequest(IdSecret? origin) => _requests![^1] = _requests[^1] with { Origin = origin };
 
     internal void Leave(CommandRequest request, string? ring)
     {

@@ -9,7 +9,7 @@ internal static class HistoryCodec
 {
     private const byte Format = 1;
 
-    /// <summary>As format 1, but the rules (1) and the secret (16) come first.</summary>
+    /// <summary>As format 1, with the rules, the secret and the open work first, and with more after each step.</summary>
     private const byte FormatWithRules = 2;
 
     private const byte NoCancel = 0xFF;
@@ -23,7 +23,13 @@ internal static class HistoryCodec
         ArrayBufferWriter<byte> buffer = s_buffer ?? new();
         buffer.ResetWrittenCount();
         var writer = new WireWriter(buffer);
-        WriteRules(writer, history);
+        bool hasRules = NeedsRules(history);
+        writer.Byte(hasRules ? FormatWithRules : Format);
+        if (hasRules)
+        {
+            WriteRules(writer, history);
+        }
+
         writer.Byte((byte)history.Phase);
         writer.String(history.Pin);
         writer.UInt128(history.Seed);
@@ -44,7 +50,18 @@ internal static class HistoryCodec
         }
 
         writer.Int32(history.Steps.Count);
-        history.Steps.ForEach(step => Write(writer, step));
+        foreach (StoredStep step in history.Steps)
+        {
+            Write(writer, step);
+            if (hasRules)
+            {
+                writer.Byte((byte)step.StoppedBy);
+                writer.Bool(step.HadNoEffect);
+                writer.Bool(step.IsDismissed);
+                Write(writer, step.IsWait ? step.Error : null);
+            }
+        }
+
         foreach (StoredEvent one in history.Events)
         {
             writer.Int64(one.Time);
@@ -58,6 +75,9 @@ internal static class HistoryCodec
         return ImmutableArray.Create(buffer.WrittenSpan);
     }
 
+    /// <summary>The feature level from which nodes can read these bytes.</summary>
+    public static int LevelOf(ImmutableArray<byte> bytes) => bytes is [FormatWithRules, ..] ? FeatureLevels.KeyedIds : FeatureLevels.Initial;
+
     /// <exception cref="InvalidFrameException">The bytes are no history.</exception>
     public static WorkflowHistory Read(ImmutableArray<byte> bytes)
     {
@@ -67,11 +87,19 @@ internal static class HistoryCodec
         }
 
         var reader = new WireReader(bytes.AsSpan());
-        (WorkflowRules rules, IdSecret? secret) = ReadRules(ref reader);
+        bool hasRules = reader.Byte() switch
+        {
+            Format => false,
+            FormatWithRules => true,
+            _ => throw FromLaterRelease(),
+        };
+        WorkflowRules rules = hasRules ? Known((WorkflowRules)reader.Byte()) : WorkflowRules.Initial;
         var history = new WorkflowHistory
         {
             Rules = rules,
-            Secret = secret,
+            Secret = rules == WorkflowRules.Initial ? null : new IdSecret(reader.UInt128()),
+            Open = hasRules ? Known((OpenWork)reader.Byte()) : OpenWork.Unknown,
+            IsFailureDismissed = hasRules && reader.Bool(),
             Phase = (WorkflowPhase)reader.Byte(),
             Pin = Text(ref reader),
             Seed = reader.UInt128(),
@@ -85,7 +113,15 @@ internal static class HistoryCodec
         };
         for (int left = reader.Count(sizeof(long)); left > 0; left--)
         {
-            history.Steps.Add(ReadStep(ref reader, history.Steps is [.., var last] ? last.Name : ""));
+            StoredStep step = ReadStep(ref reader, history.Steps is [.., var last] ? last.Name : "");
+            history.Steps.Add(step);
+            if (hasRules)
+            {
+                step.StoppedBy = (StopCause)reader.Byte();
+                step.HadNoEffect = reader.Bool();
+                step.IsDismissed = reader.Bool();
+                step.Error = Optional(ref reader) ?? step.Error;
+            }
         }
 
         while (reader.Remaining > 0)
@@ -96,39 +132,29 @@ internal static class HistoryCodec
         return history;
     }
 
+    /// <summary>Only commands of level 7 set any of this, so the earlier ones write the bytes that 0.4 does.</summary>
+    private static bool NeedsRules(WorkflowHistory history) =>
+        history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false }
+        || history.Steps.Exists(step => step is not { StoppedBy: StopCause.None, HadNoEffect: false, IsDismissed: false })
+        || history.Steps.Exists(step => step is { IsWait: true, Error: not null });
+
     private static void WriteRules(WireWriter writer, WorkflowHistory history)
     {
-        if ((history.Rules == WorkflowRules.Initial) != (history.Secret is null))
-        {
-            throw new InvalidOperationException($"Invariant broken: the secret of a round does not fit its rules, {history.Rules}.");
-        }
-
-        if (history.Secret is null)
-        {
-            writer.Byte(Format);
-            return;
-        }
-
-        writer.Byte(FormatWithRules);
+        WorkflowInvariant.Require((history.Rules == WorkflowRules.Initial) == (history.Secret is null), "a round's secret does not fit its rules");
         writer.Byte((byte)history.Rules);
-        writer.UInt128(history.Secret.Value);
-    }
-
-    private static (WorkflowRules Rules, IdSecret? Secret) ReadRules(ref WireReader reader)
-    {
-        byte format = reader.Byte();
-        if (format == Format)
+        if (history.Secret is not null)
         {
-            return (WorkflowRules.Initial, null);
+            writer.UInt128(history.Secret.Value);
         }
 
-        if (format != FormatWithRules || (WorkflowRules)reader.Byte() != WorkflowRules.KeyedIds)
-        {
-            throw new InvalidFrameException("a later release of Dike has written this workflow's history");
-        }
-
-        return (WorkflowRules.KeyedIds, new IdSecret(reader.UInt128()));
+        writer.Byte((byte)history.Open);
+        writer.Bool(history.IsFailureDismissed);
     }
+
+    private static T Known<T>(T value)
+        where T : struct, Enum => Enum.IsDefined(value) ? value : throw FromLaterRelease();
+
+    private static InvalidFrameException FromLaterRelease() => new("a later release of Dike has written this workflow's history");
 
     private static void Write(WireWriter writer, StoredStep step)
     {

@@ -10,6 +10,18 @@ internal enum StepKind
     Workflow = 'w',
 }
 
+/// <summary>Whose cancel has stopped a step. Ordinals of the history's format: never reused.</summary>
+internal enum StopCause : byte
+{
+    /// <summary>Also of a step that the rules of 0.4 have cancelled.</summary>
+    None = 0,
+
+    Instance = 1,
+
+    /// <summary>The code has cancelled a task, or a method has ended before its helper.</summary>
+    Scope = 2,
+}
+
 /// <summary>One step in a <see cref="WorkflowHistory"/>. Times are ticks of log time, and 0 means none.</summary>
 internal sealed class StoredStep(string name)
 {
@@ -20,7 +32,24 @@ internal sealed class StoredStep(string name)
 
     public bool IsWait => Kind is StepKind.Delay or StepKind.Signal;
 
-    public bool IsUnderWay => StartedAt > 0 && Outcome == WorkflowStepOutcome.Pending;
+    /// <summary>A call whose failure has arrived stays pending until the driver knows whether a cancel is thrown in its place.</summary>
+    public bool IsUnderWay => StartedAt > 0 && Outcome == WorkflowStepOutcome.Pending && Error is null;
+
+    /// <summary>Whether it is a call that has taken effect, or may have. A rejected child is one that has not started.</summary>
+    public bool MayHaveHappened => !IsWait && StartedAt > 0 && !HadNoEffect && (Error is null || Kind switch
+    {
+        StepKind.Ask => new AskResult(Id, Code is null ? AskOutcome.Failed : AskOutcome.Rejected, Code, Error).MayHaveHappened,
+        StepKind.Workflow => Code != WorkflowCodes.AlreadyStarted,
+        _ => true,
+    });
+
+    /// <summary>Whether it is an effect that was declined, or was stopped before its first attempt.</summary>
+    public bool HadNoEffect { get; set; }
+
+    public StopCause StoppedBy { get; set; }
+
+    /// <summary>Whether it is a failed child that was told to end.</summary>
+    public bool IsDismissed { get; set; }
 
     /// <summary>The target's key; empty unless it calls another machine.</summary>
     public string Key { get; set; } = "";

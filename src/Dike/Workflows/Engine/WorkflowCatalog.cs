@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.ComponentModel;
 
@@ -18,11 +19,23 @@ public sealed class WorkflowCatalog(
     /// <summary>The argument with which that command forgets an instance that has ended.</summary>
     internal const int ExpiryStep = -2;
 
+    /// <summary>Likewise, with which it drops signals whose instance has not started.</summary>
+    internal const int SignalExpiryStep = -3;
+
+    /// <summary>Likewise, with which it rejects, to leave a dead letter for those signals.</summary>
+    internal const int ExpiredSignalStep = -4;
+
+    /// <summary>Likewise, with which it sets the expiry of an ended instance by the current <c>KeepFor</c>. Clients may send this one.</summary>
+    internal const int RetentionStep = -5;
+
     internal WorkflowValues? Result => result;
 
     internal OrderedDictionary<string, WorkflowValues> Inputs => inputs;
 
     internal Dictionary<string, WorkflowStepType> Steps { get; } = steps.ToDictionary(step => step.Name);
+
+    internal static bool IsRetentionOrder(MethodContract method, ReadOnlySpan<byte> arguments) =>
+        method.Name == Marker && arguments.Length == sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(arguments) == RetentionStep;
 
     internal ref ImmutableArray<byte> HistoryOf(object machine) => ref history(machine);
 

@@ -13,10 +13,15 @@ namespace Dike.Workflows;
 public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> calls, WorkflowMethod<T>[] methods, TimeSpan? keepFor)
     where T : class, IStateMachine<T>
 {
-    private const string AlreadyStarted = "already-started";
     private const string OncePerKey = "This key has a workflow already. Each key runs one.";
 
+    /// <summary>See <see cref="WorkflowAttribute.KeepEarlySignalsFor"/>.</summary>
+    public TimeSpan KeepEarlySignalsFor { get; init; } = TimeSpan.FromDays(keepFor is null ? 30 : 1);
+
     internal WorkflowCatalog Catalog { get; } = catalog;
+
+    /// <summary>A node whose machine lacks them holds the cluster below <see cref="Wire.FeatureLevels.WorkflowScopes"/>.</summary>
+    internal bool HasBlockTables { get; } = BlockTable.AreListedIn(typeof(T).Assembly);
 
     internal WorkflowCalls<T> Calls => calls;
 
@@ -30,7 +35,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         WorkflowInstance<T> instance = Open(machine, context);
         if (instance.History.Phase != WorkflowPhase.NotStarted)
         {
-            return Reply.Reject(AlreadyStarted, OncePerKey);
+            return Reply.Reject(WorkflowCodes.AlreadyStarted, OncePerKey);
         }
 
         instance.Begin(input);
@@ -48,7 +53,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             || (instance.History is { HasEnded: true, Parent: { } earlier } && earlier.Address == caller.Address && earlier.Step != step);
         if (!isNew && instance.History.Parent?.Step != step)
         {
-            calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, AlreadyStarted, OncePerKey), null);
+            calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, WorkflowCodes.AlreadyStarted, OncePerKey), null);
             return Reply.Done;
         }
 
@@ -56,6 +61,13 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         if (isNew)
         {
             instance.Begin(input);
+        }
+        else if (instance is { HasScopes: true, History.Phase: WorkflowPhase.Failed }
+            && RecoveryOf(machine, context).FindResumption(out _) is var (method, history))
+        {
+            // The parent's retry would only get the same failure again.
+            history.Parent = caller;
+            return new WorkflowInstance<T>(this, machine, context, history).Resume(method);
         }
 
         return instance.Advance();
@@ -68,10 +80,28 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         if (instance.History.Parent is { } parent && parent.Step == step && !instance.History.HasEnded)
         {
             instance.History.Parent = parent with { IsWaiting = parent.IsWaiting && isWaiting };
-            return cancel is { } mode && instance.FailedCompensation is null ? instance.Cancel(mode) : instance.Save();
+            if (cancel is not { } mode)
+            {
+                return instance.Save();
+            }
+
+            // In 0.4, not even Terminate passes here after compensation has failed.
+            WorkflowRecovery<T> recovery = RecoveryOf(machine, context);
+            if ((instance.HasScopes || recovery.FindOpenWork() == OpenWork.None) && TryCancel(instance, recovery, mode))
+            {
+                return Reply.Done;
+            }
+
+            // The retry that finishes its compensation must not go on from there.
+            if (instance.HasScopes)
+            {
+                instance.History.Cancel ??= WorkflowCancelMode.Wait;
+            }
+
+            return instance.Save();
         }
 
-        return Reply.Done;
+        return WorkflowLifetime<T>.LeaveNoKey(instance, context);
     }
 
     /// <summary>Stores a signal, also before the start.</summary>
@@ -90,34 +120,21 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
 
         int value = Catalog.Steps[name].Values!.Add(machine, signal);
         instance.History.Events.Add(new StoredEvent(context.Time.UtcTicks, -1, name, value, IsUnread: true));
+        if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 1 } })
+        {
+            new EarlySignals<T>(this, machine, context, instance.History).SetTimer();
+        }
+
         return instance.Advance();
     }
 
-    /// <summary>Takes the outcome of an effect, a command or a child workflow.</summary>
-    public Reply Receive(T machine, CommandContext context, Guid id, string? code, string? error, object? value)
-    {
-        WorkflowInstance<T> instance = Open(machine, context);
-        int index = instance.History.Steps.FindLastIndex(step => step.Id == id && step.IsUnderWay);
-        if (index >= 0 && !instance.History.HasEnded)
-        {
-            instance.Record(index, code, error, value);
-            return instance.Advance();
-        }
+    /// <summary>Takes the outcome of a command or a child workflow. Code that 0.4 has generated passes that of an effect too.</summary>
+    public Reply Receive(T machine, CommandContext context, Guid id, string? code, string? error, object? value) =>
+        Receive(Open(machine, context), context, new CallOutcome(id, code, error, value, HadNoEffect: false));
 
-        // No code can catch this failure any more, so it becomes a dead letter.
-        if (error is not null && !instance.History.Steps.Exists(step => step.Id == id && step.Kind == StepKind.Workflow))
-        {
-            return Reply.Reject("not-awaited", $"A call that the workflow no longer waits for has failed: {error}");
-        }
-
-        if (index < 0)
-        {
-            return Reply.Done;
-        }
-
-        instance.History.End(index, error is null ? WorkflowStepOutcome.Succeeded : WorkflowStepOutcome.Failed, context.Time.UtcTicks);
-        return instance.Save();
-    }
+    /// <summary>Takes the outcome of an effect.</summary>
+    public Reply ReceiveEffect(T machine, CommandContext context, Guid id, string? error, bool mayHaveHappened, object? value) =>
+        Receive(Open(machine, context), context, new CallOutcome(id, null, error, value, HasScopes(context) && !mayHaveHappened));
 
     /// <summary>Fails a step whose call or outcome an operator has discarded, if it is still under way.</summary>
     public Reply FailDiscarded(T machine, CommandContext context, Guid id) =>
@@ -129,6 +146,16 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     public Reply Wake(T machine, CommandContext context, int step)
     {
         WorkflowInstance<T> instance = Open(machine, context);
+        if (step < WorkflowInstance<T>.NextRound && instance.HasScopes)
+        {
+            return WorkflowLifetime<T>.Tidy(this, instance, machine, context, step);
+        }
+
+        if (step == WorkflowCatalog.RetentionStep)
+        {
+            return Reply.Reject("level", "This order needs feature level 7. 'dike status' shows which node holds it back.");
+        }
+
         if (step == WorkflowInstance<T>.Expiry && instance.History.HasEnded)
         {
             context.Forget();
@@ -162,8 +189,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             _ when !Enum.IsDefined(mode) => Reply.Reject("invalid-mode", "The mode is Wait, Abandon or Terminate."),
             WorkflowPhase.NotStarted => Reply.Reject("not-started", "This key has no workflow."),
             WorkflowPhase.Completed => Reply.Reject("ended", "The workflow has completed, so it is too late to cancel it."),
-            WorkflowPhase.Failed when mode != WorkflowCancelMode.Terminate && instance.FailedCompensation is { } step => NotCompensated(step),
-            _ => instance.Cancel(mode),
+            _ => TryCancel(instance, RecoveryOf(machine, context), mode) ? Reply.Done : RecoveryOf(machine, context).NotCompensated(),
         };
     }
 
@@ -176,35 +202,36 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             return Reply.Reject("not-failed", $"Only a failed workflow can be retried, and this one is {instance.History.Phase}.");
         }
 
-        if (fromStart && instance.FailedCompensation is { } owed)
-        {
-            return NotCompensated(owed);
-        }
-
-        calls.Alarm(context.Cancel(machine));
+        WorkflowRecovery<T> recovery = RecoveryOf(machine, context);
         if (fromStart)
         {
+            if (recovery.FindOpenWork() is OpenWork.Compensation or OpenWork.Helpers)
+            {
+                return recovery.NotCompensated();
+            }
+
+            if (instance.HasScopes && instance.History.Steps.Find(step => step is { IsWait: false, IsUnderWay: true }) is { } call)
+            {
+                return Reply.Reject("not-compensated", $"The step {call} is under way, and would run twice. Wait for it, or cancel the workflow.");
+            }
+
+            calls.Alarm(context.Cancel(machine));
             instance.Begin(input: null);
             return instance.Advance();
         }
 
-        string? obstacle = null;
-        foreach (WorkflowMethod<T> method in Code.Claiming(instance.History.Pin).Prepend(Code.Current).Distinct())
+        if (recovery.FindResumption(out string? obstacle) is not var (method, history))
         {
-            // A failed step runs again only if nothing has followed from its failure, such as compensation.
-            foreach (Func<WorkflowHistory> read in new[] { () => Code.Read(machine).ReopenCauses(), () => Code.Read(machine) })
-            {
-                WorkflowReplay trial = Code.Replay(method, machine, context.Key, read(), comparesArguments: true);
-                if (trial is { Fault: null, Root.Failure: null or WorkflowCancelledException })
-                {
-                    return new WorkflowInstance<T>(this, machine, context, read()).Resume(method);
-                }
-
-                obstacle ??= trial.Fault is { } fault ? $"it has compensated, or its steps do not match the code ({fault})" : "it would fail again";
-            }
+            return recovery.CannotResume(obstacle);
         }
 
-        return Reply.Reject("cannot-resume", $"The workflow cannot resume: {obstacle}. Deploy a fix, retry it from its start, or cancel it.");
+        // A parent that has yet to act on this child's failure must hear of its new outcome.
+        if (instance.HasScopes && history is { Cancel: null, Parent: { } parent })
+        {
+            history.Parent = parent with { IsWaiting = true };
+        }
+
+        return new WorkflowInstance<T>(this, machine, context, history).Resume(method);
     }
 
     /// <summary>The status. The message of an exception is not stored, so a replay finds it.</summary>
@@ -212,14 +239,29 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     {
         WorkflowHistory history = Code.Read(machine);
         WorkflowStatus status = history.ToStatus();
-        if (status.Phase == WorkflowPhase.Failed
-            && Code.Replay(Code.Claiming(history.Pin).LastOrDefault(Code.Current), machine, key, history).Root.Failure is { } failure
-            && failure.GetType().Name == status.Error)
+        if (status.Phase != WorkflowPhase.Failed)
         {
-            return status with { Error = $"{status.Error}: {failure.Message}" };
+            return status;
         }
 
-        return status;
+        string? error = status.Error;
+        WorkflowReplay replay = Code.Replay(Code.Claiming(history.Pin).LastOrDefault(Code.Current), machine, key, history);
+        if (replay.Runner.Methods.Select(method => method.Failure).FirstOrDefault(one => one?.GetType().Name == error) is { } failure)
+        {
+            error = $"{error}: {failure.Message}";
+        }
+
+        if (history.Steps.Exists(step => step is { IsCause: true, Kind: StepKind.Effect, MayHaveHappened: true }))
+        {
+            error = $"{error?.TrimEnd('.')}. It may have taken effect.";
+        }
+
+        if (history.Open != OpenWork.Unknown && new WorkflowRecovery<T>(this, machine, key, hasScopes: true).AdviseOnOpenWork() is { } advice)
+        {
+            error = $"{error?.TrimEnd('.')}. {WorkflowAdvice.IsOpen} {advice}";
+        }
+
+        return status with { Error = error };
     }
 
     /// <summary>The steps of the current round.</summary>
@@ -231,9 +273,70 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     /// <summary>Why this build would strand the instance, or null.</summary>
     public string? FindRefusal(T machine, string key) => Code.FindRefusal(machine, key);
 
-    private static Rejection NotCompensated(StoredStep step) => Reply.Reject(
-        "not-compensated",
-        $"The workflow has failed at {step}, so its compensation may be unfinished. Retry it from there, or cancel it with the mode Terminate.");
+    /// <summary>The batch's secret stands for level 7, because a command that an undo runs again knows only its batch.</summary>
+    /// <remarks>A unit test has neither a secret nor a ring.</remarks>
+    internal bool HasScopes(CommandContext context) => HasBlockTables && (context.Secret is not null || context.Ring is null);
+
+    private static Reply Receive(WorkflowInstance<T> instance, CommandContext context, CallOutcome outcome)
+    {
+        WorkflowHistory history = instance.History;
+        int index = history.Steps.FindLastIndex(step => step.Id == outcome.Id && step.IsUnderWay);
+        if (index < 0 && instance.HasScopes && outcome.Error is null && history.Phase != WorkflowPhase.Failed)
+        {
+            index = history.Steps.FindLastIndex(step =>
+                step.Id == outcome.Id && step is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed });
+            if (index >= 0 && (history.Steps[index].IsDismissed || history.HasEnded))
+            {
+                return Reply.Reject("not-awaited", $"The child {history.Steps[index]} has completed after this workflow had handled its failure.");
+            }
+
+            if (index >= 0)
+            {
+                history.Reopen(index);
+            }
+        }
+
+        if (index >= 0 && !history.HasEnded)
+        {
+            instance.Record(index, outcome);
+            return instance.Advance();
+        }
+
+        // No code can catch this failure any more, so it becomes a dead letter.
+        if (outcome.Error is not null && !history.Steps.Exists(step => step.Id == outcome.Id && step.Kind == StepKind.Workflow))
+        {
+            return Reply.Reject("not-awaited", $"A call that the workflow no longer waits for has failed: {outcome.Error}");
+        }
+
+        if (index < 0)
+        {
+            return WorkflowLifetime<T>.LeaveNoKey(instance, context);
+        }
+
+        history.End(index, outcome.Error is null ? WorkflowStepOutcome.Succeeded : WorkflowStepOutcome.Failed, context.Time.UtcTicks);
+        return instance.Save();
+    }
+
+    /// <returns>False if the instance has failed, and its compensation cannot run.</returns>
+    private static bool TryCancel(WorkflowInstance<T> instance, WorkflowRecovery<T> recovery, WorkflowCancelMode mode)
+    {
+        OpenWork open = instance.History.Phase == WorkflowPhase.Failed ? recovery.FindOpenWork() : OpenWork.None;
+        if (open == OpenWork.None || mode == WorkflowCancelMode.Terminate)
+        {
+            instance.Cancel(mode);
+            return true;
+        }
+
+        if (open == OpenWork.Compensation || recovery.FindUnwinding() is not var (method, _))
+        {
+            return false;
+        }
+
+        instance.Cancel(mode, method);
+        return true;
+    }
+
+    private WorkflowRecovery<T> RecoveryOf(T machine, CommandContext context) => new(this, machine, context.Key, HasScopes(context));
 
     private WorkflowInstance<T> Open(T machine, CommandContext context) => new(this, machine, context, Code.Read(machine));
 }

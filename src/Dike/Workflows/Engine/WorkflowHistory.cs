@@ -38,6 +38,11 @@ internal sealed class WorkflowHistory
     /// <summary>Whether that cancel has yet to throw.</summary>
     public bool IsCancelPending { get; set; }
 
+    public OpenWork Open { get; set; }
+
+    /// <summary>Whether a cancel has come after the method's failure, so that the instance only waits for its helpers' compensation.</summary>
+    public bool IsFailureDismissed { get; set; }
+
     public WorkflowParent? Parent { get; set; }
 
     public List<StoredStep> Steps { get; } = [];
@@ -48,11 +53,7 @@ internal sealed class WorkflowHistory
 
     public void End(int step, WorkflowStepOutcome outcome, long time, int value = -1)
     {
-        if (Steps[step].Outcome != WorkflowStepOutcome.Pending)
-        {
-            throw new InvalidOperationException($"Invariant broken: the step {Steps[step]} ends twice.");
-        }
-
+        WorkflowInvariant.Require(Steps[step].Outcome == WorkflowStepOutcome.Pending, "ends twice", Steps[step]);
         Steps[step].Outcome = outcome;
         Steps[step].EndedAt = time;
         Events.Add(new StoredEvent(time, step, "", value, IsUnread: false));
@@ -73,6 +74,35 @@ internal sealed class WorkflowHistory
         return this;
     }
 
+    /// <summary>Takes back the failure of a child that has been retried, before any code has acted on it.</summary>
+    public void Reopen(int step)
+    {
+        Events.RemoveAll(one => one.Step == step);
+        Steps[step].Outcome = WorkflowStepOutcome.Pending;
+    }
+
+    /// <summary>Names in the status's error the children that failed under a cancel, and the unread signals, which also get a step.</summary>
+    public void NoteLooseEnds(long time)
+    {
+        List<string> notes =
+        [
+            .. from child in Steps
+               where child is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Cancelled, Code: null, Error: not null }
+               select $"The child {child} has failed instead of ending, so see its status.",
+        ];
+        foreach (IGrouping<string, StoredEvent> unread in Events.Where(one => one.IsUnread).GroupBy(one => one.Signal, StringComparer.Ordinal))
+        {
+            string note = FormattableString.Invariant($"It has ended with {unread.Count()} unread {unread.Key}.");
+            Steps.Add(new StoredStep(unread.Key) { Outcome = WorkflowStepOutcome.Cancelled, EndedAt = time, Error = note });
+            notes.Add(note);
+        }
+
+        if (notes.Count > 0)
+        {
+            Error = string.Join(' ', Error is null ? notes : notes.Prepend(Error.TrimEnd('.') + "."));
+        }
+    }
+
     public WorkflowStatus ToStatus() => new(
         Phase,
         Progress,
@@ -84,7 +114,12 @@ internal sealed class WorkflowHistory
         TimeOf(ChangedAt));
 
     public IEnumerable<WorkflowStep> ToSteps() => Steps.Select(step =>
-        new WorkflowStep(step.ToString(), step.Outcome, TimeOf(step.StartedAt), TimeOf(step.DueAt), TimeOf(step.EndedAt), step.Error));
+        new WorkflowStep(step.ToString(), step.Outcome, TimeOf(step.StartedAt), TimeOf(step.DueAt), TimeOf(step.EndedAt), ErrorOf(step)));
+
+    private static string? ErrorOf(StoredStep step) =>
+        step is { Kind: StepKind.Effect, Outcome: WorkflowStepOutcome.Failed or WorkflowStepOutcome.Cancelled, MayHaveHappened: true }
+            ? $"{(step.Error ?? "It was abandoned").TrimEnd('.')}. It may have taken effect."
+            : step.Error;
 
     private static DateTimeOffset? TimeOf(long ticks) => ticks == 0 ? null : new DateTimeOffset(ticks, TimeSpan.Zero);
 }

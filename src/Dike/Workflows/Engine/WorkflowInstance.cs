@@ -10,17 +10,14 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>The arguments of the timers that belong to no step.</summary>
     public const int NextRound = -1, Expiry = WorkflowCatalog.ExpiryStep;
 
-    private const string CancelledCode = "cancelled";
-
     public WorkflowHistory History => history;
 
-    /// <summary>The step of a <c>catch</c> or <c>finally</c> at which the instance has failed, or null.</summary>
-    public StoredStep? FailedCompensation =>
-        history.Steps.Find(step => step.IsCause && engine.Catalog.Steps.GetValueOrDefault(step.Name) is { IsCompensation: true });
+    /// <summary>False while the command must do what release 0.4 does.</summary>
+    public bool HasScopes => engine.HasScopes(context);
 
     private long Now => context.Time.UtcTicks;
 
-    private StepDriver<T> Driver => field ??= new(engine.Calls, machine, context, history);
+    private StepActions<T> Actions => field ??= new(engine.Calls, machine, context, history, HasScopes);
 
     /// <summary>Begins a round. It keeps the unread signals, and the input unless there is a new one.</summary>
     public void Begin(object?[]? input)
@@ -34,18 +31,24 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             history.IsCancelPending = false;
         }
 
-        Driver.LetGo();
+        if (HasScopes && history is { Phase: WorkflowPhase.NotStarted, Events.Count: > 0 })
+        {
+            new EarlySignals<T>(engine, machine, context, history).Expire();
+        }
+
+        Actions.LetGo();
         StoredEvent[] unread = engine.Catalog.KeepOnly(machine, history.Events.Where(one => one.IsUnread));
         history.Steps.Clear();
         history.Events.Clear();
         history.Events.AddRange(unread);
+        bool isNextRound = history.Phase is WorkflowPhase.Running or WorkflowPhase.Failed;
         history.Phase = WorkflowPhase.Running;
         history.Pin = "";
         history.Error = null;
+        history.Open = OpenWork.Unknown;
+        history.IsFailureDismissed = false;
         history.StartedAt = Now;
-        history.Seed = BinaryPrimitives.ReadUInt128BigEndian(context.UniqueId().ToByteArray(bigEndian: true));
-        history.Secret = context.NewSecret();
-        history.Rules = history.Secret is null ? WorkflowRules.Initial : WorkflowRules.KeyedIds;
+        DrawSecret(isNextRound);
         if (!history.IsCancelPending)
         {
             history.Cancel = null;
@@ -58,9 +61,11 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     }
 
     /// <summary>Notes the outcome of a call.</summary>
-    public void Record(int index, string? code, string? error, object? value)
+    public void Record(int index, CallOutcome outcome)
     {
+        (_, string? code, string? error, object? value, bool hadNoEffect) = outcome;
         StoredStep step = history.Steps[index];
+        step.HadNoEffect = hadNoEffect;
         step.Code = code;
         step.Error = error;
         if (error is null)
@@ -68,7 +73,15 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             int place = engine.Catalog.Steps.GetValueOrDefault(step.Name)?.Values?.Add(machine, value) ?? -1;
             history.End(index, WorkflowStepOutcome.Succeeded, Now, place);
         }
-        else if (step.Kind == StepKind.Workflow && code == CancelledCode && history.IsCancelPending)
+        else if (HasScopes)
+        {
+            // The driver ends it, because a cancel may be thrown in place of the failure.
+            if (history.Phase != WorkflowPhase.Running && step.StoppedBy == StopCause.None)
+            {
+                history.End(index, WorkflowStepOutcome.Failed, Now);
+            }
+        }
+        else if (step.Kind == StepKind.Workflow && code == WorkflowCodes.Cancelled && history.IsCancelPending)
         {
             history.IsCancelPending = !step.IsAwaited || history.Steps.Exists(other => other.IsAwaited && other != step);
             history.End(index, WorkflowStepOutcome.Cancelled, Now);
@@ -79,7 +92,9 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
     }
 
-    public Reply Cancel(WorkflowCancelMode mode)
+    /// <param name="mode">The mode.</param>
+    /// <param name="unwinding">Of a failed instance, the method that must still run compensation; otherwise null.</param>
+    public Reply Cancel(WorkflowCancelMode mode, WorkflowMethod<T>? unwinding = null)
     {
         // A second click must not interrupt the compensation of the first.
         if (history.Cancel is null || mode > history.Cancel)
@@ -88,10 +103,16 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             history.IsCancelPending = true;
         }
 
+        if (unwinding is not null)
+        {
+            history.IsFailureDismissed = true;
+            return Resume(unwinding);
+        }
+
         if (history.Phase == WorkflowPhase.Failed || (history.Phase == WorkflowPhase.Running && mode == WorkflowCancelMode.Terminate))
         {
             engine.Calls.Alarm(context.Cancel(machine));
-            Driver.InterruptAll();
+            Actions.InterruptAll();
             Finish(WorkflowPhase.Cancelled);
         }
 
@@ -100,8 +121,10 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     public Reply Resume(WorkflowMethod<T> method)
     {
+        engine.Calls.Alarm(context.Cancel(machine));
         history.Phase = WorkflowPhase.Running;
         history.Error = null;
+        history.Open = OpenWork.Unknown;
         history.Steps.ForEach(step => step.IsCause = false);
         Run(method);
         return Save();
@@ -121,7 +144,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
         else
         {
-            Fail($"The workflow was edited, and {engine.Code.FindMismatch(engine.Code.Current, machine, context.Key)}");
+            FailUnreplayed($"The workflow was edited, and {engine.Code.FindMismatch(engine.Code.Current, machine, context.Key)}");
         }
 
         return Save();
@@ -134,7 +157,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             AskResult outcome = history.Phase switch
             {
                 WorkflowPhase.Completed => default,
-                WorkflowPhase.Cancelled => new(default, AskOutcome.Rejected, CancelledCode, "The workflow was cancelled."),
+                WorkflowPhase.Cancelled => new(default, AskOutcome.Rejected, WorkflowCodes.Cancelled, "The workflow was cancelled."),
                 _ => new(default, AskOutcome.Failed, null, history.Error),
             };
             engine.Calls.AnswerParent(context, parent, outcome, engine.ResultOf(machine));
@@ -146,24 +169,98 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         return Reply.Done;
     }
 
+    /// <summary>A round's secret follows from the round before, so a restored instance repeats its later rounds under the same ids too.</summary>
+    private void DrawSecret(bool isNextRound)
+    {
+        if (isNextRound && history.Secret is { } previous)
+        {
+            history.Secret = previous.DrawSecret(0, 0, ordinal: 0);
+        }
+        else
+        {
+            history.Secret = HasScopes ? context.NewSecret() : null;
+        }
+
+        if (history.Secret is null)
+        {
+            history.Seed = BinaryPrimitives.ReadUInt128BigEndian(context.UniqueId().ToByteArray(bigEndian: true));
+            history.Rules = WorkflowRules.Initial;
+        }
+        else
+        {
+            history.Seed = history.Secret.DrawSecret(0, 0, ordinal: 1).Value;
+            history.Rules = WorkflowRules.Scopes;
+        }
+    }
+
     private void Run(WorkflowMethod<T> method)
     {
         WorkflowReplay replay = engine.Code.Replay(method, machine, context.Key, history);
-        Driver.Drive(replay);
+        if (replay.Runner.HasCancelled && !HasScopes)
+        {
+            replay.Fault = "Within and Cancel need feature level 7. Retry it once 'dike status' shows that level";
+        }
+
+        IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history) : new NamedStopPolicy<T>(Actions, history);
+        new StepDriver<T>(Actions, policy, history).Drive(replay);
         if (replay.Fault is { } fault)
         {
-            Fail($"The workflow cannot continue, because {fault}");
+            FailUnreplayed($"The workflow cannot continue, because {fault}");
             return;
         }
 
         history.Pin = method.Pin;
         history.Progress = replay.Context.Progress;
+        if (HasScopes)
+        {
+            Judge(replay);
+        }
+        else
+        {
+            JudgeByNames(replay);
+        }
+    }
+
+    private void Judge(WorkflowReplay replay)
+    {
+        history.IsCancelPending = history.Cancel is not null && replay.Root.Scope.ThrownCancel is null;
+        Actions.DismissHandledChildren();
+        bool isBusy = replay.Steps.Exists(step => step.IsAwaited || step.Stored is { IsUnderWay: true, StoppedBy: not StopCause.None });
+        if (isBusy && !replay.HasFailed)
+        {
+            return;
+        }
+
+        if (WorkflowFailure.Of(replay) is { } failure)
+        {
+            failure.Causes.ForEach(step => step.IsCause = true);
+            history.Open = failure.Open;
+            Fail(failure.Error);
+        }
+        else
+        {
+            Conclude(replay);
+        }
+    }
+
+    /// <summary>Frozen, like the <see cref="NamedStopPolicy{T}"/>.</summary>
+    private void JudgeByNames(WorkflowReplay replay)
+    {
         if (replay.Root.Failure is { } failure and not WorkflowCancelledException)
         {
             (failure.GetBaseException() as WorkflowStepException)?.Steps.ForEach(step => step.IsCause = true);
             Fail(failure is WorkflowStepException ? failure.Message : failure.GetType().Name);
         }
-        else if (!replay.Steps.Exists(step => step.IsAwaited))
+        else if (replay.Steps.Exists(step => step.IsAwaited))
+        {
+            return;
+        }
+        else if (replay.FindLostCompensation() is [var first, ..] lost)
+        {
+            lost.ForEach(step => step.Stored.IsCause = true);
+            Fail(first.Task.Failure!.Message);
+        }
+        else
         {
             Conclude(replay);
         }
@@ -171,12 +268,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Conclude(WorkflowReplay replay)
     {
-        if (replay.FindLostCompensation() is [var first, ..] lost)
-        {
-            lost.ForEach(step => step.Stored.IsCause = true);
-            Fail(first.Task.Failure!.Message);
-        }
-        else if (replay.Root.Failure is not null)
+        if (replay.Root.Failure is not null)
         {
             Finish(WorkflowPhase.Cancelled);
         }
@@ -197,6 +289,17 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
     }
 
+    /// <summary>The method has not ended, so its compensation is open unless it has done nothing yet.</summary>
+    private void FailUnreplayed(string error)
+    {
+        if (HasScopes)
+        {
+            history.Open = history.Steps.Exists(step => step.MayHaveHappened) ? OpenWork.Method : OpenWork.None;
+        }
+
+        Fail(error);
+    }
+
     private void Fail(string error)
     {
         history.Phase = WorkflowPhase.Failed;
@@ -207,8 +310,15 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>Drops all values but the result, so that an instance which has ended holds up no deploy.</summary>
     private void Finish(WorkflowPhase phase)
     {
-        Driver.LetGo();
+        Actions.LetGo();
         history.Phase = phase;
+        if (HasScopes)
+        {
+            history.NoteLooseEnds(Now);
+        }
+
+        WorkflowInvariant.Require(
+            !history.Steps.Exists(step => step is { IsWait: true, Outcome: WorkflowStepOutcome.Pending }), "an instance that has ended still waits");
         history.Events.Clear();
         engine.Catalog.KeepOnly(machine, []);
         engine.Catalog.SetInput(machine, []);

@@ -3,21 +3,6 @@ using static System.FormattableString;
 
 namespace Dike.Workflows;
 
-/// <summary>A step as one run of the workflow's method has made it.</summary>
-internal sealed record LiveStep(int Index, StoredStep Stored, WorkflowStepType Type, WorkflowTask Task)
-{
-    /// <summary>What starts a call that has not started. Null if its arguments cannot be written.</summary>
-    public CommandRequest? Request { get; set; }
-
-    /// <summary>How long a wait lasts, and from which time if not from its start.</summary>
-    public (TimeSpan? Length, long? From) Wait { get; set; }
-
-    /// <summary>The index of the event of a signal's timeout. Only earlier signals count.</summary>
-    public int? TimedOutAt { get; set; }
-
-    public bool IsAwaited => Task.Continuations is not null;
-}
-
 /// <summary>
 /// Runs a workflow's method from its start against a history, and appends the steps that are new. It starts none, and it is dropped with its
 /// pending awaits, so no <c>finally</c> runs early.
@@ -31,11 +16,16 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     /// <summary>A constant, because it decides results. Compensation may take as many steps again.</summary>
     public const int MaxSteps = 1_000;
 
-    private const string TooLong = "A workflow can have 1,000 steps. Use flow.StartOver, or child workflows";
+    public const string TooLong = "A workflow can have 1,000 steps. Use flow.StartOver, or child workflows";
+
+    /// <summary>How many helpers start inside each other. Rounds from before the limit keep the order of their steps up to the second.</summary>
+    private const int MaxNesting = 64, InitialMaxNesting = 1_024;
 
     private readonly List<LiveStep> _listeners = [];
     private int _delivered;
-    private bool _hasOverflowed;
+    private (int First, int End)? _overLimit;
+    private int _firstOfEvent;
+    private bool _hasPutOffSignal;
     private bool _wasInterrupted;
 
     public WorkflowHistory History => history;
@@ -43,6 +33,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     public WorkflowCatalog Catalog => catalog;
 
     public object Machine => machine;
+
+    public TaskRunner Runner { get; } = new(history.Rules >= WorkflowRules.Scopes ? MaxNesting : InitialMaxNesting);
 
     /// <summary>How many steps the history had before.</summary>
     public int Recorded { get; } = history.Steps.Count;
@@ -70,6 +62,25 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     public bool HasReturned => Root.HasEnded || NextInput is not null;
 
+    /// <summary>Whether an exception has left the method, and no cancel makes that the instance's end.</summary>
+    public bool HasFailed => Root.Failure is not (null or WorkflowCancelledException) && !history.IsFailureDismissed
+        && !(history.Cancel is not null && Context.IsCancellable && Root.Failure is WorkflowStepException);
+
+    /// <summary>The rules for the steps that are open now. A method that has returned was too quick for a cancel.</summary>
+    public CancelRules RulesWithCancel => new(
+        CancelsInstance: history.Cancel is not null && (Root.Failure is not null || (Context.IsCancellable && !Root.HasEnded)),
+        HasReturned,
+        HasScopes);
+
+    private bool HasScopes => history.Rules >= WorkflowRules.Scopes;
+
+    /// <summary>The cancels that follow from the code and the events alone. The history does not say when a caller's cancel came.</summary>
+    private CancelRules OwnRules => new(CancelsInstance: false, HasScopes && Runner.Methods is [{ Scope.HasEnded: true }, ..], HasScopes);
+
+    /// <summary>Whether a step was made together with one that is over the limit. None of them starts.</summary>
+    public bool IsOverLimit(LiveStep step) =>
+        step.Index >= _overLimit?.First && step.Index < _overLimit?.End && step.Stored.StartedAt == 0 && !step.Task.Scope.IsCompensation;
+
     /// <summary>Compensation that has failed unnoticed, because its helper has lost a race, or <c>WhenAll</c> has thrown a cancel instead.</summary>
     public List<LiveStep> FindLostCompensation() => Steps.FindAll(step =>
         _wasInterrupted && step is { Type.IsCompensation: true, Stored: { Outcome: WorkflowStepOutcome.Failed, IsCaught: false } });
@@ -79,7 +90,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     {
         var context = new WorkflowContext<T>(this, key);
         Context = context;
-        Root = method(context);
+        Runner.Run(this, replay => replay.Root = method(context));
+        TakePutOffSignals();
         Deliver();
         if (Steps.Count < Recorded)
         {
@@ -94,19 +106,9 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         {
             StoredEvent next = history.Events[_delivered];
             Time = Math.Max(Time, next.Time);
-            if (next.Step >= Steps.Count)
-            {
-                ReportMissingStep();
-            }
-            else if (next.Step >= 0)
-            {
-                Resume(Steps[next.Step], next);
-            }
-            else
-            {
-                Unread.Add(_delivered);
-                _listeners.Find(step => step.IsAwaited && step.Type.Name == next.Signal)?.Task.Poll!();
-            }
+            _firstOfEvent = Steps.Count;
+            Runner.Run((Replay: this, Event: next), static one => one.Replay.Deliver(one.Event));
+            TakePutOffSignals();
         }
     }
 
@@ -163,34 +165,63 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         }
     }
 
+    private void Deliver(StoredEvent next)
+    {
+        if (next.Step >= Steps.Count)
+        {
+            ReportMissingStep();
+        }
+        else if (next.Step >= 0)
+        {
+            Resume(Steps[next.Step], next);
+        }
+        else
+        {
+            Unread.Add(_delivered);
+            _listeners.Find(step => step.IsAwaited && step.Type.Name == next.Signal && !IsStopped(step))?.Task.Poll!();
+        }
+    }
+
+    /// <summary>Whether a wait is in a stopped scope is final only once its method has suspended, which may be in a <c>finally</c>.</summary>
+    private void TakePutOffSignals()
+    {
+        while (_hasPutOffSignal && _listeners.Find(step => step.IsAwaited && FindSignal(step) >= 0 && !IsStopped(step)) is { } ready)
+        {
+            Runner.Run(ready, TakeSignal);
+        }
+    }
+
+    private bool IsStopped(LiveStep wait) => OwnRules.FindCancel(wait.Task.Scope, isWait: true, isAwaited: true) is { } cancelled
+        && (cancelled.IsCancelled || cancelled != wait.Task.Scope || wait.IsAwaited);
+
     /// <summary>Writes the arguments at the call, because the method may change their objects afterwards.</summary>
     private void Prepare(LiveStep step, Action<CommandContext, Guid> call)
     {
         StoredStep stored = step.Stored;
         if (stored.Kind == StepKind.Workflow && stored.Id == Guid.Empty)
         {
-            stored.Id = IdOf(step);
+            stored.Id = StepIds.IdOf(step, history);
         }
 
         step.Request = Capture(call, stored.Id);
         stored.Arguments = (step.Type.Shape, HashOf(step.Request, step.Type));
         if (stored.Kind == StepKind.Effect && stored.Id == Guid.Empty)
         {
-            stored.Id = IdOf(step);
+            stored.Id = StepIds.IdOf(step, history);
+        }
+
+        if (HasScopes && stored.Kind != StepKind.Effect && step.Request is { } request)
+        {
+            step.Request = request with { Origin = StepIds.OriginOf(step, history) };
         }
     }
-
-    /// <summary>An instance that is restored from a backup repeats the same calls under the same ids, so services can ignore them.</summary>
-    private Guid IdOf(LiveStep step) =>
-        CommandContext.IdFrom(Invariant($"{history.Seed} {step.Index} {step.Type.Name} {step.Stored.Arguments.Hash}"), history.Secret);
 
     /// <returns>Null after a fault. The task then never completes.</returns>
     private LiveStep? Add(WorkflowTask task, WorkflowStepType type, string key, string? ring)
     {
-        if (Steps.Count == MaxSteps && !_hasOverflowed)
+        if (Steps.Count >= MaxSteps)
         {
-            _hasOverflowed = true;
-            throw new InvalidOperationException(TooLong + ".");
+            CheckLimit(task.Scope);
         }
 
         StoredStep stored = Steps.Count < Recorded ? history.Steps[Steps.Count] : new StoredStep(type.Name);
@@ -219,16 +250,39 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         return Steps[^1];
     }
 
+    /// <summary>Throws once, so that the method can compensate. Steps that the same event brings after that do not start either.</summary>
+    private void CheckLimit(TaskScope scope)
+    {
+        if (_overLimit is { } over)
+        {
+            _overLimit = over.First == _firstOfEvent ? (over.First, Steps.Count + 1) : over;
+            return;
+        }
+
+        if (HasScopes && TaskRunner.IsCompensating(scope))
+        {
+            return;
+        }
+
+        _overLimit = (_firstOfEvent, Steps.Count);
+        Runner.PlaceAllForward();
+        throw new InvalidOperationException(TooLong + ".");
+    }
+
     private void Resume(LiveStep step, StoredEvent outcome)
     {
+        if (step.Stored.MayHaveHappened)
+        {
+            step.Task.Scope.NoteAction();
+        }
+
         switch (step.Stored.Outcome)
         {
             case WorkflowStepOutcome.Failed:
                 step.Task.End(null, new WorkflowStepException(step.Stored));
                 break;
             case WorkflowStepOutcome.Cancelled:
-                _wasInterrupted = true;
-                step.Task.End(null, new WorkflowCancelledException());
+                Interrupt(step);
                 break;
             case WorkflowStepOutcome.TimedOut:
                 step.TimedOutAt = _delivered;
@@ -244,9 +298,31 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         }
     }
 
+    private void Interrupt(LiveStep step)
+    {
+        _wasInterrupted = true;
+        TaskScope cancelled = step.Stored.StoppedBy == StopCause.Scope ? OwnRules.FindCancel(step) ?? step.Task.Scope : Root.Scope;
+        step.Task.Scope.NoteCancel(cancelled);
+        if (step.Stored.MayHaveHappened)
+        {
+            step.Task.Scope.NoteUncertainty(cancelled);
+        }
+
+        step.Task.End(null, new WorkflowCancelledException { MayHaveHappened = step.Stored.MayHaveHappened });
+    }
+
+    private int FindSignal(LiveStep step) =>
+        Unread.FindIndex(index => history.Events[index].Signal == step.Type.Name && index < (step.TimedOutAt ?? int.MaxValue));
+
     private void TakeSignal(LiveStep step)
     {
-        int at = Unread.FindIndex(index => history.Events[index].Signal == step.Type.Name && index < (step.TimedOutAt ?? int.MaxValue));
+        int at = FindSignal(step);
+        if (at >= 0 && IsStopped(step))
+        {
+            _hasPutOffSignal = true;
+            at = -1;
+        }
+
         if (at >= 0)
         {
             StoredEvent signal = history.Events[Unread[at]];

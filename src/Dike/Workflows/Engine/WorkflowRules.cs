@@ -9,6 +9,9 @@ internal enum WorkflowRules : byte
     /// <summary>GUIDs come from the round's random numbers.</summary>
     Initial = 1,
 
-    /// <summary>GUIDs and the steps' ids come from the round's secret. Needs <see cref="Wire.FeatureLevels.KeyedIds"/>.</summary>
-    KeyedIds = 2,
+    /// <summary>
+    /// GUIDs and the steps' ids come from the round's secret. A helper's end stops the losers of its races, a stopped helper takes no signal,
+    /// and compensation may cross the limit of steps. Needs <see cref="Wire.FeatureLevels.WorkflowScopes"/>.
+    /// </summary>
+    Scopes = 2,
 }

@@ -6,6 +6,7 @@ internal static class TaskGroups
     public static TGroup All<TGroup>(TGroup group, WorkflowTask[] tasks, Func<object?> collect)
         where TGroup : WorkflowTask
     {
+        group.Members = tasks;
         int left = 1;
         foreach (WorkflowTask task in tasks.Where(one => !one.IsCompleted))
         {
@@ -21,6 +22,12 @@ internal static class TaskGroups
             if (--left == 0)
             {
                 Exception? failure = FailureOf(tasks);
+                Array.ForEach(tasks, task => group.Scope.NoteCancel(task.Scope.ThrownCancel));
+                if (Array.Exists(tasks, task => task.Scope.HasActed))
+                {
+                    group.Scope.NoteAction();
+                }
+
                 group.End(failure is null ? collect() : null, failure);
             }
         }
@@ -34,24 +41,47 @@ internal static class TaskGroups
             throw new ArgumentException("WhenAny needs at least one task.", nameof(tasks));
         }
 
-        var group = new WorkflowTask<T>();
-        if (Array.Exists(tasks, task => task.IsCompleted))
-        {
-            Decide();
-        }
-        else
-        {
-            Array.ForEach(tasks, task => task.Continuations += Decide);
-        }
-
+        var group = new WorkflowTask<T> { Members = [.. tasks] };
+        OnFirstEnd(tasks, Decide);
         return group;
 
         // A winner that has failed throws here, or "if (winner == approval)" would take a cancel for an approval.
         void Decide()
         {
-            Array.ForEach(tasks, task => task.Continuations -= Decide);
             T winner = tasks.First(task => task.HasEnded);
+            foreach (WorkflowTask part in group.Parts())
+            {
+                part.Scope.HasLostRace = true;
+            }
+
+            group.Scope.NoteCancel(winner.Scope.ThrownCancel);
             group.End(winner, winner.Failure);
+        }
+    }
+
+    /// <summary>Ends with the first of the tasks, and never throws.</summary>
+    public static WorkflowTask FirstEnd(WorkflowTask[] tasks)
+    {
+        var group = new WorkflowTask();
+        OnFirstEnd(tasks, () => group.End(null));
+        return group;
+    }
+
+    private static void OnFirstEnd(WorkflowTask[] tasks, Action action)
+    {
+        if (Array.Exists(tasks, task => task.IsCompleted))
+        {
+            action();
+        }
+        else
+        {
+            Array.ForEach(tasks, task => task.Continuations += Run);
+        }
+
+        void Run()
+        {
+            Array.ForEach(tasks, task => task.Continuations -= Run);
+            action();
         }
     }
 
@@ -64,6 +94,19 @@ internal static class TaskGroups
             first.Steps.AddRange(rest.OfType<WorkflowStepException>().SelectMany(other => other.Steps));
         }
 
-        return failures.OfType<WorkflowCancelledException>().FirstOrDefault() ?? failures.FirstOrDefault();
+        if (failures.OfType<WorkflowCancelledException>().FirstOrDefault() is not { } cancel)
+        {
+            return failures.FirstOrDefault();
+        }
+
+        if (cancel.MayHaveHappened || !Array.Exists(failures, IsUncertain))
+        {
+            return cancel;
+        }
+
+        return new WorkflowCancelledException { MayHaveHappened = true };
     }
+
+    private static bool IsUncertain(Exception failure) =>
+        failure is WorkflowCancelledException { MayHaveHappened: true } or WorkflowStepException { MayHaveHappened: true };
 }

@@ -11,6 +11,8 @@ public readonly struct WorkflowAwaiter<T>(WorkflowTask<T> task) : INotifyComplet
 {
     public bool IsCompleted => task.IsCompleted;
 
+    WorkflowTask IWorkflowAwaiter.Task => task;
+
     public T GetResult() => (T)task.Unwrap()!;
 
     public void OnCompleted(Action continuation) => task.Continuations += continuation;

@@ -11,9 +11,10 @@ namespace Dike.Workflows;
 [AsyncMethodBuilder(typeof(WorkflowTaskBuilder))]
 public class WorkflowTask
 {
-    internal WorkflowTask()
-    {
-    }
+    /// <summary>Each rethrow copies the stack trace, so deeper helpers start a new one.</summary>
+    private const int MaxTracedDepth = 64;
+
+    internal WorkflowTask() => Scope = TaskRunner.Current?.NewScope() ?? new TaskScope(null);
 
     /// <summary>Whether an await would go on at once.</summary>
     public bool IsCompleted
@@ -24,6 +25,11 @@ public class WorkflowTask
             return HasEnded;
         }
     }
+
+    internal TaskScope Scope { get; }
+
+    /// <summary>The tasks of a <c>WhenAll</c> or <c>WhenAny</c>; otherwise null.</summary>
+    internal WorkflowTask[]? Members { get; set; }
 
     /// <summary>Lets a wait take its signal only when it is asked, so that the loser of a race swallows none.</summary>
     internal Action? Poll { get; set; }
@@ -50,7 +56,8 @@ public class WorkflowTask
         return TaskGroups.All(new WorkflowTask<T[]>(), all, () => Array.ConvertAll(all, task => (T)task.Value!));
     }
 
-    /// <summary>Waits for the first to end, and throws if that one has failed or was cancelled. The others go on.</summary>
+    /// <summary>Waits for the first to end, and throws if that one has failed or was cancelled.</summary>
+    /// <remarks>The others go on. To stop them, cancel them, or use <c>flow.Within</c>.</remarks>
     /// <param name="tasks">At least one step or helper.</param>
     /// <returns>The task that has ended.</returns>
     public static WorkflowTask<WorkflowTask> WhenAny(params IEnumerable<WorkflowTask> tasks) => TaskGroups.Any<WorkflowTask>([.. tasks]);
@@ -77,8 +84,44 @@ public class WorkflowTask
         HasEnded = true;
         Value = value;
         Failure = failure;
+        Scope.HasEnded = true;
+        Scope.HasThrown = failure is not null;
         MarkFailure(isCaught: false);
-        waiting?.Invoke();
+        if (waiting is not null)
+        {
+            TaskRunner.Current!.Wake(waiting);
+        }
+    }
+
+    /// <summary>The steps and helpers that it stands for: itself, or those of a group that have not ended.</summary>
+    internal IEnumerable<WorkflowTask> Parts()
+    {
+        HashSet<WorkflowTask> seen = [];
+        for (var open = new Stack<WorkflowTask>([this]); open.TryPop(out WorkflowTask? next);)
+        {
+            if (next.Members is null)
+            {
+                yield return next;
+            }
+            else if (seen.Add(next))
+            {
+                Array.ForEach(Array.FindAll(next.Members, member => !member.HasEnded), open.Push);
+            }
+        }
+    }
+
+    /// <summary>A step that was made earlier counts as part of the block that awaits it, or a cancel would cut that block short.</summary>
+    internal void ProtectSteps(BlockKind block)
+    {
+        if (block == BlockKind.Forward)
+        {
+            return;
+        }
+
+        foreach (WorkflowTask step in Parts().Where(part => !part.Scope.IsMethod))
+        {
+            step.Scope.Protect(block);
+        }
     }
 
     internal object? Unwrap()
@@ -88,19 +131,54 @@ public class WorkflowTask
             throw new InvalidOperationException("A workflow cannot block. Await the task.");
         }
 
+        // A method is compensating from here on, also if a helper has caught the exception for it.
+        if (Scope.ThrownCancel is { } cancelled && TaskRunner.Current?.Running is { } awaiting && awaiting.IsWithin(cancelled))
+        {
+            awaiting.NoteCancel(cancelled);
+        }
+
         if (Failure is not null)
         {
             MarkFailure(isCaught: true);
+            TaskRunner.Current?.Running?.IsHandling = true;
+            if (Failure is WorkflowCancelledException { MayHaveHappened: false } && HidesWork())
+            {
+                throw new WorkflowCancelledException { MayHaveHappened = true };
+            }
+
+            if (Scope.Depth > MaxTracedDepth)
+            {
+                throw Failure;
+            }
+
             ExceptionDispatchInfo.Throw(Failure);
         }
 
         return Value;
     }
 
+    /// <summary>Whether this task's cancel has also stopped another call of the awaiting method, or has stopped a helper halfway.</summary>
+    private bool HidesWork() => Scope.ThrownCancel is { } cancelled
+        && (TaskRunner.Current?.Running?.UncertainCancel == cancelled || (cancelled == Scope && Scope.HasActed));
+
     /// <summary>A failure counts as caught from when it is thrown into a method until it leaves that method.</summary>
     private void MarkFailure(bool isCaught)
     {
-        if (Failure?.GetBaseException() is WorkflowStepException failure)
+        if (Failure is null)
+        {
+            return;
+        }
+
+        if (isCaught)
+        {
+            TaskRunner.Current?.Caught.Add(Failure);
+        }
+        else
+        {
+            TaskRunner.Current?.Caught.Remove(Failure);
+        }
+
+        if (Failure.GetBaseException() is WorkflowStepException failure)
         {
             foreach (StoredStep step in failure.Steps)
             {

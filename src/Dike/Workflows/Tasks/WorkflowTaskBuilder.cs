@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 
@@ -10,9 +11,16 @@ namespace Dike.Workflows;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkflowTaskBuilder
 {
+    private readonly TaskRunner? _runner = TaskRunner.Current;
+    private IAsyncStateMachine? _stateMachine;
     private Action? _resume;
 
-    internal WorkflowTaskBuilder(WorkflowTask task) => Task = task;
+    internal WorkflowTaskBuilder(WorkflowTask task)
+    {
+        Task = task;
+        task.Scope.IsMethod = true;
+        _runner?.Methods.Add(task);
+    }
 
     public WorkflowTask Task { get; }
 
@@ -32,27 +40,57 @@ public sealed class WorkflowTaskBuilder
     }
 
     public void Start<TStateMachine>(ref TStateMachine stateMachine)
-        where TStateMachine : IAsyncStateMachine => stateMachine.MoveNext();
+        where TStateMachine : IAsyncStateMachine
+    {
+        if (Task.Scope.Depth > TaskRunner.MaxDepth)
+        {
+            SetException(new InvalidOperationException("Helpers can be nested 5,000 deep. Use a loop instead of a helper that calls itself."));
+        }
+        else if (_runner is { HasRoomToNest: false })
+        {
+            _stateMachine = stateMachine;
+            _runner.Defer(Resume);
+        }
+        else
+        {
+            TaskScope? caller = _runner?.Enter(Task.Scope);
+            stateMachine.MoveNext();
+            _runner?.Leave(caller);
+        }
+    }
 
     public void SetStateMachine(IAsyncStateMachine stateMachine)
     {
     }
 
-    public void AwaitUnsafeOnCompleted<TAwaiter, TStateMachine>(ref TAwaiter awaiter, ref TStateMachine stateMachine)
+    public void AwaitUnsafeOnCompleted<TAwaiter, [DynamicallyAccessedMembers(BlockTable.Fields)] TStateMachine>(
+        ref TAwaiter awaiter, ref TStateMachine stateMachine)
         where TAwaiter : ICriticalNotifyCompletion
         where TStateMachine : IAsyncStateMachine => AwaitOnCompleted(ref awaiter, ref stateMachine);
 
-    public void AwaitOnCompleted<TAwaiter, TStateMachine>(ref TAwaiter awaiter, ref TStateMachine stateMachine)
+    public void AwaitOnCompleted<TAwaiter, [DynamicallyAccessedMembers(BlockTable.Fields)] TStateMachine>(
+        ref TAwaiter awaiter, ref TStateMachine stateMachine)
         where TAwaiter : INotifyCompletion
         where TStateMachine : IAsyncStateMachine
     {
-        if (awaiter is IWorkflowAwaiter)
-        {
-            awaiter.OnCompleted(_resume ??= ((IAsyncStateMachine)stateMachine).MoveNext);
-        }
-        else
+        if (awaiter is not IWorkflowAwaiter)
         {
             SetException(new InvalidOperationException("A workflow can await only a WorkflowTask. Use flow.Delay, or an [Effect]."));
+            return;
         }
+
+        _stateMachine ??= stateMachine;
+        BlockKind block = BlockTable.Of<TStateMachine>()?.BlockOf(_stateMachine) ?? BlockKind.Forward;
+        Task.Scope.IsHandling = block != BlockKind.Forward;
+        _runner?.Place(block);
+        ((IWorkflowAwaiter)awaiter).Task.ProtectSteps(Task.Scope.ThrownCancel is null ? block : BlockKind.Compensation);
+        awaiter.OnCompleted(_resume ??= Resume);
+    }
+
+    private void Resume()
+    {
+        TaskScope? caller = _runner?.Enter(Task.Scope);
+        _stateMachine!.MoveNext();
+        _runner?.Leave(caller);
     }
 }

@@ -1,0 +1,134 @@
+namespace Dike.Workflows;
+
+/// <summary>Starts and ends the steps of a history, as effects, messages and timers of the running command.</summary>
+internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandContext context, WorkflowHistory history, bool hasScopes)
+    where T : class, IStateMachine<T>
+{
+    private bool _hasDismissed;
+
+    private long Now => context.Time.UtcTicks;
+
+    public void Start(LiveStep step)
+    {
+        StoredStep stored = step.Stored;
+        WorkflowInvariant.Require(stored is { StartedAt: 0, Outcome: WorkflowStepOutcome.Pending }, "starts twice", stored);
+        stored.StartedAt = Now;
+        context.HasStartedWorkflowStep = true;
+        if (step.Wait.Length is { } length)
+        {
+            stored.DueAt = Math.Max(Now, (step.Wait.From ?? Now) + length.Ticks);
+            calls.Timer(context.After(machine, TimeSpan.FromTicks(stored.DueAt - Now)), step.Index);
+        }
+        else if (step.Request is { } ask && stored.Kind == StepKind.Ask)
+        {
+            stored.Id = context.Ask(ask.Machine!, ask.Method, ask.Arguments, (stored.Ring, stored.Key), step.Type.Command, timeout: null);
+            context.SetOriginOfLastRequest(ask.Origin);
+        }
+        else if (step.Request is { } request)
+        {
+            context.Leave(request with { Id = stored.Id }, stored.Ring);
+        }
+    }
+
+    /// <summary>Ends a wait that has taken its signal. That is no event, because a replay takes the signal again.</summary>
+    public void EndWait(int index)
+    {
+        CancelTimer(index);
+        history.Steps[index].Outcome = WorkflowStepOutcome.Succeeded;
+        history.Steps[index].EndedAt = Now;
+    }
+
+    /// <summary>Ends a call whose failure has arrived.</summary>
+    public void Fail(int index) => history.End(index, WorkflowStepOutcome.Failed, Now);
+
+    /// <summary>Fails a step that has not started.</summary>
+    public void Refuse(int index, string error)
+    {
+        history.Steps[index].Error = error;
+        Fail(index);
+    }
+
+    /// <summary>Tells a call under way to stop, and still waits for its outcome. A request cannot be called back.</summary>
+    public void AskToStop(StoredStep step, bool interrupts, WorkflowCancelMode? mode)
+    {
+        if (step.Kind == StepKind.Workflow)
+        {
+            calls.NotifyChild(context, step, mode, isWaiting: true);
+        }
+        else if (step.Kind == StepKind.Effect)
+        {
+            context.StopEffect(step.Id, interrupts);
+        }
+    }
+
+    /// <summary>Ends a step as cancelled, without waiting for its outcome.</summary>
+    public void Interrupt(int index, WorkflowCancelMode? mode)
+    {
+        StoredStep step = history.Steps[index];
+        CancelTimer(index);
+        if (step is { IsUnderWay: true, Kind: StepKind.Workflow })
+        {
+            calls.NotifyChild(context, step, mode, isWaiting: false);
+        }
+        else if (step is { IsUnderWay: true, IsWait: false })
+        {
+            context.CancelEffect(step.Id);
+        }
+
+        history.End(index, WorkflowStepOutcome.Cancelled, Now);
+    }
+
+    public void InterruptAll() => Array.ForEach(Pending(), index => Interrupt(index, history.Cancel));
+
+    /// <summary>At the end of a round the waits end. Calls that nobody awaits go on.</summary>
+    public void LetGo()
+    {
+        DismissFailedChildren();
+        foreach (int index in Pending())
+        {
+            if (history.Steps[index].IsWait || (hasScopes && !history.Steps[index].IsUnderWay))
+            {
+                Interrupt(index, history.Cancel);
+            }
+            else if (history.Steps[index] is { Kind: StepKind.Workflow, IsUnderWay: true } child)
+            {
+                calls.NotifyChild(context, child, cancel: null, isWaiting: false);
+            }
+        }
+    }
+
+    /// <summary>Once a parent has compensated or ended, a retry of its failed child could charge for what was released.</summary>
+    public void DismissFailedChildren()
+    {
+        if (_hasDismissed)
+        {
+            return;
+        }
+
+        _hasDismissed = true;
+        history.Steps.FindAll(IsFailedChild).ForEach(Dismiss);
+    }
+
+    /// <summary>A parent that has caught a child's failure goes another way, so the child must not be retried either.</summary>
+    public void DismissHandledChildren() => history.Steps.FindAll(step => step.IsCaught && IsFailedChild(step)).ForEach(Dismiss);
+
+    /// <summary>A child with a code has not failed: it was cancelled, forgotten or never started. A message could create its key again.</summary>
+    private bool IsFailedChild(StoredStep step) => step is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0 }
+        && (!hasScopes || step is { IsDismissed: false, Code: null });
+
+    private void Dismiss(StoredStep child)
+    {
+        child.IsDismissed = hasScopes;
+        calls.NotifyChild(context, child, WorkflowCancelMode.Wait, isWaiting: false);
+    }
+
+    private int[] Pending() => [.. Enumerable.Range(0, history.Steps.Count).Where(at => history.Steps[at].Outcome == WorkflowStepOutcome.Pending)];
+
+    private void CancelTimer(int index)
+    {
+        if (history.Steps[index].DueAt > 0)
+        {
+            calls.Timer(context.Cancel(machine), index);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+namespace Dike.Workflows;
+
+/// <summary>Why a replay fails its instance.</summary>
+/// <param name="Exception">It has left the workflow's method, or a helper whose end nothing awaits.</param>
+/// <param name="Causes">The steps that a retry runs again.</param>
+/// <param name="Open">What the instance leaves undone.</param>
+internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Causes, OpenWork Open)
+{
+    /// <summary>The message of the user's exception can differ between hosts, so only its type is stored.</summary>
+    public string Error => Exception is WorkflowStepException ? Exception.Message : Exception.GetType().Name;
+
+    /// <returns>Null if neither the method nor any compensation has failed.</returns>
+    public static WorkflowFailure? Of(WorkflowReplay replay)
+    {
+        List<LiveStep> lost = replay.Steps.FindAll(step =>
+            step is { Stored: { Outcome: WorkflowStepOutcome.Failed, IsCaught: false }, Task.Failure: not null } && step.Task.Scope.IsCompensation);
+        if (lost is [var first, ..])
+        {
+            return new(first.Task.Failure!, lost.ConvertAll(step => step.Stored), OpenWork.Compensation);
+        }
+
+        if (replay.Runner.Methods.Find(method => HasBrokenOff(method, replay)) is { Failure: { } bug })
+        {
+            return new(bug, [], OpenWork.Compensation);
+        }
+
+        if (!replay.HasFailed)
+        {
+            return null;
+        }
+
+        Exception failure = replay.Root.Failure!;
+        OpenWork open = replay.Runner.Methods.Exists(method => !method.Scope.HasEnded) ? OpenWork.Helpers : OpenWork.None;
+        return new(failure, (failure.GetBaseException() as WorkflowStepException)?.Steps ?? [], open);
+    }
+
+    /// <summary>Whether a method has thrown an exception of its own while it compensated for a cancel, and no caller has caught that.</summary>
+    private static bool HasBrokenOff(WorkflowTask method, WorkflowReplay replay) =>
+        method is { Scope.ThrownCancel: not null, Failure: { } failure }
+        && failure.GetBaseException() is not (WorkflowCancelledException or WorkflowStepException)
+        && !replay.Runner.Caught.Contains(failure);
+}

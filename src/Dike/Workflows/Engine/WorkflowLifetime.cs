@@ -1,0 +1,94 @@
+namespace Dike.Workflows;
+
+/// <summary>Decides when an instance's key goes, and what must follow from that.</summary>
+internal static class WorkflowLifetime<T>
+    where T : class, IStateMachine<T>
+{
+    private static bool HasOwnCommands => T.Contract.Methods.Any(method =>
+        method is { IsQuery: false, IsEffect: false } && !method.Name.StartsWith("Workflow", StringComparison.Ordinal));
+
+    /// <summary>Follows a command that has forgotten or erased the key. The parent and the children would wait for its instance for ever.</summary>
+    /// <exception cref="InvalidOperationException">The same command has started a step, whose outcome would find no instance.</exception>
+    public static void FollowForget(WorkflowEngine<T> engine, T machine, CommandContext context)
+    {
+        if (!engine.HasScopes(context)
+            || engine.Code.Read(machine) is not { Phase: WorkflowPhase.Running or WorkflowPhase.Failed } history)
+        {
+            return;
+        }
+
+        if (context.HasStartedWorkflowStep)
+        {
+            throw new InvalidOperationException(
+                "A command cannot both forget its key and start a step of its workflow. Forget the key, and send it the start as a message.");
+        }
+
+        if (history.Parent is { IsWaiting: true } parent)
+        {
+            var outcome = new AskResult(default, AskOutcome.Rejected, WorkflowCodes.Forgotten, "Its key was forgotten or erased.");
+            engine.Calls.AnswerParent(context, parent, outcome, null);
+        }
+
+        foreach (StoredStep child in history.Steps.Where(step => step is { Kind: StepKind.Workflow, IsUnderWay: true }))
+        {
+            engine.Calls.NotifyChild(context, child, cancel: null, isWaiting: false);
+        }
+    }
+
+    /// <summary>A late message must not bring back a key that is gone. If the class has commands of its own, the key may hold their data.</summary>
+    public static Reply LeaveNoKey(WorkflowInstance<T> instance, CommandContext context)
+    {
+        if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 0 } } && !HasOwnCommands)
+        {
+            context.Forget();
+        }
+
+        return Reply.Done;
+    }
+
+    /// <summary>Takes the timers and orders that are about the key's lifetime.</summary>
+    public static Reply Tidy(WorkflowEngine<T> engine, WorkflowInstance<T> instance, T machine, CommandContext context, int step)
+    {
+        if (step == WorkflowCatalog.ExpiredSignalStep)
+        {
+            return EarlySignals<T>.Refusal;
+        }
+
+        if (step == WorkflowCatalog.SignalExpiryStep && instance.History.Phase == WorkflowPhase.NotStarted)
+        {
+            var early = new EarlySignals<T>(engine, machine, context, instance.History);
+            early.Expire();
+            early.SetTimer();
+            instance.Save();
+            return LeaveNoKey(instance, context);
+        }
+
+        if (instance.History.HasEnded)
+        {
+            ApplyRetention(engine, machine, context, instance.History);
+            return Reply.Done;
+        }
+
+        return step == WorkflowCatalog.RetentionStep ? Reply.Reject("not-ended", "This key has no workflow that has ended.") : Reply.Done;
+    }
+
+    /// <summary>Sets the expiry of an instance that has ended by the current <c>KeepFor</c>, or forgets it if that has passed.</summary>
+    private static void ApplyRetention(WorkflowEngine<T> engine, T machine, CommandContext context, WorkflowHistory history)
+    {
+        engine.Calls.Timer(context.Cancel(machine), WorkflowCatalog.ExpiryStep);
+        if (engine.KeepFor is not { } time)
+        {
+            return;
+        }
+
+        long left = history.ChangedAt + time.Ticks - context.Time.UtcTicks;
+        if (left > 0)
+        {
+            engine.Calls.Timer(context.After(machine, TimeSpan.FromTicks(left)), WorkflowCatalog.ExpiryStep);
+        }
+        else
+        {
+            context.Forget();
+        }
+    }
+}

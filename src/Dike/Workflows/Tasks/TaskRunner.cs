@@ -1,0 +1,117 @@
+namespace Dike.Workflows;
+
+/// <summary>
+/// Runs the methods of one replay on a flat stack. A task that ends does not call its awaiters, but leaves them here. The last one left runs
+/// first, so the order is that of nested calls.
+/// </summary>
+/// <param name="maxNesting">How many helpers may start inside each other. A deeper one starts once its callers have suspended.</param>
+internal sealed class TaskRunner(int maxNesting)
+{
+    /// <summary>A constant, because it decides results. Without it, a helper that calls itself for ever would fill the heap.</summary>
+    public const int MaxDepth = 5_000;
+
+    // The compiler gives a method's builder no argument by which it could find its replay.
+    [ThreadStatic]
+    private static TaskRunner? s_current;
+
+    private readonly Stack<Action> _awaiters = [];
+    private readonly Queue<Action> _deferred = [];
+    private readonly List<TaskScope> _made = [];
+    private int _nesting;
+
+    /// <summary>Null outside a replay.</summary>
+    public static TaskRunner? Current => s_current;
+
+    /// <summary>The method whose code runs now.</summary>
+    public TaskScope? Running { get; private set; }
+
+    /// <summary>The workflow's method and all helpers, in the order of their calls.</summary>
+    public List<WorkflowTask> Methods { get; } = [];
+
+    /// <summary>The exceptions that were thrown into a method, and have not left it.</summary>
+    public HashSet<Exception> Caught => field ??= new(ReferenceEqualityComparer.Instance);
+
+    /// <summary>Whether the code has cancelled a task.</summary>
+    public bool HasCancelled { get; set; }
+
+    public bool HasRoomToNest => _nesting < maxNesting;
+
+    /// <summary>Runs an action, and then all methods that can continue.</summary>
+    public void Run<TState>(TState state, Action<TState> action)
+    {
+        TaskRunner? outer = s_current;
+        s_current = this;
+        try
+        {
+            action(state);
+            while (_awaiters.TryPop(out Action? next) || _deferred.TryDequeue(out next))
+            {
+                next();
+            }
+        }
+        finally
+        {
+            s_current = outer;
+        }
+    }
+
+    public void Wake(Action awaiters)
+    {
+        if (awaiters.HasSingleTarget)
+        {
+            _awaiters.Push(awaiters);
+            return;
+        }
+
+        Delegate[] all = awaiters.GetInvocationList();
+        for (int index = all.Length - 1; index >= 0; index--)
+        {
+            _awaiters.Push((Action)all[index]);
+        }
+    }
+
+    public void Defer(Action start) => _deferred.Enqueue(start);
+
+    public TaskScope NewScope()
+    {
+        var scope = new TaskScope(Running);
+        if (Running is not null)
+        {
+            _made.Add(scope);
+        }
+
+        return scope;
+    }
+
+    /// <returns>What <see cref="Leave"/> needs.</returns>
+    public TaskScope? Enter(TaskScope method)
+    {
+        TaskScope? caller = Running;
+        Running = method;
+        _nesting++;
+        return caller;
+    }
+
+    public void Leave(TaskScope? caller)
+    {
+        Place(BlockKind.Forward);
+        Running = caller;
+        _nesting--;
+    }
+
+    /// <summary>The tasks that the running method has made since it resumed belong to the block in which it now suspends.</summary>
+    public void Place(BlockKind block)
+    {
+        while (_made.Count > 0 && _made[^1].Owner == Running)
+        {
+            _made[^1].Protect(block);
+            _made.RemoveAt(_made.Count - 1);
+        }
+    }
+
+    /// <summary>Whether a new task may be compensation, before its method has suspended and tells its block.</summary>
+    public static bool IsCompensating(TaskScope made) => made.IsCompensation || made.Path.Any(scope => scope.IsHandling);
+
+    /// <summary>For an exception that the engine throws: what was made before it is not part of the block that handles it.</summary>
+    public void PlaceAllForward() => _made.Clear();
+}
