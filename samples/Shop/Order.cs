@@ -69,15 +69,17 @@ public sealed partial class Order
                 return;
             }
 
-            if (!await flow.Start().Charge(tenant, cents))
+            Guid payment = flow.NewGuid();
+            WorkflowTask Refund() => flow.Start().Refund(payment);
+            if (!await UndoIfUnsure(flow.Start().Charge(tenant, cents, payment), Refund, undo))
             {
                 reason = "The card was declined.";
                 return;
             }
 
-            undo.Push(() => flow.Start().Refund(tenant, cents));
+            undo.Push(Refund);
             await flow.Ask<Order>(flow.Key).Mark(OrderStatus.Shipping);
-            parcel = await flow.Start().Ship(product, count);
+            parcel = await UndoIfUnsure(flow.Start().Ship(product, count), () => flow.Start().Recall(), undo);
             undo.Clear();
         }
         catch (WorkflowStepException failure)
@@ -95,6 +97,20 @@ public sealed partial class Order
         }
     }
 
+    /// <summary>A call that gave up or was cancelled may have reached its provider, so it is taken back like one that has succeeded.</summary>
+    private static async WorkflowTask<T> UndoIfUnsure<T>(WorkflowTask<T> call, Func<WorkflowTask> takeBack, Stack<Func<WorkflowTask>> undo)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (Exception end) when (end is WorkflowStepException { MayHaveHappened: true } or WorkflowCancelledException { MayHaveHappened: true })
+        {
+            undo.Push(takeBack);
+            throw;
+        }
+    }
+
     private static async WorkflowTask<bool> IsApproved(WorkflowContext<Order> flow)
     {
         await flow.Ask<Order>(flow.Key).Mark(OrderStatus.AwaitingApproval);
@@ -102,14 +118,18 @@ public sealed partial class Order
     }
 
     [Effect]
-    private static Task<bool> Charge(string tenant, long cents, EffectContext effect) =>
-        effect.Services.GetRequiredService<IPayments>().ChargeAsync(tenant, cents, effect.Id, effect.CancellationToken);
+    private static Task<bool> Charge(string tenant, long cents, Guid payment, EffectContext effect) =>
+        effect.Services.GetRequiredService<IPayments>().ChargeAsync(tenant, cents, payment, effect.CancellationToken);
 
     [Effect]
-    private static Task Refund(string tenant, long cents, EffectContext effect) =>
-        effect.Services.GetRequiredService<IPayments>().RefundAsync(tenant, cents, effect.Id, effect.CancellationToken);
+    private static Task Refund(Guid payment, EffectContext effect) =>
+        effect.Services.GetRequiredService<IPayments>().RefundAsync(payment, effect.CancellationToken);
 
     [Effect(GiveUpAfter = "1d")]
     private static Task<string> Ship(string product, int count, EffectContext effect) =>
         effect.Services.GetRequiredService<ICarrier>().ShipAsync(effect.Key, product, count, effect.Id, effect.CancellationToken);
+
+    [Effect]
+    private static Task Recall(EffectContext effect) =>
+        effect.Services.GetRequiredService<ICarrier>().RecallAsync(effect.Key, effect.CancellationToken);
 }

@@ -6,13 +6,17 @@ public interface IPayments
     /// <returns>False if the card was declined.</returns>
     Task<bool> ChargeAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token);
 
-    Task RefundAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token);
+    /// <summary>Pays back the charge with this idempotency key. If there is none yet, it refuses one that comes later.</summary>
+    Task RefundAsync(Guid payment, CancellationToken token);
 }
 
 public interface ICarrier
 {
     /// <returns>The parcel's number.</returns>
     Task<string> ShipAsync(string order, string product, int count, Guid idempotencyKey, CancellationToken token);
+
+    /// <summary>Stops the parcel of an order, if there is one.</summary>
+    Task RecallAsync(string order, CancellationToken token);
 }
 
 public interface IMailer
@@ -25,7 +29,9 @@ public sealed class DemoProviders : IPayments, ICarrier, IMailer
 {
     public Task<bool> ChargeAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) => Task.FromResult(cents <= 500_000);
 
-    public Task RefundAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) => Task.CompletedTask;
+    public Task RefundAsync(Guid payment, CancellationToken token) => Task.CompletedTask;
+
+    public Task RecallAsync(string order, CancellationToken token) => Task.CompletedTask;
 
     public async Task<string> ShipAsync(string order, string product, int count, Guid idempotencyKey, CancellationToken token)
     {

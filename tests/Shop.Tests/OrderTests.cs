@@ -43,6 +43,21 @@ public sealed class OrderTests : ShopTest
         Assert.Contains(reason, (await First.ReadAsync()).Note, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("charge")]
+    [InlineData("ship")]
+    public async Task CallWithoutAnAnswer_IsTakenBack(string call)
+    {
+        Providers.LosesAnswersOf = call;
+        await First.PlaceAsync("desk", 1);
+        await Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+        Assert.Equal(10_000, Providers.Revenue);
+        await (call == "charge" ? First.CancelAsync() : PassAsync(days: 2));
+
+        await AssertAsync(OrderStatus.Cancelled, inStock: 10, revenue: 0);
+        Assert.Empty(Providers.Parcels);
+    }
+
     private async Task AssertAsync(OrderStatus status, long inStock, long revenue)
     {
         await Cluster.RunUntilIdleAsync();

@@ -9,7 +9,9 @@ internal sealed class InstantProviders : IPayments, ICarrier, IMailer, IServiceP
 
     public Task<bool> ChargeAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) => Task.FromResult(true);
 
-    public Task RefundAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) => Task.CompletedTask;
+    public Task RefundAsync(Guid payment, CancellationToken token) => Task.CompletedTask;
+
+    public Task RecallAsync(string order, CancellationToken token) => Task.CompletedTask;
 
     public Task<string> ShipAsync(string order, string product, int count, Guid idempotencyKey, CancellationToken token) =>
         Task.FromResult($"Parcel {idempotencyKey}");
