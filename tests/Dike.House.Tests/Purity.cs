@@ -25,6 +25,19 @@ internal static class Purity
         "src/Dike.Node/Directory/DirectoryMachine.cs",
         "src/Dike.Node/Directory/Placement.cs",
         "src/Dike.Node/Directory/RingRule.cs",
+        "src/Dike/Migration/",
+        "src/Dike/Workflows/Engine/",
+        "src/Dike/Workflows/Scopes/",
+        "src/Dike/Contracts/CommandContext.cs",
+        "src/Dike/Contracts/Asks/CommandContext.cs",
+        "src/Dike/Contracts/Erasure/CommandContext.cs",
+        "src/Dike/Contracts/Events/CommandContext.cs",
+        "src/Dike/Contracts/Ids/CommandContext.cs",
+        "src/Dike/Contracts/Ids/WorkOrigins.cs",
+        "src/Dike/Contracts/Outbox/CommandContext.cs",
+        "src/Dike/Contracts/Schedules/",
+        "src/Dike/Contracts/Collections/",
+        "src/Dike/Contracts/DikeKeyExpiry.cs",
         "src/Dike/Client/ClientCore.cs",
         "src/Dike/Client/CallPlacer.cs",
         "src/Dike/Client/AnswerJudge.cs",
@@ -39,6 +52,8 @@ internal static class Purity
     private static readonly ImmutableHashSet<string> OrderIndependent =
         ImmutableHashSet.Create(StringComparer.Ordinal, "PendingCommands.Abandon", "PendingCommands.Clear", "RunningReplies.Abandon", "LinkTable.HasReady", "LinkTable.ReadyTo", "LinkTable.SetDue")
             .Add("DeferredWaits.Abandon")
+            .Union(["KeyedStore.Bind", "KeyedStore.Clear", "KeyedStore.Sorted", "WorkflowCatalog.KeepOnly"])
+            .Union(["ConversionPlanner.Complete", "EnumConversion.EnumConversion"])
             .Add("MachineCache.NextUnused"); // The order of eviction changes nothing replicated.
 
     private static readonly ImmutableHashSet<string> BannedTypes = ImmutableHashSet.Create(
@@ -55,6 +70,10 @@ internal static class Purity
     private static readonly ImmutableHashSet<string> OrderIsContent = ImmutableHashSet.Create(
         StringComparer.Ordinal, "Order", "OrderBy", "OrderDescending", "OrderByDescending", "Count", "Sum", "Max", "Min", "MaxBy", "MinBy", "Any", "All", "Contains");
 
+    /// <summary>These keep a buffer or the running command's log for each thread. Nothing in it outlasts a command.</summary>
+    private static readonly ImmutableHashSet<string> PerThread =
+        ["src/Dike/Contracts/Collections/ChangeLog.cs", "src/Dike/Workflows/Engine/HistoryCodec.cs"];
+
     public static bool IsInScope(SourceFile file) => Scope.Any(entry => Covers(entry, file));
 
     public static bool Covers(string entry, SourceFile file) =>
@@ -62,6 +81,7 @@ internal static class Purity
 
     public static IEnumerable<string> Find(SourceFile file) =>
         file.Unit.DescendantNodes().Select(node => Violation(node)).Where(found => found.Text is not null)
+            .Where(found => found.Text != "ThreadStatic" || !PerThread.Contains(file.Path))
             .Select(found => file.At(found.Node, found.Text + " in the pure part."))
             .Concat(FindUnordered(file));
 
@@ -80,7 +100,8 @@ internal static class Purity
     private static bool IsTypePosition(SimpleNameSyntax name) =>
         name.Parent switch
         {
-            MemberAccessExpressionSyntax member => member.Expression == name,
+            MemberAccessExpressionSyntax member => member.Expression == name && name.FirstAncestorOrSelf<ExpressionColonSyntax>() is null,
+            MemberBindingExpressionSyntax => false,
             NameColonSyntax or NameEqualsSyntax => false,
             AssignmentExpressionSyntax assignment => assignment.Left != name,
             CrefSyntax or QualifiedNameSyntax => false,
@@ -112,6 +133,7 @@ internal static class Purity
         {
             MethodDeclarationSyntax method => method.Identifier.ValueText,
             PropertyDeclarationSyntax property => property.Identifier.ValueText,
+            ConstructorDeclarationSyntax constructor => constructor.Identifier.ValueText,
             _ => "",
         };
         return OrderIndependent.Contains($"{type}.{name}")
