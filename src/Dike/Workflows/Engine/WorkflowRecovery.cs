@@ -55,6 +55,12 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
             mayReopen = false;
         }
 
+        if (hasScopes && History.Steps.Find(step => step is { IsCause: true, Kind: StepKind.Workflow, Code: WorkflowCodes.Cancelled }) is { } child)
+        {
+            obstacle = $"{child} was cancelled, and stays so";
+            mayReopen = false;
+        }
+
         foreach (WorkflowMethod<T> method in Methods)
         {
             // A failed step runs again only if nothing has followed from its failure, such as compensation.

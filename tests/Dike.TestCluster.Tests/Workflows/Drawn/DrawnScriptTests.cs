@@ -7,7 +7,7 @@ namespace Dike.TestCluster.Tests.Workflows;
 /// <summary>Runs drawn workflows side by side, under drawn outcomes, signals, cancels, retries and restores.</summary>
 public sealed class DrawnScriptTests
 {
-    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(6, 200))];
+    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(6, 200)).Append(41).Distinct()];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -54,7 +54,14 @@ public sealed class DrawnScriptTests
 
     private static async Task FinishAsync(DikeTestCluster cluster, Performance[] all, Desk desk, Random random)
     {
-        Assert.True(await PlayAsync(cluster, all, desk, random, ticks: 400), "Some instances do not end.");
+        if (!await PlayAsync(cluster, all, desk, random, ticks: 400))
+        {
+            (string key, WorkflowStatus status) =
+                (await ReadAsync(cluster)).Last(one => one.Value.Phase is WorkflowPhase.Running or WorkflowPhase.Failed);
+            string steps = string.Join('\n', await cluster.Client.Player(key).StepsAsync());
+            Assert.Fail($"{key} of {OwnerOf(key, all)} does not end: {status}\n{steps}");
+        }
+
         await cluster.RunUntilIdleAsync();
         Dictionary<string, WorkflowStatus> instances = await ReadAsync(cluster);
         Array.ForEach(all, one => one.Check(instances));
@@ -85,13 +92,14 @@ public sealed class DrawnScriptTests
             haveEnded = true;
             foreach ((string key, WorkflowStatus status) in await ReadAsync(cluster))
             {
-                Performance owner = all.Single(one => key.StartsWith(one.Key, StringComparison.Ordinal));
-                haveEnded &= await owner.TendAsync(cluster.Client, key, status, retries: random.Next(2) == 0);
+                haveEnded &= await OwnerOf(key, all).TendAsync(cluster.Client, key, status, retries: random.Next(2) == 0);
             }
         }
 
         return haveEnded;
     }
+
+    private static Performance OwnerOf(string key, Performance[] all) => all.Single(one => key.StartsWith(one.Key, StringComparison.Ordinal));
 
     private static async Task<Dictionary<string, WorkflowStatus>> ReadAsync(DikeTestCluster cluster) =>
         await cluster.Client.PlayerPartitions().StatusAsync().ToDictionaryAsync(one => one.Key, one => one.Result);

@@ -14,6 +14,8 @@ public sealed class Performance(string key, ImmutableArray<Statement> script, De
 
     public string Key => key;
 
+    public override string ToString() => $"{key} {Script.Describe(script, script.Length - 1)}";
+
     public Task StartAsync(IDikeClient client) => client.Player(key).StartPlayAsync(script, script.Length - 1);
 
     public async Task PingAsync(IDikeClient client)
@@ -151,5 +153,5 @@ public sealed class Performance(string key, ImmutableArray<Statement> script, De
 
     private bool IsOwn(string path) => path.StartsWith(key, StringComparison.Ordinal);
 
-    private void Require(bool holds, string fault) => Assert.True(holds, $"{key} {Script.Describe(script, script.Length - 1)}: {fault}.");
+    private void Require(bool holds, string fault) => Assert.True(holds, $"{this}: {fault}.");
 }
