@@ -163,7 +163,7 @@ internal sealed class CallFlow(
         switch (verdict.Kind)
         {
             case VerdictKind.End when AnswerJudge.RetriesAbort(call, answer, now):
-                call.StartOver();
+                _releases.Note(call.StartOver());
                 Pause(call, now);
                 break;
             case VerdictKind.End:

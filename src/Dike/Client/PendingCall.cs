@@ -119,13 +119,16 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     }
 
     /// <summary>Drops the identity of an aborted transaction. The abort is the result of all its attempts, so none can take effect.</summary>
-    public void StartOver()
+    /// <returns>The session that holds the abort. It may be retired, so that no later command frees that result.</returns>
+    public Session StartOver()
     {
-        Session!.MarkAnswered(CommandId);
+        Session left = Session!;
+        left.MarkAnswered(CommandId);
         CommandId = CommandId.None;
         Session = null;
         Attempts = 0;
         MayBeApplied = false;
+        return left;
     }
 
     public void RestartTimeout(TimeSpan now)

@@ -61,7 +61,8 @@ public static class DikeWorkflowStopExtensions
                 // If an outer scope was cancelled too, its exception must go on.
                 if (task.Failure is WorkflowCancelledException stop && !IsFromOutside(task.Scope.ThrownCancel))
                 {
-                    throw new DikeWorkflowTimeoutException(time, stop.MayHaveHappened || TaskRunner.Current!.Running!.HasActed || task.Scope.HasActed);
+                    bool hasActed = TaskRunner.Current!.Running!.HasActed || task.Scope.HasActed;
+                    throw new DikeWorkflowTimeoutException(time, stop.MayHaveHappened || hasActed);
                 }
             }
 
