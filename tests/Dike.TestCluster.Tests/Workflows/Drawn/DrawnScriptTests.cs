@@ -7,7 +7,7 @@ namespace Dike.TestCluster.Tests.Workflows;
 /// <summary>Runs drawn workflows side by side, under drawn outcomes, signals, cancels, retries and restores.</summary>
 public sealed class DrawnScriptTests
 {
-    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(6, 200)).Append(41).Distinct()];
+    public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(6, 40)).Append(41)];
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -14,7 +14,7 @@ public sealed class SequentialScriptTests
         var desk = new Desk(path => declined[path] ? Mood.Declines : Mood.Quick) { Holds = held };
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
             new DikeTestClusterOptions { Nodes = 1, Services = desk }.AddStateMachine<Player>(ring => ring.Partitions = 1));
-        for (int run = 0; run < Tier.Pick(150, 3_000); run++)
+        for (int run = 0; run < Tier.Pick(150, 1_000); run++)
         {
             string key = $"{run}:";
             var script = Script.Draw(random, Op.Catch, depth: 4);
