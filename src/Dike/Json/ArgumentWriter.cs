@@ -12,6 +12,9 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
 
     private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right));
 
+    /// <summary>Whether the writer refuses a repeated item or key, instead of leaving that to the node.</summary>
+    protected virtual bool RefusesDuplicates => false;
+
     /// <summary>Runs an encoder, and adds the value's path to its error.</summary>
     public static byte[] At(string path, Func<byte[]> encode)
     {
@@ -31,29 +34,18 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
     {
         // No key's bytes begin with another's, so sorting whole pairs sorts them by key. The node refuses duplicates.
         byte[][] all = [.. type.Kind is "set" or "map" ? items.Order(ByBytes) : items];
-        return [.. ScalarWriter.Bytes(all.Length), .. Join(all)];
+        return [.. ScalarWriter.Bytes(all.Length), .. all.SelectMany(item => item)];
     }
 
     /// <summary>Encodes one value. The caller checks <see cref="LayoutMember.TakesNull"/> for a parameter.</summary>
     /// <exception cref="InvalidArgumentException">The value does not fit the type.</exception>
-    public byte[] Encode(Layout type, JsonElement value, string path) => At(path, () => Value(type, value, path));
+    /// <exception cref="ArgumentsTooLargeException">It takes more than <paramref name="maxBytes"/>.</exception>
+    public byte[] Encode(Layout type, JsonElement value, string path, int maxBytes = int.MaxValue) =>
+        ArgumentBuffer.Fill(path, maxBytes, output => Write(type, value, output));
 
     /// <summary>The bytes that a C# caller sends for an omitted value, or null if the node does not publish them.</summary>
     public byte[]? DefaultOf(LayoutMember member) =>
         (schema.Notes(SchemaNote.Default, member.Place).Select(InitialValue.Parse).FirstOrDefault() ?? member.FindInitial())?.Bytes;
-
-    protected static byte[] Join(IEnumerable<byte[]> parts)
-    {
-        List<byte> all = [];
-        foreach (byte[] part in parts)
-        {
-            all.AddRange(part);
-        }
-
-        return [.. all];
-    }
-
-    protected static byte[] WithHeader(Layout type, byte[][] members) => Join(type.HasHeader ? [[(byte)members.Length], .. members] : members);
 
     protected static string TextOf(JsonElement value) => value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText();
 
@@ -76,36 +68,134 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
         ? type.Members.Aggregate(number, (rest, flag) => rest & ~(Int128)flag.Id) == 0
         : type.Members.Any(one => (Int128)one.Id == number));
 
-    private static byte[] Enum(Layout type, string text) => type.IsFlags
+    protected static byte[] Enum(Layout type, string text) => type.IsFlags
         ? text.Split([',', '|'], StringSplitOptions.TrimEntries).Select(flag => EnumValue(type, flag))
             .Aggregate((all, flag) => [.. all.Zip(flag, (left, right) => (byte)(left | right))])
         : EnumValue(type, text);
 
-    protected virtual byte[] Value(Layout type, JsonElement value, string path) => (type, value.ValueKind) switch
+    protected virtual void Write(Layout type, JsonElement value, ArgumentBuffer output)
     {
-        ({ Form: LayoutForm.Opaque }, _) => throw JsonRenderer.Undescribed(type.Type),
-        ({ Kind: "JsonElement" }, _) => ScalarWriter.Encode("String", value.GetRawText()),
-        (_, JsonValueKind.Null) => type.Null.IsEmpty ? throw new FormatException($"expected {type.Type}, not null.") : type.Null.ToArray(),
-        ({ Form: LayoutForm.Nullable }, _) => [1, .. Encode(type.Item, value, path)],
-        ({ Form: LayoutForm.Enum }, _) => Enum(type, TextOf(value)),
-        ({ Form: LayoutForm.Scalar }, JsonValueKind.Object or JsonValueKind.Array) => throw new FormatException($"expected one {type.Type}."),
-        ({ Form: LayoutForm.Scalar }, _) => Scalar(type.Kind, TextOf(value), path),
-        ({ IsWrapper: true }, not (JsonValueKind.Object or JsonValueKind.Array)) =>
-            WithHeader(type, [Encode(type.Members[0].Layout, value, $"{path}.{type.Members[0].Name}")]),
-        ({ IsBytes: true }, JsonValueKind.String) => ScalarWriter.WithLength(Convert.FromBase64String(TextOf(value))),
-        ({ HasSimpleKeys: true }, JsonValueKind.Object) => Collection(type, value.EnumerateObject().Select(pair =>
-            Join(type.Parts.Zip([Quoted(pair.Name), pair.Value], (part, half) => Encode(part, half, $"{path}[{pair.Name}]"))))),
-        ({ Form: LayoutForm.Collection, Item: var itemType }, JsonValueKind.Array) =>
-            Collection(type, value.EnumerateArray().Select((item, index) => Encode(itemType, item, $"{path}[{index}]"))),
-        ({ Form: LayoutForm.Tuple }, JsonValueKind.Array) when value.GetArrayLength() == type.Members.Length =>
-            Join(type.Members.Select((member, index) => Encode(member.Layout, value[index], $"{path}[{index}]"))),
-        ({ Form: LayoutForm.Tuple or LayoutForm.Collection, HasSimpleKeys: false }, _) =>
-            throw new FormatException($"expected {type.Type} as an array."),
-        (_, JsonValueKind.Object) => Object(type, value, path),
-        _ => throw new FormatException($"expected {type.Type} as an object."),
-    };
+        switch (type, value.ValueKind)
+        {
+            case ({ Form: LayoutForm.Opaque }, _):
+                throw JsonRenderer.Undescribed(type.Type);
+            case ({ Kind: "JsonElement" }, _):
+                output.Write(ScalarWriter.Encode("String", value.GetRawText()));
+                break;
+            case (_, JsonValueKind.Null):
+                output.Write(type.Null.IsEmpty ? throw new FormatException($"expected {type.Type}, not null.") : type.Null);
+                break;
+            case ({ Form: LayoutForm.Nullable }, _):
+                output.Write(1);
+                Write(type.Item, value, output);
+                break;
+            case ({ Form: LayoutForm.Enum }, _):
+                output.Write(Enum(type, TextOf(value)));
+                break;
+            case ({ Form: LayoutForm.Scalar }, JsonValueKind.Object or JsonValueKind.Array):
+                throw new FormatException($"expected one {type.Type}.");
+            case ({ Form: LayoutForm.Scalar }, _):
+                output.Write(Scalar(type.Kind, TextOf(value), output.Path));
+                break;
+            case ({ IsWrapper: true }, not (JsonValueKind.Object or JsonValueKind.Array)):
+                WriteHeader(type, 1, output);
+                WriteMember(type.Members[0], value, output);
+                break;
+            case ({ IsBytes: true }, JsonValueKind.String):
+                output.Write(ScalarWriter.WithLength(Convert.FromBase64String(TextOf(value))));
+                break;
+            case ({ HasSimpleKeys: true }, JsonValueKind.Object) or ({ Form: LayoutForm.Collection }, JsonValueKind.Array):
+                WriteCollection(type, value, output);
+                break;
+            case ({ Form: LayoutForm.Tuple }, _):
+                WriteElements(type, value, output);
+                break;
+            case ({ Form: LayoutForm.Collection, HasSimpleKeys: false }, _):
+                throw new FormatException($"expected {type.Type} as an array.");
+            case (_, JsonValueKind.Object):
+                WriteObject(type, value, output);
+                break;
+            default:
+                throw new FormatException($"expected {type.Type} as an object.");
+        }
+    }
 
-    private byte[] Scalar(string scalar, string text, string path)
+    protected static void WriteHeader(Layout type, int members, ArgumentBuffer output)
+    {
+        if (type.HasHeader)
+        {
+            output.Write((byte)members);
+        }
+    }
+
+    /// <summary>Writes an element of a tuple, or the item, key or value of a collection.</summary>
+    protected virtual void WritePart(Layout owner, int index, JsonElement value, ArgumentBuffer output) =>
+        Write(owner.HasMembers ? owner.Members[index].Layout : owner.Parts[index], value, output);
+
+    /// <summary>Writes a tuple, or a key and its value, from an array.</summary>
+    protected void WriteElements(Layout type, JsonElement value, ArgumentBuffer output)
+    {
+        int count = type.HasMembers ? type.Members.Length : type.Parts.Length;
+        if (value.ValueKind != JsonValueKind.Array || value.GetArrayLength() != count)
+        {
+            throw new FormatException(DescribeElements(type, count));
+        }
+
+        for (int index = 0; index < count; index++)
+        {
+            output.Path.EnterItem(index);
+            WritePart(type, index, value[index], output);
+            output.Path.Leave();
+        }
+    }
+
+    protected virtual string DescribeElements(Layout type, int count) => $"expected {(type.HasMembers ? type : type.Item).Type} as an array.";
+
+    private void WriteCollection(Layout type, JsonElement value, ArgumentBuffer output)
+    {
+        bool isObject = value.ValueKind == JsonValueKind.Object;
+        int count = isObject ? value.GetPropertyCount() : value.GetArrayLength();
+        Range[]? items = type.Kind is "set" or "map" or "ordered" ? new Range[count] : null;
+        output.WriteCount(count);
+        IEnumerable<(string? Key, JsonElement Value)> given = isObject
+            ? value.EnumerateObject().Select(pair => ((string?)pair.Name, pair.Value))
+            : value.EnumerateArray().Select(item => ((string?)null, item));
+        foreach ((int index, (string? key, JsonElement item)) in given.Index())
+        {
+            int start = output.Length;
+            WriteItem(type, index, key, item, output);
+            items?[index] = start..output.Length;
+        }
+
+        if (items is not null && !output.Sort(type, items) && RefusesDuplicates)
+        {
+            throw new FormatException("it has an item or a key twice.");
+        }
+    }
+
+    private void WriteItem(Layout type, int index, string? key, JsonElement value, ArgumentBuffer output)
+    {
+        if (key is not null)
+        {
+            output.Path.EnterKey(key);
+            WritePart(type, 0, Quoted(key), output);
+            WritePart(type, 1, value, output);
+        }
+        else if (type.Parts.Length == 1)
+        {
+            output.Path.EnterItem(index);
+            WritePart(type, 0, value, output);
+        }
+        else
+        {
+            output.Path.EnterItem(index);
+            WriteElements(type, value, output);
+        }
+
+        output.Path.Leave();
+    }
+
+    private byte[] Scalar(string scalar, string text, ValuePath path)
     {
         if (ScalarWriter.Warning(scalar, text) is { } warning)
         {
@@ -115,23 +205,25 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
         return ScalarWriter.Encode(scalar, text);
     }
 
-    private byte[] Object(Layout type, JsonElement value, string path)
+    private void WriteObject(Layout type, JsonElement value, ArgumentBuffer output)
     {
         if (type.Cases.Length == 0 || (!value.TryGetProperty(JsonRenderer.CaseProperty, out JsonElement name) && type.Form != LayoutForm.Union))
         {
-            return Members(type, value.EnumerateObject(), path);
+            WriteMembers(type, value.EnumerateObject(), output);
+            return;
         }
 
-        LayoutMember chosen = Names.Find(type.Cases, NameOf, name.ToString())
-            ?? Array.Find(type.Cases, one => one.OldNames.Contains(name.ToString()))
+        string text = name.ToString();
+        LayoutMember chosen = Names.Find(type.Cases, NameOf, text)
+            ?? Array.Find(type.Cases, one => one.OldNames.Contains(text))
             ?? throw new FormatException($"set \"{JsonRenderer.CaseProperty}\" to one of {List(type.Cases.Select(NameOf))}.");
-        byte[] tag = chosen.Id < Layout.WideTag ? [(byte)chosen.Id] : [Layout.WideTag, .. ScalarWriter.Bytes((ushort)chosen.Id)];
-        return [.. tag, .. Members(chosen.Layout, value.EnumerateObject().Where(one => one.Name != JsonRenderer.CaseProperty), path)];
+        output.Write(chosen.Id < Layout.WideTag ? [(byte)chosen.Id] : [Layout.WideTag, .. ScalarWriter.Bytes((ushort)chosen.Id)]);
+        WriteMembers(chosen.Layout, value.EnumerateObject().Where(one => one.Name != JsonRenderer.CaseProperty), output);
 
         string NameOf(LayoutMember option) => JsonRenderer.NameOf(option.Layout.Type, type.Cases.Select(one => one.Layout.Type));
     }
 
-    protected virtual byte[] Members(Layout type, IEnumerable<JsonProperty> properties, string path)
+    protected virtual void WriteMembers(Layout type, IEnumerable<JsonProperty> properties, ArgumentBuffer output)
     {
         if (type.Form is not (LayoutForm.Class or LayoutForm.Struct))
         {
@@ -144,15 +236,31 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
             if (Names.FindIdentifier(type.Members, one => one.Name, property.Name) is not { } member
                 || !given.TryAdd(member.Name, property.Value))
             {
-                throw BadMember(type, property.Name, "is unknown or repeated.");
+                throw BadMember(type, ValuePath.Shorten(property.Name), "is unknown or repeated.");
             }
         }
 
         // The node supplies appended members at the end.
         int count = 1 + Array.FindLastIndex(type.Members, one => !one.IsAppended || given.ContainsKey(one.Name));
-        return WithHeader(type, [.. type.Members.Take(count).Select(member => given.TryGetValue(member.Name, out JsonElement value)
-            ? Encode(member.Layout, value, $"{path}.{member.Name}")
-            : Omitted(type, member))]);
+        WriteHeader(type, count, output);
+        foreach (LayoutMember member in type.Members.Take(count))
+        {
+            if (given.TryGetValue(member.Name, out JsonElement value))
+            {
+                WriteMember(member, value, output);
+            }
+            else
+            {
+                output.Write(Omitted(type, member));
+            }
+        }
+    }
+
+    private void WriteMember(LayoutMember member, JsonElement value, ArgumentBuffer output)
+    {
+        output.Path.EnterMember(member.Name);
+        Write(member.Layout, value, output);
+        output.Path.Leave();
     }
 
     private byte[] Omitted(Layout type, LayoutMember member)

@@ -11,6 +11,8 @@ internal sealed partial class WebArgumentWriter(MachineSchema schema, WebJson js
     // The time to parse a BigInteger grows faster than its length.
     private const int MaxScalarLength = 1000;
 
+    protected override bool RefusesDuplicates => true;
+
     /// <summary>The index of the member with this name in any case, or with it as an earlier name; otherwise -1.</summary>
     public static int IndexOf(WebMember[] members, string name)
     {
@@ -42,62 +44,53 @@ internal sealed partial class WebArgumentWriter(MachineSchema schema, WebJson js
 
     /// <summary>Encodes an object, or all arguments with an empty path.</summary>
     /// <exception cref="InvalidArgumentException">They do not fit.</exception>
-    public byte[] Encode(Layout type, IEnumerable<(string Name, JsonElement Value)> given, string path)
+    /// <exception cref="ArgumentsTooLargeException">They take more than <paramref name="maxBytes"/>.</exception>
+    public byte[] Encode(Layout type, IEnumerable<(string Name, JsonElement Value)> given, string path, int maxBytes = int.MaxValue) =>
+        ArgumentBuffer.Fill(path, maxBytes, output => WriteMembers(type, given, output));
+
+    protected override void WriteMembers(Layout type, IEnumerable<JsonProperty> properties, ArgumentBuffer output) =>
+        WriteMembers(type, properties.Select(one => (one.Name, one.Value)), output);
+
+    protected override void Write(Layout type, JsonElement value, ArgumentBuffer output)
     {
-        WebMember[] members = json.MembersOf(type);
-        var values = new byte[members.Length][];
-        foreach ((string name, JsonElement value) in given)
+        switch (type, value.ValueKind)
         {
-            int index = IndexOf(members, name);
-            if (index < 0 || values[index] is not null)
-            {
-                throw Refuse(PathOf(name), $"it is unknown or repeated. Expected ({string.Join(", ", members.Select(one => one.Name))}).");
-            }
-
-            values[index] = Encode(members[index], value, PathOf(name));
+            case (_, JsonValueKind.Null):
+                base.Write(type, value, output);
+                break;
+            case ({ Kind: "JsonElement" }, _):
+                base.Write(type, Writable(value), output);
+                break;
+            case ({ Form: LayoutForm.Enum }, _):
+                output.Write(Enum(type, KnownNames(type, TextOf(value))));
+                break;
+            case ({ IsSimple: true }, var kind) when Fits(type.Kind, kind):
+                output.Write(ScalarWriter.Encode(type.Kind, CheckScalar(type.Kind, TextOf(value))));
+                break;
+            case ({ IsSimple: true }, _):
+                throw new FormatException($"expected {type.Type}, not a JSON {value.ValueKind}.");
+            case ({ IsWrapper: true }, not JsonValueKind.Object):
+                WriteHeader(type, 1, output);
+                Write(type.Members[0].Layout, value, output);
+                break;
+            case ({ Form: LayoutForm.Tuple }, JsonValueKind.Object) when WebJson.IsObject(type):
+                WriteMembers(type, value.EnumerateObject(), output);
+                break;
+            default:
+                base.Write(type, value, output);
+                break;
         }
-
-        // Like a generated client, this leaves out appended members that have their defaults, which older nodes do not know.
-        int count = 0;
-        foreach ((int index, WebMember member) in members.Index())
-        {
-            values[index] ??= member.Default ?? throw Refuse(PathOf(member.Name), "it is missing.");
-            if (!member.Member.IsAppended || !values[index].AsSpan().SequenceEqual(member.Default))
-            {
-                count = index + 1;
-            }
-        }
-
-        return WithHeader(type, values[..count]);
-
-        string PathOf(string name) => path.Length == 0 ? name : $"{path}.{name}";
     }
 
-    protected override byte[] Members(Layout type, IEnumerable<JsonProperty> properties, string path) =>
-        Encode(type, properties.Select(one => (one.Name, one.Value)), path);
+    protected override void WritePart(Layout owner, int index, JsonElement value, ArgumentBuffer output) =>
+        Write(json.MembersOf(owner)[index], value, output);
 
-    protected override byte[] Value(Layout type, JsonElement value, string path) => (type, value.ValueKind) switch
-    {
-        (_, JsonValueKind.Null) => base.Value(type, value, path),
-        ({ Kind: "JsonElement" }, _) => base.Value(type, Writable(value), path),
-        ({ Form: LayoutForm.Enum }, _) => base.Value(type, Quoted(KnownNames(type, TextOf(value))), path),
-        ({ IsSimple: true }, var kind) when Fits(type.Kind, kind) => ScalarWriter.Encode(type.Kind, CheckScalar(type.Kind, TextOf(value))),
-        ({ IsSimple: true }, _) => throw new FormatException($"expected {type.Type}, not a JSON {value.ValueKind}."),
-        ({ IsWrapper: true }, not JsonValueKind.Object) => WithHeader(type, [Encode(type.Members[0].Layout, value, path)]),
-        ({ Form: LayoutForm.Tuple }, JsonValueKind.Object) when WebJson.IsObject(type) => Members(type, value.EnumerateObject(), path),
-        ({ Form: LayoutForm.Tuple }, _) => Elements(type, value, path),
-        ({ HasSimpleKeys: true }, JsonValueKind.Object) => Distinct(type, value.EnumerateObject().Select(pair =>
-            Join(json.MembersOf(type).Zip([Quoted(pair.Name), pair.Value], (part, half) => Encode(part, half, $"{path}[{pair.Name}]"))))),
-        ({ Form: LayoutForm.Collection }, JsonValueKind.Array) => Distinct(type, value.EnumerateArray().Select((item, index) =>
-            json.MembersOf(type) is [var only] ? Encode(only, item, $"{path}[{index}]") : Elements(type, item, $"{path}[{index}]"))),
-        _ => base.Value(type, value, path),
-    };
+    protected override string DescribeElements(Layout type, int count) =>
+        WebJson.IsObject(type) ? "expected an object." : $"expected an array of {count} values.";
 
     /// <summary>Go and Java write nanoseconds.</summary>
     [GeneratedRegex(@"(?<=\.[0-9]{7})[0-9]+")]
     private static partial Regex BelowTicks();
-
-    private static InvalidArgumentException Refuse(string path, string problem) => new(path, new FormatException(problem));
 
     /// <summary>Throws for a lone surrogate, which could be stored but never shown again.</summary>
     private static JsonElement Writable(JsonElement value)
@@ -120,22 +113,61 @@ internal sealed partial class WebArgumentWriter(MachineSchema schema, WebJson js
             ?? Array.Find(type.Members, one => one.OldNames.Contains(name) || one.Id.ToString(CultureInfo.InvariantCulture) == name)
         select known?.Name ?? throw new FormatException($"expected one of {string.Join(", ", type.Members.Select(one => one.Name))}."));
 
-    private static byte[] Distinct(Layout type, IEnumerable<byte[]> items)
+    private void Write(WebMember member, JsonElement value, ArgumentBuffer output)
     {
-        byte[][] all = [.. items];
-        bool repeats = type.Kind is "set" or "map" or "ordered"
-            && all.DistinctBy(item => Convert.ToBase64String(item, 0, type.Parts[0].Measure(item))).Count() < all.Length;
-        return repeats ? throw new FormatException("it has an item or a key twice.") : Collection(type, all);
+        if (value.ValueKind == JsonValueKind.Null && !member.TakesNull)
+        {
+            throw new FormatException("it must not be null.");
+        }
+
+        Write(member.Layout, value, output);
     }
 
-    private byte[] Encode(WebMember member, JsonElement value, string path) =>
-        value.ValueKind == JsonValueKind.Null && !member.TakesNull ? throw Refuse(path, "it must not be null.") : Encode(member.Layout, value, path);
-
-    private byte[] Elements(Layout type, JsonElement value, string path)
+    private void WriteMembers(Layout type, IEnumerable<(string Name, JsonElement Value)> given, ArgumentBuffer output)
     {
-        WebMember[] parts = json.MembersOf(type);
-        return value.ValueKind == JsonValueKind.Array && value.GetArrayLength() == parts.Length
-            ? Join(parts.Select((part, index) => Encode(part, value[index], $"{path}[{index}]")))
-            : throw Refuse(path, WebJson.IsObject(type) ? "expected an object." : $"expected an array of {parts.Length} values.");
+        WebMember[] members = json.MembersOf(type);
+        var values = new JsonElement[members.Length];
+        foreach ((string name, JsonElement value) in given)
+        {
+            int index = IndexOf(members, name);
+            if (index < 0 || values[index].ValueKind != JsonValueKind.Undefined)
+            {
+                output.Path.EnterMember(name);
+                throw new FormatException($"it is unknown or repeated. Expected ({string.Join(", ", members.Select(one => one.Name))}).");
+            }
+
+            values[index] = value;
+        }
+
+        int header = output.Length;
+        WriteHeader(type, members.Length, output);
+        (int Members, int End) needed = (0, output.Length);
+        for (int index = 0; index < members.Length; index++)
+        {
+            WebMember member = members[index];
+            int start = output.Length;
+            output.Path.EnterMember(member.Name);
+            if (values[index].ValueKind == JsonValueKind.Undefined)
+            {
+                output.Write(member.Default ?? throw new FormatException("it is missing."));
+            }
+            else
+            {
+                Write(member, values[index], output);
+            }
+
+            output.Path.Leave();
+            if (!member.Member.IsAppended || !output.From(start).SequenceEqual(member.Default))
+            {
+                needed = (index + 1, output.Length);
+            }
+        }
+
+        // Like a generated client, this leaves out appended members that have their defaults, which older nodes do not know.
+        output.Truncate(needed.End);
+        if (type.HasHeader)
+        {
+            output.From(header)[0] = (byte)needed.Members;
+        }
     }
 }
