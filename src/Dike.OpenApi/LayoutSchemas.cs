@@ -15,35 +15,57 @@ internal sealed class LayoutSchemas(ApiMachine machine, OpenApiDocument document
 
     private readonly XmlComments _comments = new(machine);
 
+    // Whether results use the schema that is being made. An argument and a result share a component unless it has optional members.
+    private bool _isOfResult = !isInput;
+
     public IOpenApiSchema Of(Layout type, bool takesNull = false) => type switch
     {
         { Form: LayoutForm.Nullable } => OrNull(Of(type.Item)),
         _ when takesNull => OrNull(Of(type)),
-        { Form: LayoutForm.Scalar } => Scalar(type.Kind),
+        { Form: LayoutForm.Scalar } => _isOfResult ? ScalarOfResult(type.Kind) : Scalar(type.Kind),
         { IsBytes: true } => Text("byte"),
         { Form: LayoutForm.Collection } => Collection(type, machine.Json.MembersOf(type)),
         { Form: LayoutForm.Tuple } => WebJson.IsObject(type) ? Members(type) : Elements(type),
         { IsFlags: true } => Component(type, "", () => Flags(type)),
-        { Form: LayoutForm.Enum } => Component(type, "", () => Choice(type.Members.Select(one => one.Name))),
+        { Form: LayoutForm.Enum } => Component(type, "", () => Names(type)),
         _ => Component(type, "", () => type.Cases.Length > 0 ? Union(type) : Members(type)),
     };
 
     /// <summary>Describes an object, or with the comment of their method, the arguments.</summary>
-    public OpenApiSchema Members(Layout type, XElement? method = null)
+    public OpenApiSchema Members(Layout type, XElement? method = null, WebMember[]? only = null)
     {
         OpenApiSchema schema = ObjectOf();
-        foreach (WebMember member in machine.Json.MembersOf(type))
+        foreach (WebMember member in only ?? machine.Json.MembersOf(type))
         {
-            IOpenApiSchema value = Of(member);
-            value.Description = XmlComments.OfParameter(method, member.Member.Name) ?? _comments.Of(type, member.Member.Name);
+            ValueRule[] rules = AttributeRules.AllOf(machine.Json, member.Member);
+            bool refusesNull = !rules.All(rule => rule.AcceptsNull);
+            Layout plain = ArgumentRules.Unwrap(member.Layout);
+            IOpenApiSchema value = RuleSchemas.Apply(Of(plain), plain, rules);
+
+            // C# callers and handlers are not validated, so a result can still have null.
+            value = member.TakesNull && plain.Kind != "JsonElement" && (_isOfResult || !refusesNull) ? OrNull(value) : value;
+            string? comment = XmlComments.OfParameter(method, member.Member.Name) ?? _comments.Of(type, member.Member.Name);
+            value.Description = RuleSchemas.Describe(comment, plain, rules);
             schema.Properties![member.Name] = value;
-            if (!isInput || member.Default is null)
+            if (!isInput || member.Default is null || (refusesNull && member.Layout.Null.SequenceEqual(member.Default)))
             {
                 schema.Required!.Add(member.Name);
             }
         }
 
         return schema;
+    }
+
+    /// <summary>A field that was never set holds 0, whether or not that has a name.</summary>
+    private static OpenApiSchema Names(Layout type)
+    {
+        if (type.Members.Length == 0)
+        {
+            return Scalar("Int64");
+        }
+
+        IEnumerable<string> names = type.Members.Select(one => one.Name);
+        return Choice(type.Members.Any(one => one.Id == 0) ? names : names.Append("0"));
     }
 
     private static OpenApiSchema Flags(Layout type) =>
@@ -102,7 +124,10 @@ internal sealed class LayoutSchemas(ApiMachine machine, OpenApiDocument document
             string stem = string.Concat($"{machine.Contract.Name}.{label}{suffix}".Where(one => char.IsAsciiLetterOrDigit(one) || one == '.'));
             name = Enumerable.Range(2, names.Count).Select(number => $"{stem}{number}").Prepend(stem).First(one => !names.ContainsValue(one));
             names[(machine.Type, type.Type, suffix)] = name;
+            bool wasOfResult = _isOfResult;
+            _isOfResult = !suffix.EndsWith("Input", StringComparison.Ordinal) || !isInput;
             OpenApiSchema schema = describe();
+            _isOfResult = wasOfResult;
             schema.Description ??= XmlComments.TextOf(_comments.Of(type)?.Element("summary"));
             document.AddComponent<IOpenApiSchema>(name, schema);
         }

@@ -41,6 +41,12 @@ internal static class ProblemResponses
         Optional("rejectionCode", "The handler's code, if code is CommandRejected.");
         Optional("place", "The part of the request that is wrong, if code is InvalidRequest.");
         Optional("commandId", "The command's id, if the app shows it.");
+        problem.Properties!["errors"] = new OpenApiSchema
+        {
+            Type = JsonSchemaType.Object,
+            AdditionalProperties = ListOf(Text()),
+            Description = "The messages of the broken validation attributes, by place.",
+        };
         return problem;
 
         void Optional(string name, string text) => problem.Properties![name] = new OpenApiSchema { Type = JsonSchemaType.String, Description = text };

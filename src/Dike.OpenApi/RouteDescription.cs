@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Dike.AspNetCore.Api;
 using Dike.AspNetCore.Streams;
 using Dike.Json;
+using Dike.Migration;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing.Patterns;
@@ -74,7 +75,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         }
 
         Add("Idempotency-Key", Text(), "A unique value, such as a UUID. A repeat with it gets the first result.", ParameterLocation.Header);
-        OpenApiSchema body = method.IsCancel ? ObjectOf() : _input.Members(method.Arguments, comment);
+        OpenApiSchema body = method.IsCancel ? ObjectOf() : _input.Members(method.Arguments, comment, method.Parameters);
         operation.RequestBody = new OpenApiRequestBody { Required = true, Content = Content(Json, body) };
         return [404, 409, 413, 415];
     }
@@ -94,7 +95,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         }
 
         OpenApiSchema item = Text();
-        if (page.Query is { } query)
+        if (page.Method is { } query)
         {
             AddArguments(query);
             item = ObjectOf(("key", Text()), ("value", ResultOf(query)));
@@ -123,7 +124,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         Add(IndexFilter.Descending, Scalar("Boolean"), "Reads the index from its end.");
         foreach ((string name, IndexMember member) in index.Members)
         {
-            if (path.Parameters.Any(parameter => IndexFilter.Gives(parameter.Name, name)))
+            if (index.TemplateOf(name) is not null || path.Parameters.Any(parameter => IndexFilter.Gives(parameter.Name, name)))
             {
                 continue;
             }
@@ -144,10 +145,12 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         {
             bool isRepeated = UrlArguments.IsRepeated(parameter.Layout);
             string? text = XmlComments.OfParameter(_comments.Of(query), parameter.Member.Name);
+            ValueRule[] rules = AttributeRules.AllOf(route.Machine.Json, parameter.Member);
+            Layout type = ArgumentRules.Unwrap(parameter.Layout);
             IOpenApiSchema schema = Text("json");
             if (UrlArguments.PlainOf(isRepeated ? parameter.Layout.Item : parameter.Layout) is { } plain)
             {
-                schema = isRepeated ? ListOf(_input.Of(plain)) : _input.Of(plain);
+                schema = RuleSchemas.Apply(isRepeated ? ListOf(_input.Of(plain)) : _input.Of(plain), type, rules);
             }
             else
             {
@@ -155,7 +158,9 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
                 text = $"{text} JSON of `{(_input.Of(parameter.Layout) as OpenApiSchemaReference)?.Reference.Id ?? parameter.Layout.Type}`.".Trim();
             }
 
-            Add(parameter.Name, schema, text).Required = parameter is { Default: null, TakesNull: false } && !isRepeated;
+            bool isNullIfOmitted = parameter.TakesNull && (parameter.Default is null || parameter.Layout.Null.SequenceEqual(parameter.Default));
+            Add(parameter.Name, schema, RuleSchemas.Describe(text, type, rules)).Required =
+                (parameter is { Default: null, TakesNull: false } && !isRepeated) || (isNullIfOmitted && !rules.All(rule => rule.AcceptsNull));
         }
     }
 

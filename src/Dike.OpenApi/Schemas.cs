@@ -23,7 +23,7 @@ internal static class Schemas
 
     public static OpenApiSchema OrNull(IOpenApiSchema schema)
     {
-        if (schema is not OpenApiSchema { Enum: null } inline)
+        if (schema is not OpenApiSchema { Enum: null, AnyOf: null } inline)
         {
             return new() { OneOf = [schema, new OpenApiSchema { Type = JsonSchemaType.Null }] };
         }
@@ -52,6 +52,24 @@ internal static class Schemas
         },
         _ => Text(),
     };
+
+    /// <summary>A result can also hold what an argument cannot: a number that is not finite, and a time without a kind.</summary>
+    public static OpenApiSchema ScalarOfResult(string scalar)
+    {
+        OpenApiSchema schema = Scalar(scalar);
+        if (WebJson.IsReal(scalar))
+        {
+            schema.Type |= JsonSchemaType.String;
+            schema.Pattern = "^(NaN|-?Infinity)$";
+        }
+        else if (scalar == "DateTime")
+        {
+            schema.Format = null;
+            schema.AnyOf = [Text("date-time"), new OpenApiSchema { Type = JsonSchemaType.String, Pattern = "^[0-9-]{10}T[0-9:.]+$" }];
+        }
+
+        return schema;
+    }
 
     public static Dictionary<string, OpenApiMediaType> Content(string type, IOpenApiSchema schema) => new() { [type] = new() { Schema = schema } };
 }

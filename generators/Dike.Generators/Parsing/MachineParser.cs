@@ -53,7 +53,7 @@ internal static class MachineParser
         {
             ArgumentChecks = handlerParser.Checks,
             Indexes = IndexParser.Parse(machine),
-            WebNotes = new(valid ? new WebNotes(machine).Find() : []),
+            WebNotes = new(valid ? new WebNotes(machine).Find().Concat(new RuleNotes(machine).Find()) : []),
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,
             ForeignBase = valid && snapshot is null ? ForeignBaseOf(machine, book) : null,

@@ -1,45 +1,104 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Security.Claims;
 using Dike.AspNetCore.Errors;
+using Dike.Client;
 using Dike.Json;
 using Dike.Migration;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Dike.AspNetCore.Api;
 
 /// <summary>What the routes of one call of <c>MapDike</c> share.</summary>
-internal sealed class ApiMachine(Type type, MachineContract contract, DikeApiBuilder api, IServiceProvider services)
+internal sealed class ApiMachine
 {
-    private readonly ClientContract<ICallChannel> _untyped = new(contract, static channel => channel);
-    private readonly DikeCallOptions? _options = api.CallOptions;
-    private readonly IDikeClient _client = services.GetKeyedService<IDikeClient>(api.ClientName) ?? throw new InvalidOperationException(
-        $"MapDike needs an IDikeClient{(api.ClientName is null ? "" : $" named '{api.ClientName}'")}. Call AddDike or AddDikeClient first.");
+    private readonly ClientContract<ICallChannel> _untyped;
+    private readonly DikeCallOptions? _options;
+    private readonly IDikeClient _client;
+    private bool _hasWarnedOfUser;
 
-    public Type Type => type;
-
-    public MachineContract Contract => contract;
-
-    public WebJson Json { get; } = new(contract);
-
-    public int MaxBodyBytes { get; } = api.MaxBodyBytes;
-
-    public DikeExceptionHandler Errors { get; } = services.GetRequiredService<DikeExceptionHandler>();
-
-    public static string KeyOf(HttpContext http)
+    public ApiMachine(Type type, MachineContract contract, DikeApiBuilder api, IServiceProvider services)
     {
-        string key = (string)http.GetRouteValue(RouteKey.Name)!;
+        _untyped = new(contract, static channel => channel);
+        _options = api.CallOptions;
+        _client = services.GetKeyedService<IDikeClient>(api.ClientName) ?? throw new InvalidOperationException(
+            $"MapDike needs an IDikeClient{(api.ClientName is null ? "" : $" named '{api.ClientName}'")}. Call AddDike or AddDikeClient first.");
+        Type = type;
+        Contract = contract;
+        Json = new(contract);
+        MaxBodyBytes = api.MaxBodyBytes;
+        MaxBodyValues = api.MaxBodyValues;
+        Errors = services.GetRequiredService<DikeExceptionHandler>();
+        Logger = services.GetRequiredService<ILogger<DikeApiBuilder>>();
+        Options = services.GetRequiredService<IOptions<DikeHttpOptions>>().Value;
+        Key = new RequestTemplate(this, api.KeyTemplate ?? "{key}");
+        Arguments = api.ArgumentTemplates.ToDictionary(one => one.Key, one => new RequestTemplate(this, one.Value), StringComparer.OrdinalIgnoreCase);
+    }
+
+    public Type Type { get; }
+
+    public MachineContract Contract { get; }
+
+    public WebJson Json { get; }
+
+    public int MaxBodyBytes { get; }
+
+    public int MaxBodyValues { get; }
+
+    public DikeExceptionHandler Errors { get; }
+
+    public ILogger Logger { get; }
+
+    public DikeHttpOptions Options { get; }
+
+    public RequestTemplate Key { get; }
+
+    /// <summary>What the server fills in, by the name of the parameter or index member.</summary>
+    public Dictionary<string, RequestTemplate> Arguments { get; }
+
+    /// <summary>What the pattern of a route for one key begins with.</summary>
+    public string KeySegment => Key.HasKey ? "/{key}" : "";
+
+    public string KeyOf(HttpContext http)
+    {
+        string key = Key.Fill(http);
         return KeyRing.Invalid(key) is { } fault ? throw new InvalidRequestException(RouteKey.Name, fault) : key;
     }
 
-    public ICallChannel Channel(string key, string? idempotencyKey = null) =>
-        _client.Get(_untyped, key, idempotencyKey is null ? _options : (_options ?? new()) with { IdempotencyKey = idempotencyKey });
+    public ICallChannel Channel(string key) => _client.Get(_untyped, key, _options);
+
+    /// <summary>The channel for a command with the header <c>Idempotency-Key</c>.</summary>
+    public ICallChannel OnceChannel(HttpContext http)
+    {
+        string once = http.Request.GetDikeIdempotencyKey();
+        Claim? user = SignedInUser.IdOf(http, Options);
+        if (user is null && SignedInUser.Exists(http))
+        {
+            ReportUserWithoutId();
+        }
+
+        DikeCallOptions options = (_options ?? new()) with { IdempotencyKey = once, IdempotencyOwner = SignedInUser.OwnerOf(http, user) };
+        return _client.Get(_untyped, KeyOf(http), options);
+    }
+
+    public async ValueTask<Guid> ClusterIdAsync(CancellationToken token)
+    {
+        ClientShell shell = ToolChannel.Of(_client.Admin).Shell;
+        if (shell.Cluster().Id == Guid.Empty)
+        {
+            await _client.Admin.GetRoutingTableAsync(token).ConfigureAwait(false);
+        }
+
+        return shell.Cluster().Id;
+    }
 
     public IDikeEventFeed<ICallChannel> Feed(string key) => DikeEventFeed.Of(_client, _untyped, key, _options);
 
     public ApiMethod[] Find(string name)
     {
-        MethodContract[] callable = [.. contract.Methods.Where(one => !one.IsInternal)];
+        MethodContract[] callable = [.. Contract.Methods.Where(one => !one.IsInternal)];
         MethodContract[] found = Array.FindAll(callable, one => CodeNameOf(one) == name);
         if (found.Length == 0 || (found.Length > 1 && !found.All(IsOfWorkflow)))
         {
@@ -53,7 +112,7 @@ internal sealed class ApiMachine(Type type, MachineContract contract, DikeApiBui
 
     /// <summary>Whether the generator has written the method for a workflow.</summary>
     public bool IsOfWorkflow(MethodContract method) => method.Name.StartsWith(ApiMethod.Workflow, StringComparison.Ordinal)
-        && Json.DeclarationOf(method.Name) is not null && contract.Methods.Any(one => one is { Name: "WorkflowTimer", IsInternal: true });
+        && Json.DeclarationOf(method.Name) is not null && Contract.Methods.Any(one => one is { Name: "WorkflowTimer", IsInternal: true });
 
     /// <summary>Returns the layout, if all its values have a form in JSON.</summary>
     public Layout Checked(Layout root, string user)
@@ -73,7 +132,7 @@ internal sealed class ApiMachine(Type type, MachineContract contract, DikeApiBui
     {
         if (!condition)
         {
-            throw new InvalidOperationException($"MapDike cannot serve {type.Name}: {problem}.");
+            throw new InvalidOperationException($"MapDike cannot serve {Type.Name}: {problem}.");
         }
     }
 
@@ -81,6 +140,19 @@ internal sealed class ApiMachine(Type type, MachineContract contract, DikeApiBui
     {
         string? twice = names.CountBy(name => name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(one => one.Value > 1).Key;
         Require(twice is null, $"'{twice}' names two {what}");
+    }
+
+    private void ReportUserWithoutId()
+    {
+        if (Options.TreatWarningsAsErrors)
+        {
+            throw new DikeConfigurationException(WebLog.NoUserId, CommandId.None);
+        }
+
+        if (!Interlocked.Exchange(ref _hasWarnedOfUser, true))
+        {
+            WebLog.UserHasNoId(Logger);
+        }
     }
 
     private string CodeNameOf(MethodContract method) => Json.DeclarationOf(method.Name)?.Split('(')[0].Split('.')[^1] ?? method.Name;

@@ -1,6 +1,7 @@
 using Dike.AspNetCore.Errors;
 using Dike.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Timeouts;
 
 namespace Dike.AspNetCore.Api;
 
@@ -13,6 +14,15 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
 
     public string Pattern => pattern;
 
+    /// <summary>The command or query that it calls, if any.</summary>
+    public virtual ApiMethod? Method => null;
+
+    /// <summary>All that it fills from a request.</summary>
+    public virtual IEnumerable<RequestTemplate> Templates => [machine.Key, .. Method?.Filled.Select(one => one.Template) ?? []];
+
+    /// <summary>Whether the answer to a request is a stream of server-sent events.</summary>
+    public virtual bool Streams(HttpRequest request) => false;
+
     /// <summary>Answers errors here, so that no handler of the app can lose their outcome.</summary>
     public async Task ServeAsync(HttpContext http)
     {
@@ -23,11 +33,19 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
         }
         catch (Exception error) when (http.RequestAborted.IsCancellationRequested && error is OperationCanceledException or DikeException)
         {
-            http.Abort();
+            if (!await TryAnswerTimeoutAsync(http, error).ConfigureAwait(false))
+            {
+                http.Abort();
+            }
         }
         catch (Exception error)
         {
-            Exception shown = error is InvalidArgumentException invalid ? new InvalidRequestException(invalid.Place, invalid.Message) : error;
+            Exception shown = error switch
+            {
+                InvalidArgumentException invalid => new InvalidRequestException(invalid.Place, invalid.Message),
+                ArgumentsTooLargeException => new InvalidRequestException(BodyArguments.Place, error.Message, StatusCodes.Status413PayloadTooLarge),
+                _ => error,
+            };
             if (!await machine.Errors.TryHandleAsync(http, shown, CancellationToken.None).ConfigureAwait(false))
             {
                 throw;
@@ -43,6 +61,23 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
     }
 
     protected abstract Task AnswerAsync(HttpContext http);
+
+    /// <summary>The middleware for request timeouts cancels the token that otherwise says that the caller has left.</summary>
+    private async Task<bool> TryAnswerTimeoutAsync(HttpContext http, Exception error)
+    {
+        if (http.Features.Get<IHttpRequestTimeoutFeature>()?.RequestTimeoutToken.IsCancellationRequested != true)
+        {
+            return false;
+        }
+
+        // Only the reading of a body or a page ends without an outcome.
+        bool hasOutcome = error is DikeException or DikeCanceledException;
+        Exception shown = hasOutcome ? error : new DikeCanceledException(CommandId.None, Outcome.NotApplied, default);
+
+        // The writer of problem details would drop the body. The middleware restores the token.
+        http.RequestAborted = CancellationToken.None;
+        return await machine.Errors.TryHandleAsync(http, shown, CancellationToken.None).ConfigureAwait(false);
+    }
 
     /// <summary>The service by which Dike.OpenApi announces itself. Another generator would describe the routes without their types.</summary>
     internal sealed class Described;

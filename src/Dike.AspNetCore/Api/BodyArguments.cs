@@ -5,35 +5,96 @@ using System.Text.Json;
 using Dike.AspNetCore.Errors;
 using Dike.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+using static Microsoft.AspNetCore.Http.StatusCodes;
 
 namespace Dike.AspNetCore.Api;
 
 /// <summary>Reads a command's arguments from a JSON object.</summary>
 internal static class BodyArguments
 {
+    public const string Place = "body";
+
     public static readonly JsonDocumentOptions Strict = new() { MaxDepth = 64, AllowDuplicateProperties = false };
 
-    private const string Place = "body";
-
-    public static async ValueTask<byte[]> ReadAsync(HttpRequest request, ApiMethod method, int maxBytes)
+    /// <param name="http">The request.</param>
+    /// <param name="machine">Has the limits of the body.</param>
+    /// <param name="method">The command.</param>
+    /// <param name="maxBytes">The limit of the encoded arguments.</param>
+    public static async ValueTask<byte[]> ReadAsync(HttpContext http, ApiMachine machine, ApiMethod method, int maxBytes)
     {
-        byte[] body = await ReadAsync(request, maxBytes).ConfigureAwait(false);
+        HttpRequest request = http.Request;
+
+        // The middleware that decompresses a body removes this header.
+        if (request.Headers.ContentEncoding.ToString() is { Length: > 0 } coding && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase))
+        {
+            throw new InvalidRequestException(HeaderNames.ContentEncoding, "Send the body without compression.", Status415UnsupportedMediaType);
+        }
+
+        byte[] body = await ReadAsync(request, machine.MaxBodyBytes).ConfigureAwait(false);
 
         // A page of another site can make a browser post its cookies, but needs the app's consent for this content type.
         bool isForeign = request.Headers.Origin.Count > 0 && request.Headers["Sec-Fetch-Site"] != "same-origin";
         if ((body.Length > 0 || isForeign) && request.ContentType != "application/json" && !request.HasJsonContentType())
         {
-            throw new InvalidRequestException("Content-Type", "Send the arguments as application/json.", StatusCodes.Status415UnsupportedMediaType);
+            throw new InvalidRequestException(HeaderNames.ContentType, "Send the arguments as application/json.", Status415UnsupportedMediaType);
         }
 
-        return body.Length == 0 ? method.Write([]) : ArgumentWriter.At(Place, () =>
+        return body.Length == 0 ? method.Write(http, [], maxBytes) : ArgumentWriter.At(Place, () =>
         {
-            int mark = body.AsSpan().StartsWith(Encoding.UTF8.Preamble) ? Encoding.UTF8.Preamble.Length : 0;
-            using var document = JsonDocument.Parse(body.AsMemory(mark), Strict);
+            ReadOnlyMemory<byte> json = ToUtf8(body, request.ContentType);
+            json = json.Span.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+            LimitValues(json.Span, machine.MaxBodyValues);
+            using var document = JsonDocument.Parse(json, Strict);
             return document.RootElement.ValueKind == JsonValueKind.Object
-                ? method.Write(document.RootElement.EnumerateObject().Select(one => (one.Name, one.Value)))
+                ? method.Write(http, document.RootElement.EnumerateObject().Select(one => (one.Name, one.Value)), maxBytes)
                 : throw new FormatException("expected an object with a member for each parameter.");
         });
+    }
+
+    /// <summary>A parsed value takes up to 24 bytes however short its JSON is, so they are counted first.</summary>
+    private static void LimitValues(ReadOnlySpan<byte> json, int maxValues)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Strict.MaxDepth });
+        int values = 0;
+        while (json.Length > maxValues && reader.Read())
+        {
+            if (reader.TokenType is not (JsonTokenType.PropertyName or JsonTokenType.EndArray or JsonTokenType.EndObject) && ++values > maxValues)
+            {
+                throw new InvalidRequestException(Place, $"The body has over {maxValues} values. Send less per request.", Status413PayloadTooLarge);
+            }
+        }
+    }
+
+    private static byte[] ToUtf8(byte[] body, string? contentType)
+    {
+        if (contentType == "application/json" || !MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? type))
+        {
+            return body;
+        }
+
+        string charset = HeaderUtilities.RemoveQuotes(type.Charset).ToString().ToUpperInvariant();
+        if (charset is "" or "UTF-8" or "UTF8")
+        {
+            return body;
+        }
+
+        try
+        {
+            var encoding = Encoding.GetEncoding(charset, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
+            return Encoding.Convert(encoding, Encoding.UTF8, body);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new FormatException($"it is not valid {charset}.");
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            // ASCII means the same in the code pages that .NET lacks.
+            return Ascii.IsValid(body)
+                ? body
+                : throw new InvalidRequestException(HeaderNames.ContentType, "The charset is unknown. Send UTF-8.", Status415UnsupportedMediaType);
+        }
     }
 
     private static async ValueTask<byte[]> ReadAsync(HttpRequest request, int maxBytes)
@@ -43,28 +104,61 @@ internal static class BodyArguments
         {
             if ((request.ContentLength ?? 0) <= maxBytes)
             {
-                body = await ReadAsync(request.BodyReader, maxBytes).ConfigureAwait(false);
+                body = await ReadAsync(request.BodyReader, maxBytes, request.HttpContext.RequestAborted).ConfigureAwait(false);
             }
         }
         catch (BadHttpRequestException error)
         {
             throw new InvalidRequestException(Place, error.Message, error.StatusCode);
         }
-
-        return body ?? throw new InvalidRequestException(Place, $"The body has over {maxBytes} bytes.", StatusCodes.Status413PayloadTooLarge);
-    }
-
-    private static async ValueTask<byte[]?> ReadAsync(PipeReader reader, int maxBytes)
-    {
-        ReadResult read = await reader.ReadAsync().ConfigureAwait(false);
-        while (!read.IsCompleted && read.Buffer.Length <= maxBytes)
+        catch (Exception error) when (error is InvalidDataException || (error is InvalidOperationException && IsOfDecompression(error)))
         {
-            reader.AdvanceTo(read.Buffer.Start, read.Buffer.End);
-            read = await reader.ReadAsync().ConfigureAwait(false);
+            throw new InvalidRequestException(Place, "The body cannot be decompressed.");
         }
 
-        byte[]? body = read.Buffer.Length <= maxBytes ? read.Buffer.ToArray() : null;
-        reader.AdvanceTo(read.Buffer.End);
+        return body ?? throw new InvalidRequestException(Place, $"The body has over {maxBytes} bytes.", Status413PayloadTooLarge);
+    }
+
+    /// <summary>Brotli has no exception of its own for damaged data.</summary>
+    private static bool IsOfDecompression(Exception error) => error.Source?.StartsWith("System.IO.Compression", StringComparison.Ordinal) == true;
+
+    /// <summary>Consumes each piece at once, so that the server's pool of buffers does not grow to the size of the body.</summary>
+    private static async ValueTask<byte[]?> ReadAsync(PipeReader reader, int maxBytes, CancellationToken token)
+    {
+        List<byte[]> pieces = [];
+        long length = 0;
+        ReadResult read;
+        do
+        {
+            read = await reader.ReadAsync(token).ConfigureAwait(false);
+            length += read.Buffer.Length;
+            if (length <= maxBytes)
+            {
+                pieces.Add(read.Buffer.ToArray());
+            }
+
+            reader.AdvanceTo(read.Buffer.End);
+        }
+        while (!read.IsCompleted && length <= maxBytes);
+
+        return length > maxBytes ? null : Join(pieces, (int)length);
+    }
+
+    private static byte[] Join(List<byte[]> pieces, int length)
+    {
+        if (pieces[0].Length == length)
+        {
+            return pieces[0];
+        }
+
+        byte[] body = new byte[length];
+        int at = 0;
+        foreach (byte[] piece in pieces)
+        {
+            piece.CopyTo(body, at);
+            at += piece.Length;
+        }
+
         return body;
     }
 }

@@ -1,29 +1,34 @@
 using Dike.AspNetCore.Errors;
 using Dike.AspNetCore.Streams;
+using Dike.Client;
 using Microsoft.AspNetCore.Http;
 
 namespace Dike.AspNetCore.Api;
 
 /// <summary>A command, or a query and its watch.</summary>
 internal sealed class CallRoute(ApiMachine machine, ApiMethod method)
-    : ApiRoute(machine, method.Contract.IsQuery ? HttpMethods.Get : HttpMethods.Post, "/{key}/" + method.Segment)
+    : ApiRoute(machine, method.Contract.IsQuery ? HttpMethods.Get : HttpMethods.Post, $"{machine.KeySegment}/{method.Segment}")
 {
-    public ApiMethod Method => method;
+    public override ApiMethod Method => method;
+
+    /// <summary>Generated clients accept every type that the document lists, and then expect JSON.</summary>
+    public override bool Streams(HttpRequest request) => method.Contract.IsQuery && request.Headers.Accept.ToString() is var accept
+        && accept.Contains(StreamPump.ContentType, StringComparison.OrdinalIgnoreCase)
+        && !accept.Contains("application/json", StringComparison.OrdinalIgnoreCase);
 
     protected override async Task AnswerAsync(HttpContext http)
     {
         HttpRequest request = http.Request;
         bool isQuery = method.Contract.IsQuery;
         byte[] arguments = UrlArguments.Read(request, isQuery ? method : null, []);
-        string? once = null;
+        bool isOnce = !isQuery && request.Headers.ContainsKey("Idempotency-Key");
+        ICallChannel channel = isOnce ? Machine.OnceChannel(http) : Machine.Channel(Machine.KeyOf(http));
         if (!isQuery)
         {
-            once = request.Headers.ContainsKey("Idempotency-Key") ? request.GetDikeIdempotencyKey() : null;
-            arguments = await BodyArguments.ReadAsync(request, method, Machine.MaxBodyBytes).ConfigureAwait(false);
+            arguments = await BodyArguments.ReadAsync(http, Machine, method, MaxBytesOf(channel)).ConfigureAwait(false);
         }
 
-        ICallChannel channel = Machine.Channel(ApiMachine.KeyOf(http), once);
-        if (isQuery && WantsStream(request))
+        if (Streams(request))
         {
             IAsyncEnumerable<byte[]> watch = channel.WatchAsync(method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, default);
             await new DikeStreamResult().Watch(watch, null, (value, _) => method.Render(value)).ExecuteAsync(http).ConfigureAwait(false);
@@ -36,9 +41,10 @@ internal sealed class CallRoute(ApiMachine machine, ApiMethod method)
             result = await channel.CallAsync(method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, http.RequestAborted)
                 .ConfigureAwait(false);
         }
-        catch (ArgumentException)
+        catch (Exception error) when (error is ArgumentException || (error is ContractMismatchException && arguments.Length > MaxBytesOf(channel)))
         {
-            throw new InvalidRequestException("body", "The arguments are too large for one call.", StatusCodes.Status413PayloadTooLarge);
+            // A client learns the nodes' limit only when it connects.
+            throw new InvalidRequestException(BodyArguments.Place, "The arguments are too large for one call.", StatusCodes.Status413PayloadTooLarge);
         }
 
         if (method.Result is null)
@@ -50,8 +56,6 @@ internal sealed class CallRoute(ApiMachine machine, ApiMethod method)
         await WriteAsync(http, JsonLine.Of(method.Render(result))).ConfigureAwait(false);
     }
 
-    /// <summary>Generated clients accept every type that the document lists, and then expect JSON.</summary>
-    private static bool WantsStream(HttpRequest request) => request.Headers.Accept.ToString() is var accept
-        && accept.Contains(StreamPump.ContentType, StringComparison.OrdinalIgnoreCase)
-        && !accept.Contains("application/json", StringComparison.OrdinalIgnoreCase);
+    private static int MaxBytesOf(ICallChannel channel) =>
+        channel is KeyChannel { Shell: var shell } ? Math.Min(shell.Cluster().Limits.CommandBytes, shell.Settings.MaxFrameBytes) : int.MaxValue;
 }

@@ -6,6 +6,8 @@ namespace Dike;
 public sealed class DikeApiBuilder
 {
     private readonly List<Func<ApiMachine, IEnumerable<ApiRoute>>> _routes = [];
+    private readonly Dictionary<string, string> _arguments = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _suppressed = new(StringComparer.OrdinalIgnoreCase);
 
     internal DikeApiBuilder()
     {
@@ -17,8 +19,52 @@ public sealed class DikeApiBuilder
     /// <summary>The ring, timeouts and consistency of all calls. It must have no command id and no idempotency key.</summary>
     public DikeCallOptions? CallOptions { get; set; }
 
+    /// <summary>The most numbers, strings, arrays and other JSON values in a body. One with more gets status 413. Default: 1,000,000.</summary>
+    public int MaxBodyValues { get; set; } = 1_000_000;
+
     /// <summary>The key of a keyed <see cref="IDikeClient"/>, or null for the default client.</summary>
     public string? ClientName { get; set; }
+
+    internal string? KeyTemplate { get; private set; }
+
+    internal IReadOnlyDictionary<string, string> ArgumentTemplates => _arguments;
+
+    internal IReadOnlySet<string> Suppressed => _suppressed;
+
+    /// <summary>
+    /// Builds the machine's key from each request, as in <c>{tenant}:{key}</c>. A placeholder is a route parameter, <c>{user:id}</c>,
+    /// <c>{user:name}</c> or <c>{claim:TYPE}</c>. <c>{key}</c> is the key in the URL. Without it, the routes have no such segment.
+    /// </summary>
+    /// <param name="template">Literals and placeholders. A value that contains the character after its placeholder is refused.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder KeyFrom(string template)
+    {
+        ArgumentNullException.ThrowIfNull(template);
+        KeyTemplate = template;
+        return this;
+    }
+
+    /// <summary>Fills an argument of the exposed methods, or fixes a member of an exposed index. The caller can no longer send it.</summary>
+    /// <param name="name">The name of the parameter or member.</param>
+    /// <param name="template">As for <see cref="KeyFrom"/>, such as <c>{user:id}</c>.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ArgumentFrom(string name, string template)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(template);
+        _arguments[name.TrimStart('_')] = template;
+        return this;
+    }
+
+    /// <summary>Accepts a route parameter that nothing uses, or a validation attribute that Dike cannot apply.</summary>
+    /// <param name="name">The name that the warning gives, such as <c>version</c> or <c>Compare</c>.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder SuppressWarning(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        _suppressed.Add(name);
+        return this;
+    }
 
     /// <summary>Serves commands as <c>POST {key}/method-name</c>, and queries and their watches as <c>GET</c>.</summary>
     /// <param name="methods">Names in C# or on the wire. Overloads go by their wire names, but a workflow's <c>Signal</c> means all signals.</param>
@@ -53,6 +99,14 @@ public sealed class DikeApiBuilder
         ApiRoute[] routes = [.. _routes.SelectMany(make => make(machine))];
         machine.Require(routes.Length > 0, "nothing is exposed. Call Expose with the names of methods");
         machine.Require(MaxBodyBytes is >= 2 and <= 16 << 20, "MaxBodyBytes must be from 2 bytes to 16 MiB");
+        machine.Require(MaxBodyValues > 0, "MaxBodyValues must be 1 or more");
+        foreach ((string name, RequestTemplate template) in machine.Arguments)
+        {
+            machine.Require(
+                routes.Any(route => route.Templates.Contains(template)),
+                $"ArgumentFrom names '{name}', which is no parameter of an exposed method and no member of an exposed index");
+        }
+
         machine.Require(
             CallOptions is null or { CommandId: null, IdempotencyKey: null },
             "all requests would share the id in CallOptions. Remove it, and let callers send the header Idempotency-Key");

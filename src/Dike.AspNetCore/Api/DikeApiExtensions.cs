@@ -14,7 +14,7 @@ public static class DikeApiExtensions
 {
     /// <summary>
     /// Serves the chosen methods of a machine. The app starts only if you call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the
-    /// result or on an enclosing group. A policy finds the key in the route value <c>key</c>, which is empty for a route that lists keys.
+    /// result or on an enclosing group. A policy finds the key in the route value <c>key</c>, which is empty for a route without that segment.
     /// </summary>
     /// <typeparam name="TMachine">The state machine.</typeparam>
     /// <param name="endpoints">The app or a route group.</param>
@@ -37,15 +37,18 @@ public static class DikeApiExtensions
         var api = new DikeApiBuilder();
         configure(api);
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
-        foreach (ApiRoute route in api.Build(new ApiMachine(typeof(TMachine), TMachine.Contract.UsableFor(typeof(TMachine)), api, services)))
+        var machine = new ApiMachine(typeof(TMachine), TMachine.Contract.UsableFor(typeof(TMachine)), api, services);
+        var audit = new RouteAudit(machine, api.Suppressed);
+        foreach (ApiRoute route in api.Build(machine))
         {
             // A list has the empty key and not null, which would equal the name of an anonymous user.
-            RoutePattern pattern = route is PageRoute
+            RoutePattern pattern = route is PageRoute || !machine.Key.HasKey
                 ? RoutePatternFactory.Parse(route.Pattern, new RouteValueDictionary { [RouteKey.Name] = "" }, null)
                 : RoutePatternFactory.Parse(route.Pattern, null, new RouteValueDictionary { [RouteKey.Name] = new RouteKey() });
             RequestDelegate serve = route.ServeAsync;
             IEndpointConventionBuilder endpoint = group.Map(pattern, serve).WithMetadata(route, new HttpMethodMetadata([route.Verb]));
             endpoint.Finally(ApiStartup.RequirePolicy);
+            endpoint.Finally(built => audit.Check(route, built));
             if (services.GetService<ApiRoute.Described>() is not null)
             {
                 // The API explorer lists only endpoints that have a method.

@@ -16,12 +16,14 @@ internal sealed class IndexFilter
         [(".from", false, true), (".after", false, false), (".upTo", true, true), (".before", true, false)];
 
     private readonly string _name;
+    private readonly Dictionary<string, RequestTemplate> _arguments;
 
     public IndexFilter(ApiMachine machine, string name)
     {
         IndexDefinition? index = Array.Find(machine.Contract.Indexes, one => one.Name == name);
         machine.Require(index is not null, $"it has no [StateIndex] named '{name}'");
         _name = name;
+        _arguments = machine.Arguments;
         Members = [.. index.Members.Select(member => (NameOf(member), member))];
     }
 
@@ -35,13 +37,20 @@ internal sealed class IndexFilter
     public static bool Gives(string parameter, string member) =>
         parameter != RouteKey.Name && parameter.Equals(member.Split('.')[^1], StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>What <c>ArgumentFrom</c> fixes a member to, or null.</summary>
+    public RequestTemplate? TemplateOf(string member) =>
+        _arguments.GetValueOrDefault(member) ?? _arguments.GetValueOrDefault(member.Split('.')[^1].TrimStart('_'));
+
+    /// <summary>Whether a route parameter or another placeholder decides the value of a member.</summary>
+    public bool IsFixedBy(string source) => Members.Any(one => TemplateOf(one.Name)?.Uses(source) ?? Gives(source, one.Name));
+
     public DikeIndexChannel Read(HttpRequest request, ICallChannel channel)
     {
         HashSet<string> used = [Descending];
         List<object?> equal = [];
         foreach ((string name, IndexMember member) in Members)
         {
-            if (FromPath(request, name) is { } given)
+            if (FixedValue(request, name) is { } given)
             {
                 equal.Add(Use(given, name, member, value => value));
                 continue;
@@ -68,7 +77,7 @@ internal sealed class IndexFilter
         }
 
         // To ignore a filter would list keys that the caller has excluded.
-        string? unreached = Members.Skip(equal.Count).Select(one => one.Name).FirstOrDefault(name => FromPath(request, name) is not null);
+        string? unreached = Members.Skip(equal.Count).Select(one => one.Name).FirstOrDefault(name => FixedValue(request, name) is not null);
         if ((unreached ?? Names.Except(used).FirstOrDefault(request.Query.ContainsKey)) is { } stray)
         {
             string order = string.Join(", ", Members.Select(one => one.Name));
@@ -79,8 +88,8 @@ internal sealed class IndexFilter
         return UrlArguments.IsSet(request, Descending) ? lookup.Descending() : lookup;
     }
 
-    private static string? FromPath(HttpRequest request, string member) =>
-        request.RouteValues.FirstOrDefault(one => Gives(one.Key, member)).Value?.ToString();
+    private string? FixedValue(HttpRequest request, string member) => TemplateOf(member)?.Fill(request.HttpContext)
+        ?? request.RouteValues.FirstOrDefault(one => Gives(one.Key, member)).Value?.ToString();
 
     private static IEnumerable<string> NamesOf(string member) => [member, member + IsNull, .. Bounds.Select(one => member + one.Suffix)];
 

@@ -20,40 +20,65 @@ internal sealed class PageRoute : ApiRoute
     public PageRoute(ApiMachine machine, string? query, IndexFilter? index)
         : base(machine, HttpMethods.Get, index is null ? "" : "/" + index.Segment)
     {
-        Query = query is null ? null : machine.Find(query)[0];
+        Method = query is null ? null : machine.Find(query)[0];
         Index = index;
         _names = [Limit, Cursor, .. index?.Names ?? [Prefix]];
         machine.Require(machine.Contract.Scope == StateScope.Key, "only a machine with a state for each key has pages");
-        machine.Require(Query is null or { Contract.IsQuery: true, Result: not null }, $"a page needs a query with a result, and {query} is none");
-        machine.RequireDistinct(_names.Concat(Query?.Parameters.Select(one => one.Name) ?? []), $"parameters of a page. Rename that of {query}");
+        machine.Require(Method is null or { Contract.IsQuery: true, Result: not null }, $"a page needs a query with a result, and {query} is none");
+        machine.RequireDistinct(_names.Concat(Method?.Parameters.Select(one => one.Name) ?? []), $"parameters of a page. Rename that of {query}");
+        machine.Require(machine.Key.EndsWithKey, "a page lists keys, so the template of KeyFrom must end with {key}. Map the page in another call");
+        machine.Require(
+            !Templates.Any(template => template != machine.Key && template.HasKey), "a page has no {key} for ArgumentFrom. Map it in another call");
+        foreach (string source in machine.Key.Sources.Where(one => !RequestTemplate.IsKey(one)))
+        {
+            machine.Require(
+                index?.IsFixedBy(source) != false,
+                $"the keys depend on {{{source}}}, but the look-up {index?.Segment} does not. Call ArgumentFrom with it for a member of the index");
+        }
     }
 
-    public ApiMethod? Query { get; }
+    public override ApiMethod? Method { get; }
 
     public IndexFilter? Index { get; }
+
+    public override IEnumerable<RequestTemplate> Templates =>
+        base.Templates.Concat(Index?.Members.Select(one => Index.TemplateOf(one.Name)).OfType<RequestTemplate>() ?? []);
 
     protected override async Task AnswerAsync(HttpContext http)
     {
         HttpRequest request = http.Request;
         CancellationToken token = http.RequestAborted;
-        byte[] arguments = UrlArguments.Read(request, Query, _names);
+        byte[] arguments = UrlArguments.Read(request, Method, _names);
         int limit = LimitOf(UrlArguments.One(request, Limit));
         string? cursor = UrlArguments.One(request, Cursor);
-        string prefix = Index is null ? UrlArguments.One(request, Prefix) ?? "" : "";
+        if (cursor is not null && SealedCursor.IsSealed(cursor))
+        {
+            cursor = SealedCursor.Open(cursor, await Machine.ClusterIdAsync(token).ConfigureAwait(false));
+        }
+
+        string scope = Machine.Key.FillPrefix(http);
+        string prefix = Index is null ? scope + UrlArguments.One(request, Prefix) : "";
         ICallChannel channel = Machine.Channel("*");
         DikeIndexChannel? lookup = Index?.Read(request, channel);
-        if (Query is null)
+        if (Method is null)
         {
             IAsyncEnumerable<string> keys = lookup?.KeysAsync(token) ?? channel.Ring.KeysAsync(prefix, token);
-            await WriteAsync(http, keys.ToKeyPageAsync(limit, cursor, token), key => key).ConfigureAwait(false);
+            DikeKeyPage<string> listed = await keys.ToKeyPageAsync(limit, cursor, token).ConfigureAwait(false);
+            IEnumerable<JsonNode> items = listed.Items.Where(IsInScope).Select(key => (JsonNode)key[scope.Length..]);
+            await WriteAsync(http, items, listed.NextCursor).ConfigureAwait(false);
             return;
         }
 
-        IAsyncEnumerable<(string, byte[])> values = lookup?.ReadKeysAsync(Query.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token)
-            ?? channel.Ring.ReadKeysAsync(Query.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token);
-        await WriteAsync(http, values.ToKeyPageAsync(limit, cursor, prefix, token), ItemOf).ConfigureAwait(false);
+        IAsyncEnumerable<(string, byte[])> values = lookup?.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token)
+            ?? channel.Ring.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token);
+        DikeKeyPage<KeyValuePair<string, byte[]>> page = await values.ToKeyPageAsync(limit, cursor, prefix, token).ConfigureAwait(false);
+        await WriteAsync(http, page.Items.Where(item => IsInScope(item.Key)).Select(ItemOf), page.NextCursor).ConfigureAwait(false);
 
-        JsonNode ItemOf(KeyValuePair<string, byte[]> item) => new JsonObject { ["key"] = item.Key, ["value"] = Query.Render(item.Value) };
+        // An index may hold a key that other routes have made, and that these cannot reach.
+        bool IsInScope(string key) => key.StartsWith(scope, StringComparison.Ordinal);
+
+        JsonNode ItemOf(KeyValuePair<string, byte[]> item) =>
+            new JsonObject { ["key"] = item.Key[scope.Length..], ["value"] = Method.Render(item.Value) };
     }
 
     private static int LimitOf(string? text) => text is null ? DefaultLimit
@@ -61,20 +86,24 @@ internal sealed class PageRoute : ApiRoute
         : throw new InvalidRequestException(Limit, $"The limit must be a number from 1 to {MaxLimit}.");
 
     /// <summary>Renders one item at a time, because a tree of nodes takes many times the memory of its text.</summary>
-    private static async Task WriteAsync<T>(HttpContext http, Task<DikeKeyPage<T>> reading, Func<T, JsonNode> render)
+    private async Task WriteAsync(HttpContext http, IEnumerable<JsonNode> items, string? next)
     {
-        DikeKeyPage<T> page = await reading.ConfigureAwait(false);
+        if (next is not null && Machine.Options.HideInternals)
+        {
+            next = SealedCursor.Seal(next, await Machine.ClusterIdAsync(http.RequestAborted).ConfigureAwait(false));
+        }
+
         ReadOnlyMemory<byte> json = JsonLine.Write(writer =>
         {
             writer.WriteStartObject();
             writer.WriteStartArray("items");
-            foreach (T item in page.Items)
+            foreach (JsonNode item in items)
             {
-                render(item).WriteTo(writer);
+                item.WriteTo(writer);
             }
 
             writer.WriteEndArray();
-            writer.WriteString("nextCursor", page.NextCursor);
+            writer.WriteString("nextCursor", next);
             writer.WriteEndObject();
         });
         await WriteAsync(http, json).ConfigureAwait(false);

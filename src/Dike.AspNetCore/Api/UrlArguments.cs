@@ -29,7 +29,7 @@ internal static class UrlArguments
     public static byte[] Read(HttpRequest request, ApiMethod? query, string[] others)
     {
         WebMember[] parameters = query?.Parameters ?? [];
-        if (parameters.Length == 0 && !request.QueryString.HasValue)
+        if (query is null or { Arguments.Members: [] } && !request.QueryString.HasValue)
         {
             return [];
         }
@@ -58,7 +58,7 @@ internal static class UrlArguments
             }
         }
 
-        return query?.Write(given) ?? [];
+        return query?.Write(request.HttpContext, given) ?? [];
     }
 
     private static JsonElement ListOf(StringValues values) =>

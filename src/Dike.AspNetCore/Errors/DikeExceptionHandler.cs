@@ -10,6 +10,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
 
 namespace Dike.AspNetCore.Errors;
 
@@ -18,17 +19,30 @@ namespace Dike.AspNetCore.Errors;
 /// a pipeline that has neither.
 /// </summary>
 internal sealed class DikeExceptionHandler(
-    IProblemDetailsService problems, IOptions<DikeProblemDetailsOptions> options, IHostEnvironment environment, ILogger<DikeExceptionHandler> logger)
+    IProblemDetailsService problems,
+    IOptions<DikeProblemDetailsOptions> options,
+    IOptions<DikeHttpOptions> httpOptions,
+    IHostEnvironment environment,
+    ILogger<DikeExceptionHandler> logger)
     : IExceptionHandler, IDeveloperPageExceptionFilter, IStartupFilter
 {
+    /// <summary>What a handler may have set for the answer that it no longer gives.</summary>
+    private static readonly string[] HeadersOfSuccess =
+    [
+        HeaderNames.ContentType, HeaderNames.ContentLength, HeaderNames.ContentEncoding, HeaderNames.ContentDisposition, HeaderNames.ContentRange,
+        HeaderNames.ContentLocation, HeaderNames.Location, HeaderNames.ETag, HeaderNames.LastModified, HeaderNames.Expires,
+    ];
+
     private readonly DikeProblemDetailsOptions _options = options.Value;
     private readonly DikeProblemDetailsOptions _apiOptions = options.Value.ForApi();
+
+    /// <summary>Whether callers see no command ids, and no error texts of workflows.</summary>
+    public bool HidesInternals { get; } = httpOptions.Value.HideInternals && !environment.IsDevelopment();
 
     /// <summary>Logs one of Dike's exceptions, and says what the caller learns of it. Returns null for any other.</summary>
     public ErrorResponse? Describe(HttpContext http, Exception exception)
     {
-        bool isApi = http.GetEndpoint()?.Metadata.GetMetadata<ApiRoute>() is not null;
-        var error = ErrorResponse.Of(exception, isApi ? _apiOptions : _options, environment.IsDevelopment());
+        var error = ErrorResponse.Of(exception, IsOfApi(http) ? _apiOptions : _options, environment.IsDevelopment(), HidesInternals);
         if (error?.Problem.Status is int status)
         {
             Log(exception, status);
@@ -46,7 +60,7 @@ internal sealed class DikeExceptionHandler(
             return false;
         }
 
-        response.Clear();
+        Clear(httpContext, exception);
         response.StatusCode = status;
         response.Headers.CacheControl = "no-store";
         response.Headers.RetryAfter = error.RetryAfterSeconds?.ToString(CultureInfo.InvariantCulture);
@@ -76,6 +90,24 @@ internal sealed class DikeExceptionHandler(
             app.Use(CatchAsync);
             next(environment.IsDevelopment() ? new InsideDeveloperPage(app, (http, rest) => CatchAsync(http, rest, IsRoutine)) : app);
         };
+    }
+
+    private static bool IsOfApi(HttpContext http) => http.GetEndpoint()?.Metadata.GetMetadata<ApiRoute>() is not null;
+
+    /// <summary>Keeps what middleware has set, such as a correlation id, unless the app's own code has failed.</summary>
+    private static void Clear(HttpContext http, Exception error)
+    {
+        bool isOfApi = IsOfApi(http);
+        KeyValuePair<string, StringValues>[] kept = isOfApi || IsRoutine(error) ? [.. http.Response.Headers] : [];
+        http.Response.Clear();
+        foreach ((string name, StringValues value) in kept.ExceptBy(HeadersOfSuccess, header => header.Key, StringComparer.OrdinalIgnoreCase))
+        {
+            // A route of the app may have signed the user in before its command was rejected.
+            if (isOfApi || !name.Equals(HeaderNames.SetCookie, StringComparison.OrdinalIgnoreCase))
+            {
+                http.Response.Headers[name] = value;
+            }
+        }
     }
 
     /// <summary>Whether it is an ordinary answer to the caller, whose stack helps no developer.</summary>

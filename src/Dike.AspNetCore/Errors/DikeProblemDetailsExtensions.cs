@@ -3,6 +3,7 @@ using Dike.AspNetCore.Api;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -31,6 +32,7 @@ public static class DikeProblemDetailsExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IDeveloperPageExceptionFilter, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, ApiStartup>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<MatcherPolicy, StreamEndpoints>());
         services.TryAddSingleton<DikeExceptionHandler>();
 
         // The order is left alone, because an earlier handler may answer some of Dike's exceptions on purpose.

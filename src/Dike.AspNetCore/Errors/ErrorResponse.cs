@@ -1,4 +1,5 @@
 using Dike.Client;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
@@ -8,7 +9,7 @@ namespace Dike.AspNetCore.Errors;
 internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeconds)
 {
     /// <summary>Returns null for an exception that is not Dike's.</summary>
-    public static ErrorResponse? Of(Exception exception, DikeProblemDetailsOptions options, bool isDevelopment)
+    public static ErrorResponse? Of(Exception exception, DikeProblemDetailsOptions options, bool isDevelopment, bool hidesInternals = false)
     {
         ErrorResponse? response = exception switch
         {
@@ -24,6 +25,12 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         {
             response.Problem.Type = "urn:dike:rejection:" + Uri.EscapeDataString(rejection.RejectionCode);
             response.Problem.Detail = rejection.RejectionMessage ?? $"The request was rejected: {rejection.RejectionCode}.";
+            if (hidesInternals && rejection.RejectionCode == "cannot-resume")
+            {
+                // The engine's message names steps, and can quote an exception.
+                response.Problem.Detail = "The workflow cannot resume.";
+            }
+
             response.Problem.Extensions["rejectionCode"] = rejection.RejectionCode;
             if (options.RejectionStatusCodes.TryGetValue(rejection.RejectionCode, out int status))
             {
@@ -37,7 +44,7 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         }
 
         CommandId id = (exception as DikeException)?.CommandId ?? (exception as DikeCanceledException)?.CommandId ?? CommandId.None;
-        if (id != CommandId.None && options.IncludeCommandId)
+        if (id != CommandId.None && options.IncludeCommandId && !hidesInternals)
         {
             response?.Problem.Extensions["commandId"] = id.ToString();
         }
@@ -58,14 +65,20 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         Extensions = { ["code"] = "InvalidIdempotencyKey", ["outcome"] = nameof(Outcome.NotApplied) },
     };
 
-    private static ProblemDetails Describe(InvalidRequestException error) => new()
+    private static ProblemDetails Describe(InvalidRequestException error)
     {
-        Type = "urn:dike:error:InvalidRequest",
-        Status = error.StatusCode,
-        Title = "The request is invalid.",
-        Detail = error.Message,
-        Extensions = { ["code"] = "InvalidRequest", ["outcome"] = nameof(Outcome.NotApplied), ["place"] = error.Place },
-    };
+        // Forms find the member "errors" where ASP.NET Core's own validation has it.
+        ProblemDetails problem = error.Faults.Count == 0 ? new ProblemDetails() : new HttpValidationProblemDetails(
+            error.Faults.GroupBy(one => one.Place, one => one.Message).ToDictionary(place => place.Key, place => place.ToArray()));
+        problem.Type = "urn:dike:error:InvalidRequest";
+        problem.Status = error.StatusCode;
+        problem.Title = "The request is invalid.";
+        problem.Detail = error.Message;
+        problem.Extensions["code"] = "InvalidRequest";
+        problem.Extensions["outcome"] = nameof(Outcome.NotApplied);
+        problem.Extensions["place"] = error.Place;
+        return problem;
+    }
 
     private static ProblemDetails Describe(DikeErrorCode code, Outcome outcome, bool isTransient)
     {

@@ -7,4 +7,7 @@ internal sealed class InvalidRequestException(string place, string message, int 
     : BadHttpRequestException(message, status)
 {
     public string Place => place;
+
+    /// <summary>The broken validation attributes, if they are the cause.</summary>
+    public IReadOnlyList<(string Place, string Message)> Faults { get; init; } = [];
 }

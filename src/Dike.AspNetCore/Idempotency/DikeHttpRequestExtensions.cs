@@ -1,5 +1,10 @@
+using System.Security.Claims;
+using Dike.AspNetCore;
+using Dike.AspNetCore.Api;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
 
 namespace Dike;
 
@@ -34,5 +39,24 @@ public static class DikeHttpRequestExtensions
         }
 
         return key;
+    }
+
+    /// <summary>Reads the header <c>Idempotency-Key</c>, and prefixes it with a hash of the user's id, so that no two users share a key.</summary>
+    /// <param name="request">The request. Callers that are not signed in count as one user.</param>
+    /// <returns>A value for <see cref="DikeCallOptions.IdempotencyKey"/>.</returns>
+    /// <exception cref="BadHttpRequestException">The header is missing, repeated or malformed.</exception>
+    /// <exception cref="DikeConfigurationException">A signed-in user has no <see cref="DikeHttpOptions.UserIdClaim"/>.</exception>
+    public static string GetDikeUserIdempotencyKey(this HttpRequest request)
+    {
+        string key = request.GetDikeIdempotencyKey();
+        HttpContext http = request.HttpContext;
+        Claim? user = SignedInUser.IdOf(http, http.RequestServices?.GetService<IOptions<DikeHttpOptions>>()?.Value ?? new());
+        if (user is null && SignedInUser.Exists(http))
+        {
+            throw new DikeConfigurationException(WebLog.NoUserId, CommandId.None);
+        }
+
+        // No header has a backslash, so no caller can send this as a plain key.
+        return FormattableString.Invariant($"{SignedInUser.OwnerOf(http, user):x32}\\{key}");
     }
 }

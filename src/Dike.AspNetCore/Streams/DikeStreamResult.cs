@@ -23,6 +23,9 @@ public sealed class DikeStreamResult : IResult
     private readonly List<Func<HttpContext, IAsyncEnumerable<StreamFrame>>> _sources = [];
     private bool _hasFeed;
 
+    /// <summary>The key as the caller knows it, where a route builds the real one.</summary>
+    internal string? ShownKey { get; init; }
+
     /// <summary>Adds a watch. Each value, also null or a string, is one event with JSON as its data.</summary>
     /// <typeparam name="T">The query's result.</typeparam>
     /// <param name="watch">What a generated <c>Watch</c> method returned. It needs no cancellation token.</param>
@@ -100,10 +103,10 @@ public sealed class DikeStreamResult : IResult
         }
     }
 
-    private static JsonObject Envelope(DikeEvent one, JsonNode? data) => new()
+    private JsonObject Envelope(DikeEvent one, JsonNode? data) => new()
     {
         ["type"] = one.Type,
-        ["key"] = one.Key,
+        ["key"] = ShownKey ?? one.Key,
         ["id"] = one.Id,
         ["sequence"] = one.Sequence.ToString(CultureInfo.InvariantCulture),
         ["time"] = one.Time,

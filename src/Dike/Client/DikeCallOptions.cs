@@ -40,4 +40,7 @@ public sealed record DikeCallOptions
 
     /// <summary>Whether a query over all keys leaves out those for which it rejects. Default: false, so a rejection fails its partition.</summary>
     public bool SkipRejectedKeys { get; init; }
+
+    /// <summary>The hash of the user to whom the <see cref="IdempotencyKey"/> of a plain command belongs, or null if all callers share it.</summary>
+    internal UInt128? IdempotencyOwner { get; init; }
 }

@@ -23,7 +23,7 @@ internal sealed class KeyChannel : ICallChannel
         ArgumentNullException.ThrowIfNull(key);
         if (KeyRing.Invalid(key) is string wrong)
         {
-            throw Fail.BadKey(wrong, nameof(key));
+            throw PageErrors.Mark(Fail.BadKey(wrong, nameof(key)));
         }
 
         if (options?.Timeout is TimeSpan timeout && timeout <= TimeSpan.Zero)

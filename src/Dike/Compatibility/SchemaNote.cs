@@ -101,6 +101,19 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>The documentation id of a method whose name in C# is not its wire name.</summary>
     public const string Declared = "declared";
 
+    /// <summary>
+    /// A validation attribute in a call's arguments: its class, then each argument as <c>=value</c> or <see cref="NullWord"/>, then each property
+    /// as <c>Name=value</c>. Values escape spaces, backslashes and all but ASCII as <c>\u0020</c>. Only clients get it.
+    /// </summary>
+    public const string Rule = "rule";
+    public const string NullWord = "null";
+
+    /// <summary>Precedes the class of a <see cref="Rule"/> that needs the app's code, or the object itself. It has no arguments.</summary>
+    public const string CustomRule = "custom:";
+
+    /// <summary>The <see cref="Rule"/> of a place that <c>[SkipValidation]</c> exempts.</summary>
+    public const string SkipRules = "skip";
+
     /// <summary>Contracts list an event as a command whose name has a prefix.</summary>
     public static bool IsEvent(string method) => method.StartsWith("event:", StringComparison.Ordinal);
 

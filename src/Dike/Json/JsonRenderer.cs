@@ -17,6 +17,9 @@ internal sealed class JsonRenderer
     /// <summary>Stands for each value that a cut has taken, in whole or in part.</summary>
     public const string CutMark = "... cut off";
 
+    /// <summary>Stands for the error of a workflow or step, which can be the message of any exception.</summary>
+    public const string HiddenError = "The details are hidden.";
+
     private readonly BinaryReader _input;
     private readonly JsonScalars _scalars;
     private readonly bool _isExact;
@@ -27,6 +30,8 @@ internal sealed class JsonRenderer
     private bool IsCut { get; init; }
 
     private bool IsWeb { get; init; }
+
+    private bool HidesErrors { get; init; }
 
     private long Remaining => _input.BaseStream.Length - _input.BaseStream.Position;
 
@@ -44,10 +49,10 @@ internal sealed class JsonRenderer
 
     /// <summary>In the forms of <see cref="WebJson"/>, and with the defaults of absent members.</summary>
     /// <inheritdoc cref="RenderExactly" path="/exception"/>
-    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes)
+    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes, bool hidesErrors = false)
     {
         using var input = new BinaryReader(new MemoryStream(bytes));
-        return new JsonRenderer(input, isExact: false) { IsWeb = true }.Read(layout, depth: 0);
+        return new JsonRenderer(input, isExact: false) { IsWeb = true, HidesErrors = hidesErrors }.Read(layout, depth: 0);
     }
 
     /// <summary>A case's class name, with its namespace only where two cases need it.</summary>
@@ -91,6 +96,7 @@ internal sealed class JsonRenderer
     {
         LayoutForm.Opaque => throw Undescribed(type.Type),
         LayoutForm.Scalar when IsWeb && WebJson.IsWide(type.Kind) => _scalars.Digits(type.Kind),
+        LayoutForm.Scalar when IsWeb && type.Kind == "Int32" => _input.ReadInt32(),
         LayoutForm.Enum when IsWeb => _scalars.EnumNames(type),
         LayoutForm.Tuple when IsWeb && WebJson.IsObject(type) => Members(type, type.Members.Length, depth + 1, isTail),
         LayoutForm.Scalar => _scalars.Scalar(type.Kind),
@@ -156,7 +162,14 @@ internal sealed class JsonRenderer
             (long start, bool isLast) = (_input.BaseStream.Position, index == count - 1);
             try
             {
-                members[IsWeb ? WebJson.NameOf(member.Name) : member.Name] = Read(member.Layout, depth, isTail && isLast);
+                JsonNode? value = Read(member.Layout, depth, isTail && isLast);
+                if (HidesErrors && value is not null
+                    && member.Place is "{Dike.Workflows.WorkflowStatus}.Error" or "{Dike.Workflows.WorkflowStep}.Error")
+                {
+                    value = HiddenError;
+                }
+
+                members[IsWeb ? WebJson.NameOf(member.Name) : member.Name] = value;
             }
             catch (FormatException) when (isTail)
             {

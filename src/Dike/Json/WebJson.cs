@@ -53,6 +53,9 @@ internal sealed class WebJson(MachineContract machine)
     /// <summary>See <see cref="SchemaNote.Declared"/>.</summary>
     public string? DeclarationOf(string method) => _notes[(SchemaNote.Declared, method)].FirstOrDefault();
 
+    /// <summary>See <see cref="SchemaNote.Rule"/>.</summary>
+    public IEnumerable<string> RulesAt(string place) => _notes[(SchemaNote.Rule, place)];
+
     public bool IsIgnored(LayoutMember member) => _notes.Contains((SchemaNote.Ignored, member.Place));
 
     public bool TakesNull(Layout type, string place) =>

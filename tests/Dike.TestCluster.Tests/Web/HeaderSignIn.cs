@@ -21,6 +21,10 @@ internal sealed class HeaderSignIn(IOptionsMonitor<AuthenticationSchemeOptions> 
 
     protected override Task<AuthenticateResult> HandleAuthenticateAsync() => Task.FromResult(Request.Headers["User"] is [string name]
         ? AuthenticateResult.Success(new(
-            new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "header")), new() { ExpiresUtc = TimeProvider.GetUtcNow().AddHours(1) }, "header"))
+            new(new ClaimsIdentity(ClaimsOf(name), "header")), new() { ExpiresUtc = TimeProvider.GetUtcNow().AddHours(1) }, "header"))
         : AuthenticateResult.NoResult());
+
+    /// <summary>Each header <c>Claim: type=value</c> adds one. The user "-" has no name.</summary>
+    private IEnumerable<Claim> ClaimsOf(string name) => Request.Headers.GetCommaSeparatedValues("Claim")
+        .Select(claim => new Claim(claim.Split('=')[0], claim.Split('=')[1])).Concat(name == "-" ? [] : [new Claim(ClaimTypes.Name, name)]);
 }

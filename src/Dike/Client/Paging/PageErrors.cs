@@ -1,7 +1,7 @@
 namespace Dike.Client;
 
 /// <summary>
-/// Tells a bad limit, cursor or prefix, which usually come from a URL, from other argument errors. A subclass would change the released types.
+/// Tells a bad key, limit, cursor or prefix, which usually come from a URL, from other argument errors. A subclass would change the released types.
 /// </summary>
 internal static class PageErrors
 {

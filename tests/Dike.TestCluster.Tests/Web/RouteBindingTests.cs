@@ -1,0 +1,149 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Json.Nodes;
+using Dike.Testing;
+using HttpApi;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.TestCluster.Tests.Web;
+
+public sealed class RouteBindingTests
+{
+    private static readonly (string, string) Ann = ("User", "ann");
+
+    [Fact]
+    public async Task Key_FromTheRoute_KeepsTenantsApart()
+    {
+        await using PurseApp app = await JarApp.StartAsync(web => web.MapGroup("/t/{tenant}").AllowAnonymous().MapDike<Jar>("", api => api
+            .KeyFrom("{tenant}:{key}").ArgumentFrom("tenant", "{tenant}")
+            .Expose("Sign", "Tip", "Read").ExposePages().ExposeIndex("ByTenant", "Read").ExposeEvents()));
+        foreach (string jar in (string[])["acme/1", "acme/2:x", "acme2/1"])
+        {
+            Assert.Equal("204", await app.SendAsync($"/t/{jar}/sign", "{'giver':'ann'}"));
+        }
+
+        await app.Cluster.Client.Jar("stray").SignAsync("acme", "eve");
+        await app.SendAsync("/t/acme/1/tip", "{'amount':5}");
+
+        Assert.Equal("acme|ann|5", await app.Cluster.Client.Jar("acme:1").ReadAsync());
+        Assert.Equal("200 'acme2|ann|0'", await app.SendAsync("/t/acme2/1/read"));
+        Assert.Equal("200 {'items':['1','2:x'],'nextCursor':null}", await app.SendAsync("/t/acme"));
+        Assert.Equal("200 {'items':['2:x'],'nextCursor':null}", await app.SendAsync("/t/acme?prefix=2"));
+        Assert.Equal(["2:x", "1"], (await app.GetAsync("/t/acme/by-tenant"))["items"]!.AsArray().Select(item => $"{item!["key"]}"));
+        Assert.Matches("^400 .*'place':'cursor'", await app.SendAsync($"/t/acme2?cursor={(await app.GetAsync("/t/acme?limit=1"))["nextCursor"]}"));
+        Assert.Matches("^400 .*'place':'tenant'", await app.SendAsync("/t/acme:2/x/read"));
+        Assert.Matches("^400 .*server sets.*'place':'Tenant'", await app.SendAsync("/t/acme/1/sign", "{'giver':'ann','Tenant':'acme2'}"));
+        using HttpResponseMessage events = await app.OpenAsync("/t/acme/1/events");
+        Assert.Contains("\"key\":\"1\"", await MiddlewareTests.FirstDataAsync(events), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task KeyAndArguments_FromTheUser_CannotBeSent()
+    {
+        await using PurseApp app = await JarApp.StartAsync(
+            web =>
+            {
+                web.MapOpenApi();
+                web.MapDike<Jar>("/me", api => api.KeyFrom("u-{user:id}").ArgumentFrom("giver", "{user:name}").ArgumentFrom("tenant", "{claim:team}")
+                    .Expose("Sign", "Read", "IsFrom")).AllowAnonymous();
+                web.MapDike<Jar>("/team", api => api.ArgumentFrom("tenant", "{claim:team}").ExposeIndex("ByTenant")).RequireAuthorization();
+            },
+            services => HeaderSignIn.Register(services.AddOpenApi().AddDikeOpenApi()));
+        (string, string) red = ("Claim", "team=red");
+
+        Assert.Equal("204", await app.SendAsync("/me/sign", "", Ann, red, ("Claim", "sub=7")));
+        Assert.Equal("red|ann|0", await app.Cluster.Client.Jar("u-7").ReadAsync());
+        Assert.Equal("200 true", await app.SendAsync("/me/is-from", null, Ann, ("Claim", "sub=7")));
+        Assert.Equal("200 '||0'", await app.SendAsync("/me/read", null, Ann));
+        Assert.Matches("^400 .*'place':'giver'", await app.SendAsync("/me/sign", "{'giver':'bob'}", Ann, red));
+        Assert.Matches("^400 .*'place':'giver'", await app.SendAsync("/me/is-from?giver=bob", null, Ann));
+        Assert.Matches("^400 .*'place':'giver'", await app.SendAsync("/me/sign", "", ("User", "much-too-long"), red));
+        Assert.Matches("^401 .*NotApplied", await app.SendAsync("/me/read"));
+        Assert.Matches("^403 .*claim:team", await app.SendAsync("/me/sign", "", Ann));
+        Assert.Matches("^403 .*claim:team", await app.SendAsync("/me/sign", "", Ann, red, ("Claim", "team=blue")));
+        Assert.Matches("^200 .'items':.'u-7'.,", await app.SendAsync("/team/by-tenant", null, Ann, red));
+        Assert.Matches("^200 .'items':..,", await app.SendAsync("/team/by-tenant", null, Ann, ("Claim", "team=blue")));
+        Assert.Matches("^400 .*'place':'tenant'", await app.SendAsync("/team/by-tenant?tenant=red", null, Ann, ("Claim", "team=blue")));
+        Assert.DoesNotMatch("\"(giver|tenant)\"", (await app.GetAsync("/openapi/v1.json"))["paths"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task Start_IsRefused_ForATemplateThatCannotHold()
+    {
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Jar>(nodes: 1);
+        (string Reason, Action<DikeApiBuilder> Configure)[] cases =
+        [
+            ("no parameter of the route", api => api.KeyFrom("{tenantId}:{key}").Expose("Read")),
+            ("malformed", api => api.KeyFrom("{tenant").Expose("Read")), ("malformed", api => api.KeyFrom("{user:age}").Expose("Read")),
+            ("separator", api => api.KeyFrom("{tenant}{key}").Expose("Read")), ("must end with", api => api.KeyFrom("{tenant}").ExposePages()),
+            ("look-up by-tenant does not", api => api.KeyFrom("{user:id}:{key}").ExposeIndex("ByTenant")),
+            ("names 'buyer'", api => api.ArgumentFrom("buyer", "{user:id}").Expose("Sign")),
+            ("cannot fill", api => api.ArgumentFrom("party", "{user:id}").Expose("Plan")),
+            ("ignores {tenant}", api => api.Expose("Read")), ("ignores {tenant}", api => api.ExposeEvents()),
+            ("ignores {tenant}", api => api.ExposePages()), ("Even of Split(ways)", api => api.KeyFrom("{tenant}").Expose("Split")),
+        ];
+
+        await Assert.AllAsync(cases, async one => Assert.Contains(
+            one.Reason, (await Assert.ThrowsAsync<InvalidOperationException>(() => StartAsync(one.Configure))).Message, StringComparison.Ordinal));
+
+        Task StartAsync(Action<DikeApiBuilder> configure) => TestApp.StartAsync(
+            "Production",
+            services => services.AddSingleton(cluster.Client).AddDikeProblemDetails()
+                .Configure<DikeHttpOptions>(http => http.TreatWarningsAsErrors = true),
+            web => web.MapGroup("/{tenant}").MapDike<Jar>("/jars", configure).AllowAnonymous());
+    }
+
+    [Fact]
+    public async Task Start_WarnsOnce_OfWhatARouteIgnores()
+    {
+        using var log = new WarningLog();
+        await using PurseApp app = await JarApp.StartAsync(
+            web =>
+            {
+                web.MapDike<Jar>("/a/{tenantId}", api => api.ExposeIndex("ByTenant")).AllowAnonymous();
+                web.MapDike<Jar>("/b/{tenant}", api => api.ExposeIndex("ByTenant")).AllowAnonymous();
+                web.MapDike<Jar>("/c", api => api.Expose("Split", "Plan")).AllowAnonymous();
+                web.MapDike<Jar>("/d/{version}", api => api.Expose("Split").SuppressWarning("version").SuppressWarning("Even")).AllowAnonymous();
+            },
+            services => services.AddSingleton<ILoggerProvider>(log));
+        string[] atStart = [.. log.Lines];
+
+        Assert.Equal("204", await app.SendAsync("/c/a/split", "{'ways':3}"));
+        Assert.Equal(atStart, log.Lines);
+        Assert.Collection(
+            atStart, line => Assert.Matches("^3013 .*ignores .tenantId.", line), line => Assert.Matches("^3013 .*Even of Split.ways", line));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Internals_ReachCallers_UnlessTheyAreHidden(bool hides)
+    {
+        await using PurseApp app = await JarApp.StartAsync(
+            web =>
+            {
+                web.MapDike<Jar>("/jars", api => api.ExposeIndex("ByTenant").ExposePages()).AllowAnonymous();
+                web.MapDike<Errand>("/errands", api => api.Expose("StartRun", "Status", "Steps")).AllowAnonymous();
+                web.MapGet("/own", (IDikeClient dike) => dike.Errand("a").StartRunAsync(1));
+            },
+            services => services.Configure<DikeHttpOptions>(http => http.HideInternals = hides));
+        await app.Cluster.Client.Jar("a").SignAsync("secret", "");
+        await app.Cluster.Client.Jar("b").SignAsync("secret", "");
+        await app.SendAsync("/errands/a/start", "{'tries':1}");
+        await app.Cluster.RunUntilIdleAsync();
+
+        string cursor = $"{(await app.GetAsync("/jars/by-tenant?limit=1"))["nextCursor"]}";
+        JsonNode next = await app.GetAsync($"/jars?cursor={(await app.GetAsync("/jars?limit=1"))["nextCursor"]}");
+        string content = Encoding.Latin1.GetString(Base64Url.DecodeFromChars(cursor)).Replace("\0", "", StringComparison.Ordinal);
+
+        Assert.Equal(!hides, content.Contains("secret", StringComparison.Ordinal));
+        Assert.Equal("200 {'items':['b'],'nextCursor':null}", await app.SendAsync($"/jars/by-tenant?cursor={cursor}"));
+        Assert.Equal("b", $"{next["items"]![0]}");
+        Assert.Matches("^400 .*'place':'cursor'", await app.SendAsync($"/jars/by-tenant?cursor={cursor}AAAA"));
+        Assert.Matches(hides ? "'error':'The details are hidden" : "hunter2", await app.SendAsync("/errands/a/status"));
+        Assert.Matches(hides ? "'error':'The details are hidden" : "hunter2", await app.SendAsync("/errands/a/steps"));
+        Assert.Matches(hides ? "^422 (?!.*commandId)" : "^422 .*commandId", await app.SendAsync("/own"));
+    }
+}
