@@ -12,7 +12,7 @@ try
         // This also limits how long Acquire waits.
         Client = { Timeout = TimeSpan.FromMinutes(1) },
     };
-    options.StateMachines.Add<Lease>(machine => machine.Partitions = 4);
+    options.StateMachines.AddRing<Lease>();
     await using DikeNode node = await DikeNode.StartAsync(options);
     ILease report = node.Client.Lease("report");
 

@@ -5,12 +5,12 @@ using Shop;
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.AddDike(dike => dike
-    .AddStateMachine<Tenant>(ring => ring.Partitions = 4)
-    .AddStateMachine<Invoice>(ring => ring.Partitions = 4)
-    .AddStateMachine<Product>(ring => ring.Partitions = 4)
-    .AddStateMachine<Order>(ring => ring.Partitions = 4)
-    .AddStateMachine<Session>(ring => ring.Partitions = 4)
-    .AddUniqueValues(ring => ring.Partitions = 4));
+    .AddRing<Tenant>()
+    .AddRing<Invoice>()
+    .AddRing<Product>()
+    .AddRing<Order>()
+    .AddRing<Session>()
+    .AddUniqueValues());
 builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
 builder.Services.AddValidation().AddOpenApi().AddDikeOpenApi();
 builder.Services.AddSingleton<IPayments, DemoProviders>().AddSingleton<ICarrier, DemoProviders>().AddSingleton<IMailer, DemoProviders>();

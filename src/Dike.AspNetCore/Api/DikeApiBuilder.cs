@@ -14,7 +14,7 @@ public sealed class DikeApiBuilder
     /// <summary>The largest body of a command, from 2 bytes to 16 MiB. A larger one gets status 413. Default: 256 KiB.</summary>
     public int MaxBodyBytes { get; set; } = 256 << 10;
 
-    /// <summary>The ring, timeouts and consistency of all calls. It must have no command id and no idempotency key.</summary>
+    /// <summary>The ring, timeouts, consistency and idempotency retention of all calls. It must have no command id and no idempotency key.</summary>
     public DikeCallOptions? CallOptions { get; set; }
 
     /// <summary>The key of a keyed <see cref="IDikeClient"/>, or null for the default client.</summary>
@@ -56,6 +56,8 @@ public sealed class DikeApiBuilder
         machine.Require(
             CallOptions is null or { CommandId: null, IdempotencyKey: null },
             "all requests would share the id in CallOptions. Remove it, and let callers send the header Idempotency-Key");
+        string? tooShort = Client.CallRetention.FindFault(CallOptions?.IdempotencyRetention, CallOptions?.Timeout ?? CallOptions?.MaxWait ?? default);
+        machine.Require(tooShort is null, tooShort!);
         machine.RequireDistinct(routes.Select(route => $"{route.Verb} {route.Pattern}"), "routes. Expose one of them under another prefix");
         return routes;
     }

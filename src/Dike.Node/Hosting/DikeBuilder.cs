@@ -12,7 +12,11 @@ public sealed class DikeBuilder
     {
     }
 
-    /// <summary>Registers a state-machine class.</summary>
+    /// <inheritdoc cref="StateMachineCollection.AddRing"/>
+    public DikeBuilder AddRing<T>(Action<StateMachineOptions>? configure = null)
+        where T : class, IStateMachine<T> => Configure(options => options.StateMachines.AddRing<T>(configure));
+
+    /// <summary>Registers a state-machine class. To declare its ring too, use <see cref="AddRing"/>.</summary>
     /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>
     /// <param name="configure">Changes how this node runs it, behind what the section <c>Dike:StateMachines</c> says.</param>
     /// <returns>This builder.</returns>

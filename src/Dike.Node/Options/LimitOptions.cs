@@ -3,6 +3,10 @@ namespace Dike.Node;
 /// <summary>Limits on work and sizes of a node.</summary>
 public sealed class LimitOptions
 {
+    private int? _maxTimers;
+    private int? _maxIdempotencyBytes;
+    private int? _maxOutboxBytes;
+
     /// <summary>The most commands of one group that may wait for a slot or a decision at once; more are refused as overloaded. 1 to 1,048,576. Default: 65,536.</summary>
     public int MaxInFlight { get; set; } = 65_536;
 
@@ -32,24 +36,29 @@ public sealed class LimitOptions
 
     /// <summary>
     /// The most commands of one group that may be scheduled to run later (<see cref="CommandContext.After{T}"/>); a command that would schedule one more fails. That of the group's leader counts. 0 to
-    /// 16,777,216. Default: 1,048,576.
+    /// 16,777,216. Default: 1,048,576, or 16 times that for all partitions of a ring from <c>AddRing</c> together.
     /// </summary>
-    public int MaxTimers { get; set; } = 1 << 20;
+    public int MaxTimers { get => _maxTimers ?? 1 << 20; set => _maxTimers = value; }
 
-    /// <summary>How long an idempotency key is kept after its first call. The leader's value applies. 1 min to 365 days. Default: 24 h.</summary>
+    /// <summary>
+    /// How long an idempotency key is kept after its first call, unless that asks for less. The leader's value applies. 1 min to 365 days.
+    /// Default: 24 h.
+    /// </summary>
     public TimeSpan IdempotencyRetention { get; set; } = TimeSpan.FromHours(24);
 
     /// <summary>
     /// The memory for one group's idempotency keys, of which each takes about 110 bytes plus its result. Further keys are refused as overloaded.
-    /// The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB.
+    /// The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB, or 1 GiB for all partitions of a ring from <c>AddRing</c> together.
+    /// With RocksDB, the keys of a node may instead take a quarter of the disk space that would be free without them.
     /// </summary>
-    public int MaxIdempotencyBytes { get; set; } = 64 << 20;
+    public int MaxIdempotencyBytes { get => _maxIdempotencyBytes ?? 64 << 20; set => _maxIdempotencyBytes = value; }
 
     /// <summary>
     /// The memory of one group's pending messages, effects and dead letters at which it refuses transactions, and commands that add
-    /// such work. Each takes about 400 bytes besides its keys and arguments. The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB.
+    /// such work. Each takes about 400 bytes besides its keys and arguments. The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB,
+    /// or 1 GiB for all partitions of a ring from <c>AddRing</c> together.
     /// </summary>
-    public int MaxOutboxBytes { get; set; } = 64 << 20;
+    public int MaxOutboxBytes { get => _maxOutboxBytes ?? 64 << 20; set => _maxOutboxBytes = value; }
 
     /// <summary>
     /// How much of the heap limit live data may take, the host's included, before this node's groups refuse new keys and large commands.
@@ -65,6 +74,12 @@ public sealed class LimitOptions
 
     /// <summary>How long an accepted connection may take for TLS and authentication. 100 ms to 1 min. Default: 10 s.</summary>
     public TimeSpan HandshakeTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    internal bool SetsMaxTimers => _maxTimers is not null;
+
+    internal bool SetsMaxIdempotencyBytes => _maxIdempotencyBytes is not null;
+
+    internal bool SetsMaxOutboxBytes => _maxOutboxBytes is not null;
 
     /// <summary>The limit for Dike's own frames. Snapshot blocks, maps, routes and logged entries do not shrink with the setting.</summary>
     internal int MaxInternalFrameBytes => Math.Max(MaxFrameBytes, 16 << 20);

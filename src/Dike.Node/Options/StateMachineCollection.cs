@@ -13,6 +13,8 @@ public sealed class StateMachineCollection
     // As settings are named, of which some sources do not keep the case.
     private readonly SortedDictionary<string, StateMachineOptions> _options = new(StringComparer.OrdinalIgnoreCase);
 
+    private readonly HashSet<string> _addedRings = new(StringComparer.Ordinal);
+
     /// <summary>The wire names, in ordinal order.</summary>
     public IReadOnlyList<string> Names => [.. _byName.Keys.Order(StringComparer.Ordinal)];
 
@@ -41,6 +43,23 @@ public sealed class StateMachineCollection
         return this;
     }
 
+    /// <summary>
+    /// Registers a state-machine class, and declares the ring with its name. A new ring has one partition, unless
+    /// <see cref="StateMachineOptions.Partitions"/> is set. An existing or restored ring keeps its count.
+    /// </summary>
+    /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>
+    /// <param name="configure">Changes how this node runs it.</param>
+    /// <returns>This object.</returns>
+    /// <exception cref="ArgumentException">Another class of the same wire name is registered already.</exception>
+    /// <exception cref="DikeConfigurationException">The class was built with faults.</exception>
+    public StateMachineCollection AddRing<T>(Action<StateMachineOptions>? configure = null)
+        where T : class, IStateMachine<T>
+    {
+        Add<T>(configure);
+        _addedRings.Add(T.Contract.Name);
+        return this;
+    }
+
     /// <summary>Registers a durable consumer of a machine's events, in all its rings. Register it on every node.</summary>
     /// <typeparam name="TMachine">The machine's class.</typeparam>
     /// <typeparam name="TConsumer">Taken from the host's services, or else created from them.</typeparam>
@@ -59,7 +78,10 @@ public sealed class StateMachineCollection
         return this;
     }
 
-    /// <summary>Registers the machine <c>dike.unique</c> for <see cref="Dike.Uniqueness.DikeUniqueExtensions"/>.</summary>
+    /// <summary>
+    /// Registers the machine <c>dike.unique</c> for <see cref="Dike.Uniqueness.DikeUniqueExtensions"/>. On a node that calls
+    /// <see cref="AddRing"/> for any machine, it also declares its ring in that way.
+    /// </summary>
     /// <param name="configure">Changes how this node runs it.</param>
     /// <returns>This object.</returns>
     public StateMachineCollection AddUniqueValues(Action<StateMachineOptions>? configure = null) => Add<Uniqueness.UniqueMachine>(configure);
@@ -128,6 +150,17 @@ public sealed class StateMachineCollection
         ? Math.Min(configured ?? int.MaxValue, Dike.Wire.FeatureLevels.WorkflowScopes - 1)
         : configured;
 
+    /// <summary>Whether <see cref="AddRing"/> declares the machine's ring. Programs without that call may create the unique ring themselves.</summary>
+    internal bool IsAddedRing(string name) =>
+        _addedRings.Contains(name) || (_addedRings.Count > 0 && Find(name) is MachineType<Uniqueness.UniqueMachine>);
+
+    /// <summary>Whether the nodes create the ring that is named like the machine.</summary>
+    internal bool DeclaresRing(string name) =>
+        IsAddedRing(name) || (_options.GetValueOrDefault(name) is { } options && (options.Partitions ?? options.Replicas) is not null);
+
+    /// <summary>Whether the machine's ring is declared without a partition count, so that a restore may choose it.</summary>
+    internal bool TakesRestoredCount(string name) => IsAddedRing(name) && _options.GetValueOrDefault(name)?.Partitions is null;
+
     internal MachineType? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Gives each class its cache limits, for a node that has no group open yet.</summary>
@@ -142,8 +175,12 @@ public sealed class StateMachineCollection
     }
 
     /// <inheritdoc cref="MachineType.Disk"/>
+    internal Stored.RecordDisk? Disk { get; private set; }
+
+    /// <inheritdoc cref="MachineType.Disk"/>
     internal void UseDisk(Stored.RecordDisk? disk)
     {
+        Disk = disk;
         foreach (MachineType type in _byName.Values)
         {
             type.Disk = disk;

@@ -8,6 +8,8 @@ public sealed class StateMachineOptions
     internal const string FirstRelease = "0.1";
     internal const string SecondRelease = "0.2";
 
+    private long? _maxEventBytes;
+
     /// <summary>What a command has survived when its caller is answered. Default: <see cref="Durability.Synced"/>.</summary>
     public Durability Durability { get; set; }
 
@@ -31,7 +33,7 @@ public sealed class StateMachineOptions
 
     /// <summary>
     /// The number of partitions of the ring named like the state machine. Setting this or <see cref="Replicas"/> declares that ring: the nodes
-    /// create it once the cluster exists. Default: not set; 16 for a declared ring.
+    /// create it once the cluster exists. Default: not set; 1 after <c>AddRing</c>, and otherwise 16 for a declared ring.
     /// </summary>
     public int? Partitions { get; set; }
 
@@ -63,9 +65,12 @@ public sealed class StateMachineOptions
 
     /// <summary>
     /// The memory of the events that each partition keeps for readers. An event counts as 200 bytes more than its data and key.
-    /// Events that a consumer still needs stay regardless. 4 KiB to 1 GiB. Default: 8 MiB.
+    /// Events that a consumer still needs stay regardless. 4 KiB to 1 GiB. Default: 8 MiB, or 128 MiB for all partitions of a ring from
+    /// <c>AddRing</c> together.
     /// </summary>
-    public long MaxEventBytes { get; set; } = FeedPolicy.Default.Retention.Bytes;
+    public long MaxEventBytes { get => _maxEventBytes ?? FeedPolicy.Default.Retention.Bytes; set => _maxEventBytes = value; }
+
+    internal bool SetsMaxEventBytes => _maxEventBytes is not null;
 
     internal List<ConsumerPolicy> Consumers { get; } = [];
 }

@@ -13,6 +13,9 @@ internal sealed record ClusterFacts(IReadOnlyDictionary<string, NodeFacts> Nodes
     /// <summary>The rings that get more replicas as soon as the cluster has the nodes.</summary>
     public IReadOnlyCollection<string> Growing { get; init; } = [];
 
+    /// <summary>The rings whose leaders belong on one node while they have one partition: those from <c>AddRing</c>.</summary>
+    public IReadOnlyCollection<string> Gathered { get; init; } = [];
+
     public NodeFacts this[string node] => Nodes.GetValueOrDefault(node, Absent);
 
     public bool Works(ClusterLayout layout, int group, PlacedReplica replica) =>

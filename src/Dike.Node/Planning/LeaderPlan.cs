@@ -18,6 +18,30 @@ internal static class LeaderPlan
         }
     }
 
+    /// <summary>
+    /// Puts the leaders of these groups on as few nodes as possible, because calls between groups of one node cross no network, and share its syncs.
+    /// </summary>
+    /// <param name="drafts">The groups.</param>
+    /// <param name="fit">The nodes that are up and have room. A group that has none of them takes any member.</param>
+    public static void Gather(List<GroupDraft> drafts, uint fit)
+    {
+        List<GroupDraft> open = [.. drafts.Where(draft => !draft.IsStuck && !(draft.IsFixed && KeepsLeader(draft)))];
+        while (open.Count > 0)
+        {
+            // The present leaders break a tie, so that a node that returns moves nothing.
+            int home = GroupDraft.Each(open.Aggregate(0u, (nodes, draft) => nodes | draft.Nodes)).MaxBy(node => (
+                GroupDraft.Bit(fit, node),
+                open.Sum(draft => GroupDraft.Bit(draft.Nodes, node)),
+                open.Count(draft => draft.Leader == node && KeepsLeader(draft))));
+            foreach (GroupDraft draft in open.Where(draft => GroupDraft.Bit(draft.Nodes, home) == 1))
+            {
+                draft.Leader = home;
+            }
+
+            open.RemoveAll(draft => GroupDraft.Bit(draft.Nodes, home) == 1);
+        }
+    }
+
     private static bool KeepsLeader(GroupDraft draft) => draft.Leader >= 0 && GroupDraft.Bit(draft.Nodes, draft.Leader) == 1;
 
     /// <summary>Searches breadth first for an augmenting path: a chain of transfers that ends at a node with at least two leaders fewer.</summary>

@@ -44,10 +44,15 @@ internal sealed class Planner
             Balance();
         }
 
-        LeaderPlan.Assign(drafts[1..], _nodes.Length);
+        ILookup<bool, GroupDraft> byGathered = drafts[1..].ToLookup(IsGathered);
+        LeaderPlan.Assign([.. byGathered[false]], _nodes.Length);
+        LeaderPlan.Gather([.. byGathered[true]], Mask(node => _facts[node.Name].CanReceive));
         Dictionary<int, GroupDraft> byGroup = drafts.ToDictionary(draft => draft.Placement.Group);
         return _layout.WithGroups(group => Result(byGroup[group.Group]));
     }
+
+    private bool IsGathered(GroupDraft draft) =>
+        _layout.RingOf(draft.Placement.Group) is { Partitions: 1 } ring && _facts.Gathered.Contains(ring.Name);
 
     private RingDraft DraftOf(LayoutRing ring)
     {

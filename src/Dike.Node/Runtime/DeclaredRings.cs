@@ -9,9 +9,10 @@ namespace Dike.Node.Runtime;
 
 /// <summary>
 /// Creates the rings that a node's options declare. Every node tries; the directory creates each ring once. A ring waits while a connected node
-/// lacks its machine, so a rolling deploy creates it at its end, and an abandoned one leaves nothing behind.
+/// lacks its machine, so a rolling deploy creates it at its end, and an abandoned one leaves nothing behind. While the cluster waits for a
+/// restore, the rings without a partition count are left to that.
 /// </summary>
-internal sealed class DeclaredRings(StateMachineCollection machines, Func<RoutingTable> routes)
+internal sealed class DeclaredRings(StateMachineCollection machines, Func<RoutingTable> routes, Func<bool> waitsForRestore)
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
@@ -50,7 +51,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
 
         // A ring that goes missing later was deleted.
         _wereAllSeen = _wereAllSeen || _rings.All(ring => ring.FindIn(table) is not null);
-        return _wereAllSeen || Obstacle is not null || _rings.All(ring => ring.FindIn(table) is not null || AwaitsDeploy(ring))
+        return _wereAllSeen || Obstacle is not null || _rings.All(ring => ring.FindIn(table) is not null || IsHeldBack(ring))
             ? table
             : table with { Version = RoutingTable.Empty.Version };
     }
@@ -67,7 +68,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
             for (List<RingDeclaration> left = [.. _rings]; left.Count > 0;)
             {
                 // A ring that waits for a deploy must not hold up the others.
-                if (left.Find(one => one.FindIn(routes()) is not null || (parts.Builds.IsSettled && !AwaitsDeploy(one))) is not { } ring)
+                if (left.Find(one => one.FindIn(routes()) is not null || (parts.Builds.IsSettled && !IsHeldBack(one))) is not { } ring)
                 {
                     await Task.Delay(PollPause, parts.Options.Platform.Time, cancellationToken).ConfigureAwait(false);
                     continue;
@@ -104,6 +105,8 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
 
     private bool AwaitsDeploy(RingDeclaration ring) => _builds?.Lacking(ring.Name).Length > 0;
 
+    private bool IsHeldBack(RingDeclaration ring) => AwaitsDeploy(ring) || (ring.IsUnsized && waitsForRestore());
+
     private async Task CreateAsync(RingDeclaration declared, DikeClient client, NodeParts parts, CancellationToken cancellationToken)
     {
         string? reported = null;
@@ -124,7 +127,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
                 continue;
             }
 
-            int partitions = ring.Partitions ?? existing?.Partitions.Length ?? RingDeclaration.DefaultPartitions;
+            int partitions = ring.Partitions ?? existing?.Partitions.Length ?? ring.FirstPartitions;
             int replicas = ring.Replicas ?? RingDeclaration.DefaultReplicas;
             try
             {

@@ -52,6 +52,7 @@ internal static class NodeComposition
             Recovered = host.Recovered,
             Machines = options.StateMachines,
             GroupOptions = GroupOptionsOf(tuning.Groups, options, host) with { Telemetry = telemetry, Work = effects },
+            RingLimits = new(options.Limits, options.StateMachines),
             SavesAtRest = options.SavesAtRest,
             Stops = host.Stops,
             ElectionTimeout = options.ElectionTimeout,

@@ -46,7 +46,7 @@ internal sealed class NodeParts
         Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)
         {
             Features = new(options.StateMachines.LimitLevel(options.Cluster.MaxFeatureLevel)),
-            Limits = new((int)options.Limits.IdempotencyRetention.TotalSeconds, options.Limits.MaxIdempotencyBytes, options.Limits.MaxCommandBytes),
+            Limits = RingLimits.Announce(options),
             Machines = options.StateMachines,
             Contracts = options.StateMachines.ForPeers(options.Limits.MaxFrameBytes) + options.StateMachines.Revisions,
             Schemas = string.Concat(options.StateMachines.Names.Select(name => options.StateMachines.Find(name)!.Contract.Published)),

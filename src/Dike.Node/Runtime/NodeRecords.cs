@@ -89,10 +89,23 @@ internal sealed class NodeRecords(NodeParts parts, ISnapshotStore snapshots) : I
     private void Tick(RecordDisk disk)
     {
         disk.Tick();
+        MeasureSpace(disk);
         if (_isMoving && !disk.Groups.Any(group => disk.Of(group).IsNeeded))
         {
             _isMoving = false;
             RecordLog.MovedToMemory(parts.Logger, parts.Files.Identity.Name, Folder);
+        }
+    }
+
+    private void MeasureSpace(RecordDisk disk)
+    {
+        try
+        {
+            disk.FreeBytes = _directory.Files.FreeBytes(_directory.Location);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ObjectDisposedException)
+        {
+            // The last figure stays. A disk in trouble fails the next write.
         }
     }
 

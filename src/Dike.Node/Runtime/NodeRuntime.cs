@@ -52,7 +52,10 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         _options = options;
         _files = files;
-        _rings = new DeclaredRings(options.StateMachines, () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty);
+        _rings = new DeclaredRings(
+            options.StateMachines,
+            () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty,
+            () => Volatile.Read(ref _member)?.Shard.RestoreGate.IsShut ?? options.Cluster.WaitForRestore);
         Address = listener.Address;
         AdvertisedAddress = options.Node.Advertise ?? listener.Address;
         _parts = MakeParts();

@@ -12,9 +12,15 @@ internal sealed record RingDeclaration(string Name, int? Partitions, int? Replic
     [
         .. from name in machines.Names
            let options = machines.Options.GetValueOrDefault(name)
-           where (options?.Partitions ?? options?.Replicas) is not null
-           select new RingDeclaration(name, options.Partitions, options.Replicas),
+           where machines.DeclaresRing(name)
+           select new RingDeclaration(name, options?.Partitions, options?.Replicas) { IsUnsized = machines.TakesRestoredCount(name) },
     ];
+
+    /// <summary>Whether it comes from <c>AddRing</c> without a count. It then starts with one partition, or with the count of a backup.</summary>
+    public bool IsUnsized { get; init; }
+
+    /// <summary>The count of a new ring.</summary>
+    public int FirstPartitions => Partitions ?? (IsUnsized ? 1 : DefaultPartitions);
 
     public RingRoute? FindIn(RoutingTable table) => table.Rings.FirstOrDefault(ring => ring.Name == Name);
 

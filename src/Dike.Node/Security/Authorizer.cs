@@ -96,8 +96,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         routes().Rings.FirstOrDefault(ring => group >= ring.Partitions[0].Group && group <= ring.Partitions[^1].Group)?.Name;
 
     // Each node asks for its declared rings by itself, and repeats that until the directory has a leader.
-    private bool IsDeclared(CreateRing ring) =>
-        _machines.Options.TryGetValue(ring.Name, out StateMachineOptions? machine) && (machine.Partitions ?? machine.Replicas) is not null;
+    private bool IsDeclared(CreateRing ring) => _machines.DeclaresRing(ring.Name);
 
     private string? Refuse(Principal caller, Call call, string? ring)
     {

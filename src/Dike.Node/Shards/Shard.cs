@@ -451,6 +451,7 @@ internal sealed class Shard
         _memory.Tick(shared);
         Health.Idempotency.Tick(shared);
         Health.Outboxes.Tick(shared);
+        Health.Growth.Tick(shared.MonotonicMs);
         if (_space.Tick(shared))
         {
             _control.MarkChanged();

@@ -37,6 +37,9 @@ internal sealed record ShardSetup
 
     public required GroupOptions GroupOptions { get; init; }
 
+    /// <summary>Null where all groups have the same limits.</summary>
+    public RingLimits? RingLimits { get; init; }
+
     /// <summary>Null where the heap is not watched.</summary>
     public HeapMeter? Heap { get; init; }
 

@@ -46,6 +46,9 @@ internal sealed class RecordDisk
 
     public ServedRecords Served { get; }
 
+    /// <summary>The free space of the disk, or 0 while it is unknown. Safe from any thread.</summary>
+    public long FreeBytes { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public bool MovesToMemory => _setup.MovesToMemory;
 
     public int BatchBytes => _setup.BatchBytes / Math.Clamp(_opened / Batches, 1, Batches);

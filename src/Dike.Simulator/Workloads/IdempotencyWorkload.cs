@@ -5,13 +5,16 @@ internal sealed class IdempotencyWorkload(int seed) : Workload(seed)
 {
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(20);
 
+    /// <summary>Whether the calls ask for the retention, on nodes that would keep their keys for a day.</summary>
+    private bool IsRetentionOfCalls => Seed % 2 == 1;
+
     protected override DikeTestClusterOptions DrawOptions(int nodes) =>
-        base.DrawOptions(nodes).Configure(node => node.Limits.IdempotencyRetention = Retention);
+        base.DrawOptions(nodes).Configure(node => node.Limits.IdempotencyRetention = IsRetentionOfCalls ? TimeSpan.FromDays(1) : Retention);
 
     protected override Task CallAsync(SimulationContext run)
     {
         LogbookCall call = History.Draw(run, CallKind.Transaction, CallKind.AppendLater, CallKind.Append, CallKind.Append, CallKind.Count);
-        call = call with { IdempotencyKey = $"entry-{call.Entry}" };
+        call = call with { IdempotencyKey = $"entry-{call.Entry}", Retention = IsRetentionOfCalls ? Retention : null };
         return History.CallAsync(run, call, call.Kind == CallKind.Count ? null : () => RaceAsync(run, call));
     }
 

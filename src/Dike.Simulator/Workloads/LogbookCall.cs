@@ -14,6 +14,8 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
 {
     public string? IdempotencyKey { get; init; }
 
+    public TimeSpan? Retention { get; init; }
+
     /// <summary>A further ring that its transaction writes to.</summary>
     public string? OtherRing { get; init; }
 
@@ -23,7 +25,7 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
     /// <returns>How many entries each of its keys has with it.</returns>
     public async Task<int[]> SendAsync(IDikeClient client, TimeSpan? timeout = null)
     {
-        var options = new DikeCallOptions { IdempotencyKey = IdempotencyKey, Timeout = timeout };
+        var options = new DikeCallOptions { IdempotencyKey = IdempotencyKey, IdempotencyRetention = Retention, Timeout = timeout };
         ILogbook book = client.Logbook(Keys[0], options);
         int[] results = Kind switch
         {

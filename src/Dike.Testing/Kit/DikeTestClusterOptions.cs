@@ -55,6 +55,9 @@ public sealed class DikeTestClusterOptions
     /// <summary>Replaces a simulation's longest time of a sync, and of a frame between nodes.</summary>
     internal TimeSpan? NodeLatency { get; set; }
 
+    /// <summary>Whether rings from <c>AddRing</c> get their partition count as on real nodes.</summary>
+    internal bool KeepsUnsizedRings { get; set; }
+
     /// <summary>Changes the options of one node, at each of its starts.</summary>
     internal Action<Virtual.VirtualNode, DikeNodeOptions>? ConfigureNode { get; set; }
 
@@ -64,6 +67,16 @@ public sealed class DikeTestClusterOptions
     /// <returns>These options.</returns>
     public DikeTestClusterOptions AddStateMachine<T>(Action<StateMachineOptions>? configure = null)
         where T : class, IStateMachine<T> => Configure(options => options.StateMachines.Add<T>(configure));
+
+    /// <summary>
+    /// Registers a state machine as a host's <c>AddRing</c> does. Its ring still gets 4 partitions by default, so that tests show code that
+    /// would fail after the ring has grown.
+    /// </summary>
+    /// <typeparam name="T">The class, marked with <see cref="StateMachineAttribute"/>.</typeparam>
+    /// <param name="configure">Changes how it is run.</param>
+    /// <returns>These options.</returns>
+    public DikeTestClusterOptions AddRing<T>(Action<StateMachineOptions>? configure = null)
+        where T : class, IStateMachine<T> => Configure(options => options.StateMachines.AddRing<T>(configure));
 
     /// <inheritdoc cref="StateMachineCollection.AddConsumer"/>
     public DikeTestClusterOptions AddConsumer<TMachine, [DynamicallyAccessedMembers(PublicConstructors)] TConsumer>(

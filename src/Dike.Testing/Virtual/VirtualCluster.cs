@@ -139,9 +139,14 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
             options.Cluster.Seeds.Add(seed);
         }
 
-        foreach (StateMachineOptions machine in options.StateMachines.Names.Select(options.StateMachines.OptionsOf))
+        foreach (string name in options.StateMachines.Names)
         {
-            machine.Partitions ??= DefaultPartitions;
+            StateMachineOptions machine = options.StateMachines.OptionsOf(name);
+            if (!_options.KeepsUnsizedRings || !options.StateMachines.IsAddedRing(name))
+            {
+                machine.Partitions ??= DefaultPartitions;
+            }
+
             machine.Replicas ??= _founders.Length;
         }
 
@@ -211,8 +216,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     {
         Dictionary<int, Slot> goals = [];
         return !IsWhole ? Loop.DelayAsync(Failover) : UntilAsync("all replicas to catch up", () =>
-            Settings.StateMachines.Names.All(name => Rings.Any(ring => ring.Name == name))
+            Settings.StateMachines.Names.All(name => Rings.Any(ring => ring.Name == name) || IsLeftToRestore(name))
             && Rings.SelectMany(ring => ring.Partitions).Select(partition => partition.Group).Prepend(0).All(HasCaughtUp));
+
+        bool IsLeftToRestore(string name) => Settings.Cluster.WaitForRestore && Settings.StateMachines.TakesRestoredCount(name);
 
         bool HasCaughtUp(int group)
         {

@@ -63,7 +63,8 @@ internal static class RestoreCheck
             throw Refusal(
                 $"Ring '{ring.Name}' has {existing.Partitions.Length} partitions of {existing.Machine}, and the restore needs "
                 + $"{ring.Partitions.Length} of {ring.Machine}. "
-                + $"Start a new cluster that lacks the ring, or declares it with Partitions = {ring.Partitions.Length}.{raise}");
+                + $"Start a new cluster that lacks the ring, or declares it with Partitions = {ring.Partitions.Length}. "
+                + $"With Dike:Cluster:WaitForRestore, a ring from AddRing takes the backup's count.{raise}");
         }
     }
 

@@ -19,6 +19,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private int _payloadBytes;
     private NodeBuild[] _builds = [];
+    private UnsizedRing[] _unsized = [];
 
     private bool Converts => calls.Id != manifest.Id;
 
@@ -43,6 +44,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         }
 
         await run.CreateRingsAsync(table, options.Replicas).ConfigureAwait(false);
+        table = await run.CreateOtherRingsAsync(table).ConfigureAwait(false);
         await run.CloseAsync().ConfigureAwait(false);
         await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
         await run.RequireSameBuildsAsync(table).ConfigureAwait(false);
@@ -99,7 +101,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         _builds = await calls.DescribeAsync(nodes, level).ConfigureAwait(false);
         _payloadBytes = Math.Clamp(_builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
         RestoreCheck.RequireReadable(manifest, _builds);
-        await calls.Tools.ForEachAsync(nodes, CheckMethodsAsync).ConfigureAwait(false);
+        CallResult[] checks = await calls.Tools.ForEachAsync(nodes, CheckMethodsAsync).ConfigureAwait(false);
+        _unsized = [.. checks.Select(check => Payloads.Decode(check.Value, UnsizedRing.ReadAfterBuild).AsEnumerable()).Aggregate(Enumerable.Intersect)];
         ulong[] ids = [.. _builds.DistinctBy(build => build.Contracts).Select(build => RestoreCheck.IdFor(manifest, build)).Distinct()];
         calls = ids is [ulong id] ? calls with { Id = id } : throw new ContractMismatchException(
             "The backup must be migrated, but the nodes differ in their builds or in DropMembers. Nothing was restored. Finish the deploy first.",
@@ -160,9 +163,25 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         IEnumerable<ManifestRing> missing = plan.Rings.ExceptBy(table.Rings.Select(ring => ring.Name), ring => ring.Name);
         foreach (ManifestRing ring in missing.OrderBy(ring => ring.Partitions[0].Group))
         {
-            int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
+            int wanted = Array.Find(_unsized, declared => declared.Name == ring.Name)?.Replicas ?? ring.Replicas;
+            int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(wanted, table.Nodes.Length));
             await admin.CreateRingAsync(ring.Machine, ring.Partitions.Length, count, ring.Name, calls.Token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>The nodes would create the declared rings that the backup lacks only after the restore, too late to pause their effects.</summary>
+    /// <returns>The table with those rings.</returns>
+    private async Task<RoutingTable> CreateOtherRingsAsync(RoutingTable table)
+    {
+        IEnumerable<string> known = table.Rings.Select(ring => ring.Name).Concat(manifest.Rings.Select(ring => ring.Name));
+        UnsizedRing[] missing = [.. _unsized.ExceptBy(known, ring => ring.Name)];
+        foreach (UnsizedRing ring in missing)
+        {
+            int replicas = ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
+            await admin.CreateRingAsync(ring.Name, partitions: 1, replicas, ring.Name, calls.Token).ConfigureAwait(false);
+        }
+
+        return missing.Length == 0 ? table : await calls.ReadRingsAsync().ConfigureAwait(false);
     }
 
     private string? FindObstacle()

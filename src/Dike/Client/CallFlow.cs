@@ -453,6 +453,12 @@ internal sealed class CallFlow(
             return false;
         }
 
+        if (CallRetention.IfTooLong(call, link) is { } tooLong)
+        {
+            End(call, null, tooLong);
+            return true;
+        }
+
         if (link.Protocol < Protocols.Claims && call.Request is KeyedRequest { Extras: { HomePart: not null } or { IsLookup: true } })
         {
             End(call, CallResult.Unclaimed, null);
@@ -560,7 +566,7 @@ internal sealed class CallFlow(
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
-            Extras = protocol < Protocols.Extras ? null : PollTimes.ExtrasOf(keyed, timeoutMs),
+            Extras = protocol < Protocols.Extras ? null : CallRetention.For(PollTimes.ExtrasOf(keyed, timeoutMs), protocol),
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),

@@ -35,6 +35,12 @@ public sealed record DikeCallOptions
     /// <remarks>Its scope is a command's ring and key, or the ring of a transaction's first command.</remarks>
     public string? IdempotencyKey { get; init; }
 
+    /// <summary>
+    /// How long nodes keep a new <see cref="IdempotencyKey"/>. After that, the same key runs again. A shorter time leaves room for more keys.
+    /// From one minute, or the call's timeout if that is longer, up to the nodes' <c>Dike:Limits:IdempotencyRetention</c>. Default: that setting.
+    /// </summary>
+    public TimeSpan? IdempotencyRetention { get; init; }
+
     /// <summary>The ring to call, where a machine has several. Default: the ring with the machine's wire name.</summary>
     public string? Ring { get; init; }
 

@@ -12,6 +12,8 @@ namespace Dike;
 /// </summary>
 internal static class Fail
 {
+    private const string AfterRestore = "With Dike:Cluster:WaitForRestore, a ring from AddRing appears once you run 'dike backup restore'.";
+
     public const string AsynchronousTransaction = "The commands of a transaction are named by a synchronous delegate. Await what they need before calling TransactAsync.";
 
     // Nodes do not say yet how long; a few batches later there is room again in practice.
@@ -171,8 +173,9 @@ internal static class Fail
     {
         string cluster = clusterName.Length > 0 ? $" in the cluster '{clusterName}'" : "";
         string fix = ring == machine
-            ? $"Declare it on the nodes with AddStateMachine<{machine}>(machine => machine.Partitions = 16) or the setting "
-                + $"Dike:StateMachines:{machine}:Partitions=16, or create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas)."
+            ? $"Declare it on the nodes with AddRing<{machine}>() or the setting "
+                + $"Dike:StateMachines:{machine}:Partitions=1, or create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas). "
+                + AfterRestore
             : $"Create it with Admin.CreateRingAsync(\"{machine}\", partitions, replicas, \"{ring}\"), or correct DikeCallOptions.Ring.";
         return new($"There is no ring '{ring}'{cluster}. {Unsent(id, outcome)} {obstacle ?? fix}", id, outcome);
     }
@@ -284,6 +287,8 @@ internal static class Fail
                 "No node runs while a build generates OpenAPI documents. See docs/guides/hosting.md#openapi-at-build-time.",
             _ when endpoints.Length == 0 => "Call from a hosted service, or after the host's StartAsync.",
             KeyedRequest keyed when call.WaitsForRoutes && LostRing.Find(keyed.Machine, routes.Table, links) is { } obstacle => obstacle,
+            KeyedRequest when call.WaitsForRoutes && links.HasReady && routes.Table.Version > 0 =>
+                $"The nodes have not created that ring yet, and 'dike status' says why. {AfterRestore}",
             _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",
             _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
             _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>

@@ -57,6 +57,11 @@ internal sealed class KeyChannel : ICallChannel
         _ring = options?.Ring ?? machine.Name;
         TimeSpan longest = options?.MaxWait ?? shell.Settings.Timeout;
         _timeout = options?.Timeout < longest ? options.Timeout.Value : longest;
+        if (CallRetention.FindFault(options?.IdempotencyRetention, _timeout) is { } tooShort)
+        {
+            throw new ArgumentOutOfRangeException(nameof(options), options!.IdempotencyRetention, $"{tooShort}.");
+        }
+
         _options = options;
         _nextCommandId = options is { IdempotencyKey: null } ? options.CommandId : null;
     }
@@ -122,7 +127,9 @@ internal sealed class KeyChannel : ICallChannel
                 ? ClientSettings.MaxTimeout
                 : _timeout,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
-            Extras = _options?.IdempotencyKey is { } key && !method.IsQuery ? new CallExtras { IdempotencyKey = key } : null,
+            Extras = _options?.IdempotencyKey is { } key && !method.IsQuery
+                ? new CallExtras { IdempotencyKey = key, Retention = _options.IdempotencyRetention }
+                : null,
             Schema = _machine.Sheet is null ? null : _machine.Schema,
         };
     }

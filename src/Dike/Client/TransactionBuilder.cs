@@ -37,6 +37,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             MaxWait = options?.MaxWait,
             CommandId = options?.CommandId,
             IdempotencyKey = options?.IdempotencyKey,
+            IdempotencyRetention = options?.IdempotencyRetention,
             Ring = ring ?? options?.Ring,
         };
         return contract.Create(new KeyChannel(shell, contract.Machine.UsableFor(typeof(TClient)), key, own) { Transaction = this });

@@ -34,10 +34,13 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         using var folder = new JournalFolder(options.JournalDirectory, $"{_scope:x16}");
         ImportJournal? journal = await folder.FindAsync(identity, rows, () => target.IsEmptyAsync(cancellationToken)).ConfigureAwait(false);
         long needed = _rowsByPartition.Max() * BytesPerRow;
-        if (journal is null && needed > target.Limits.IdempotencyBytes)
+        if (journal is null && needed > target.Limits.IdempotencyBytesFor(ring.Partitions.Length))
         {
-            const string Advice = "Use more partitions, or raise Dike:Limits:MaxIdempotencyBytes on all nodes to";
-            throw ImportFaults.Refuse($"One partition has no room for the idempotency keys of {_rowsByPartition.Max():N0} rows. {Advice} {needed}.");
+            const int LargestSetting = 1 << 30;
+            string advice = needed <= LargestSetting
+                ? $"Use more partitions, or raise Dike:Limits:MaxIdempotencyBytes on all nodes to {needed}."
+                : "Keep the keys on disk with UseRocksDb, and do not set Dike:Limits:MaxIdempotencyBytes. Or import a part each day.";
+            throw ImportFaults.Refuse($"One partition has no room for the idempotency keys of {_rowsByPartition.Max():N0} rows. {advice}");
         }
 
         bool mayBeLost = journal is null && !options.NewJournal && !folder.KnowsRing(identity);

@@ -65,5 +65,8 @@ internal static class FeatureLevels
     /// <summary>Timers, messages and effects carry an origin, so that work which runs again after a restore gives its effects the same ids.</summary>
     public const int Origins = 7;
 
+    /// <summary>A coordinator passes the retention of an idempotency key on to its peers.</summary>
+    public const int CallRetention = 7;
+
     public const int Newest = KeyedIds;
 }

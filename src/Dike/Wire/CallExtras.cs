@@ -16,16 +16,26 @@ internal sealed record CallExtras
     private const byte SchemaFlag = 16;
     private const byte HomeFlag = 32;
     private const byte LookupFlag = 64;
+
+    /// <summary>A second byte of flags follows the first.</summary>
+    private const byte MoreFlag = 128;
+
+    private const byte RetentionFlag = 1;
     private const int TraceIdBytes = 16;
     private const int IdBytes = TraceIdBytes + 8;
     private const int MaxTraceStateBytes = 512;
 
     public static CallExtras Empty { get; } = new();
 
+    public static TimeSpan LeastRetention => TimeSpan.FromMinutes(1);
+
     public Scan? Scan { get; init; }
 
     /// <summary>Needs <see cref="Protocols.Extras"/>.</summary>
     public string? IdempotencyKey { get; init; }
+
+    /// <summary>How long to keep the idempotency key, if not as long as the leader would. Needs <see cref="Protocols.CallRetention"/>.</summary>
+    public TimeSpan? Retention { get; init; }
 
     /// <summary>Whether the group only binds the key to this transaction's arguments, and runs nothing.</summary>
     public bool IsClaim { get; init; }
@@ -53,6 +63,7 @@ internal sealed record CallExtras
     /// <summary>The most that it adds to a call.</summary>
     public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes) + (HomePart is null ? 0 : sizeof(byte))
         + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
+        + (Retention is null ? 0 : sizeof(byte) + sizeof(long))
         + (CallerSchema is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(CallerSchema))
         + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
 
@@ -68,7 +79,8 @@ internal sealed record CallExtras
         }
 
         byte flags = reader.Byte();
-        if (flags is 0 or > (KeyFlag | ClaimFlag | TraceFlag | PollFlag | SchemaFlag | HomeFlag | LookupFlag))
+        bool hasMore = (flags & MoreFlag) != 0;
+        if (flags == 0 || (hasMore && reader.Byte() != RetentionFlag))
         {
             throw new InvalidFrameException($"the flags {flags} at its end are unknown");
         }
@@ -83,6 +95,7 @@ internal sealed record CallExtras
             CallerSchema = (flags & SchemaFlag) == 0 ? null : reader.String(int.MaxValue),
             HomePart = (flags & HomeFlag) == 0 ? null : reader.Byte(),
             IsLookup = (flags & LookupFlag) != 0,
+            Retention = hasMore ? new TimeSpan(reader.Int64()) : null,
         };
     }
 
@@ -90,10 +103,15 @@ internal sealed record CallExtras
     {
         int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag)
             | (Poll is null ? 0 : PollFlag) | (CallerSchema is null ? 0 : SchemaFlag)
-            | (HomePart is null ? 0 : HomeFlag) | (IsLookup ? LookupFlag : 0);
+            | (HomePart is null ? 0 : HomeFlag) | (IsLookup ? LookupFlag : 0) | (Retention is null ? 0 : MoreFlag);
         if (flags != 0)
         {
             writer.Byte((byte)flags);
+        }
+
+        if (Retention is not null)
+        {
+            writer.Byte(RetentionFlag);
         }
 
         if (IdempotencyKey is not null)
@@ -116,6 +134,11 @@ internal sealed record CallExtras
         {
             writer.Byte(part);
         }
+
+        if (Retention is { } retention)
+        {
+            writer.Int64(retention.Ticks);
+        }
     }
 
     public void WriteTrace(WireWriter writer)
@@ -134,6 +157,11 @@ internal sealed record CallExtras
         if ((IsClaim || IsLookup || HomePart is not null) && (IdempotencyKey is null || !isTransaction))
         {
             return "a claim needs a transaction and an idempotency key";
+        }
+
+        if (Retention is not null && (IdempotencyKey is null || Retention < LeastRetention))
+        {
+            return "a retention needs an idempotency key, and at least one minute";
         }
 
         return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0)

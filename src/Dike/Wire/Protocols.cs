@@ -44,6 +44,12 @@ internal static class Protocols
     /// <summary>Backups may have what feature level 7 adds.</summary>
     public const ushort BackupFormat5 = 6;
 
+    /// <summary>A node tells a restore which rings it has left to it.</summary>
+    public const ushort UnsizedRings = 6;
+
+    /// <summary>A <see cref="Call"/> may say how long its idempotency key is kept.</summary>
+    public const ushort CallRetention = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -93,6 +93,20 @@ public sealed class FrameCodecPropertyTests
     }
 
     [Fact]
+    public void Retention_EndsACall_AfterASecondByteOfFlags()
+    {
+        var plain = (Call)SampleFrames.Of(FrameKind.Call) with { Extras = null };
+        Call keyed = plain with { Extras = new CallExtras { IdempotencyKey = "k", Retention = TimeSpan.FromMinutes(1) } };
+
+        byte[] body = FrameCodecGoldenTests.Encode(keyed);
+
+        Assert.Equal([.. FrameCodecGoldenTests.Encode(plain), 129, 1, 1, 0, 0, 0, (byte)'k', 0, 0x46, 0xC3, 0x23, 0, 0, 0, 0], body);
+        Assert.Equal(keyed.Extras, ((Call)FrameCodec.Read(FrameKind.Call, body)).Extras);
+        byte[] tooShort = FrameCodecGoldenTests.Encode(keyed with { Extras = keyed.Extras with { Retention = TimeSpan.FromSeconds(59) } });
+        Assert.Throws<InvalidFrameException>(() => FrameCodec.Read(FrameKind.Call, tooShort));
+    }
+
+    [Fact]
     public void Read_PollOfTheTransactionMethod_IsInvalid() => Queries.Where(call => call.Poll is not null).Seeded().Sample(call =>
     {
         byte[] body = FrameCodecGoldenTests.Encode(call with { Method = TransactionPart.Tag, Arguments = default });

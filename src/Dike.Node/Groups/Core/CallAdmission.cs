@@ -112,9 +112,14 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
             return waits ? Answer.Of(call.Ticket, Admission.InProgress) : null;
         }
 
-        const string Full = "This group has no room for another idempotency key until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes.";
-        long wait = table.HasRoomFrom(call.Options.MaxIdempotencyBytes) - call.LogTime;
-        return wait <= 0 ? null : Answer.Overloaded(call.Ticket, Full) with { Code = CallResult.FullCode, Slot = wait };
+        long wait = table.HasRoomFrom(call.Options.IdempotencyLimit) - call.LogTime;
+        if (wait <= 0)
+        {
+            return null;
+        }
+
+        string full = $"This group has no room for another idempotency key until older ones expire. {call.Options.IdempotencyRemedy}";
+        return Answer.Overloaded(call.Ticket, full) with { Code = CallResult.FullCode, Slot = wait };
     }
 
     /// <summary>Decodes the call, brings it into the form in which it is logged, and refuses it if it does not fit this build.</summary>

@@ -177,6 +177,8 @@ internal sealed class GroupCore
     /// <inheritdoc cref="LeaderJob.FindWarning"/>
     public string?[] FindWarnings(long utcTicks) => Array.ConvertAll(_proposer.Jobs, job => job.FindWarning(utcTicks));
 
+    public GroupOptions Options => _options;
+
     /// <summary>The log time at which the next timer or timeout of a request is due, or null.</summary>
     public long? NextTimerDue =>
         _applier.Outbox.Waits.Index?.Next is { } wait ? Math.Min(wait.Due, _applier.Timers.NextDue ?? long.MaxValue) : _applier.Timers.NextDue;

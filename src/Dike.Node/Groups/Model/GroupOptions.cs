@@ -57,6 +57,17 @@ internal sealed record GroupOptions
     /// <summary>The memory of idempotency keys at which a leader refuses new ones.</summary>
     public int MaxIdempotencyBytes { get; init; } = 64 << 20;
 
+    /// <summary>Null unless the limit on this group's idempotency keys follows the disk.</summary>
+    public DiskAllowance? IdempotencyOnDisk { get; init; }
+
+    /// <summary>The size of the idempotency table at which a leader refuses new keys now.</summary>
+    public long IdempotencyLimit => Math.Max(MaxIdempotencyBytes, IdempotencyOnDisk?.Bytes ?? 0);
+
+    /// <summary>What gives this group's idempotency keys more room.</summary>
+    public string IdempotencyRemedy => "Shorten IdempotencyRetention, in DikeCallOptions or Dike:Limits, or " + (IdempotencyOnDisk is null
+        ? "raise Dike:Limits:MaxIdempotencyBytes. With RocksDB and without that setting, the limit follows the disk."
+        : "enlarge the disks.");
+
     /// <summary>The memory of pending work and dead letters at which a leader refuses clients' commands.</summary>
     public int MaxOutboxBytes { get; init; } = 64 << 20;
 

@@ -30,7 +30,7 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
     private long _nextLookMs;
     private (long Previous, long Last) _partsAtMs = (-LookMs, -LookMs);
 
-    public FastCommit FastCommit => field ??= new(applier, commands, _busy);
+    public FastCommit FastCommit => field ??= new(applier, commands, _busy, options);
 
     public override bool IsBusy => _drives.Count > 0 || (!applier.Transactions.IsIdle && replica.IsLeader);
 

@@ -463,6 +463,7 @@ internal sealed class Applier
         if (first is null)
         {
             Sessions.Idempotency.Put(new IdempotencyRecord(stamp.Id, LogTime + stamp.Retention, entry.CommandId, result!));
+            Sessions.Idempotency.KeySeconds += stamp.Retention / TimeSpan.TicksPerSecond;
         }
     }
 

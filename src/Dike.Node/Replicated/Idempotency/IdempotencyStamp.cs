@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>What a log entry says about its command's idempotency key.</summary>
 /// <param name="Id">The hash of the key and its scope.</param>
-/// <param name="Retention">The leader's setting in ticks, so that all replicas drop the key at the same slot.</param>
+/// <param name="Retention">The leader's setting or the call's shorter time, in ticks, so that all replicas drop the key at the same slot.</param>
 /// <param name="IsClaim">See <see cref="CallExtras.IsClaim"/>.</param>
 internal sealed record IdempotencyStamp(UInt128 Id, long Retention, bool IsClaim)
 {
@@ -27,8 +27,12 @@ internal sealed record IdempotencyStamp(UInt128 Id, long Retention, bool IsClaim
         // Keys come from an application's users, who must not be able to make two collide. No UTF-8 holds the separator.
         string scope = call.Purpose == CallPurpose.Application ? call.Key : "";
         byte[] name = [.. Encoding.UTF8.GetBytes(scope), 0xFF, .. Encoding.UTF8.GetBytes(key)];
-        return new IdempotencyStamp(BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(name)), retention.Ticks, extras.IsClaim);
+        UInt128 id = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(name));
+        return new IdempotencyStamp(id, RetentionOf(extras, retention).Ticks, extras.IsClaim);
     }
+
+    /// <summary>A client refuses to ask for more than the setting.</summary>
+    public static TimeSpan RetentionOf(CallExtras extras, TimeSpan setting) => extras.Retention < setting ? extras.Retention.Value : setting;
 
     public static IdempotencyStamp Read(ref WireReader reader)
     {

@@ -27,6 +27,12 @@ internal sealed class IdempotencyTable
     /// <summary>Their memory on this node. Replicas may differ, so apply must not depend on it.</summary>
     public long Bytes => _packed.Bytes + _localBytes;
 
+    /// <summary>The part of <see cref="Bytes"/> that is in memory even if the records are on disk.</summary>
+    public long LocalBytes => _localBytes;
+
+    /// <summary>The sum of the retentions, in seconds, of the new keys that this process has seen. For forecasts; not replicated.</summary>
+    public long KeySeconds { get; set; }
+
     /// <summary>Their replicated parts as they are now, whatever changes later, in the order in which they expire.</summary>
     public IEnumerable<IdempotencyRecord> All => _packed.All;
 

@@ -35,6 +35,9 @@ internal sealed class MachineCache(CacheLimits limits) : IKnownStrings
     /// <summary>An estimate of their memory.</summary>
     public long Bytes => ((long)Count * BytesPerMachine) + (_sizes * BytesPerExportedByte);
 
+    /// <summary>An estimate of their size as bytes.</summary>
+    public long ExportedBytes => _sizes;
+
     public bool IsOverfull => Count > CacheLimits.LeastKeys && (Count > limits.KeysPerGroup || Bytes > limits.BytesPerGroup);
 
     /// <summary>A null reference if the key is not live. Valid until a machine is added.</summary>

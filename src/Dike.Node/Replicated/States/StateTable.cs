@@ -23,6 +23,9 @@ internal sealed class StateTable(MachineType type)
     /// <summary>An estimate. Not replicated.</summary>
     public long MemoryBytes => _packed.MemoryBytes + _live.Bytes;
 
+    /// <summary>An estimate of the states in memory as bytes, without the cost of live objects. Not replicated.</summary>
+    public long StoredBytes => Math.Max(_packed.MemoryBytes, _live.ExportedBytes);
+
     /// <summary>Not replicated.</summary>
     public MachineCache Live => _live;
 

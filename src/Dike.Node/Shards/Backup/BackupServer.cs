@@ -69,7 +69,23 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         int level = request.Methods.Select(methods => LevelFor(methods.Machine)).Append(int.CreateSaturating(request.Call.Number)).Max();
         return setup.Features.Refuse(level) is { } reason ? Answer.NoQuorum(request.Ticket, reason)
             : request.Methods.Select(FindConflict).FirstOrDefault(found => found is not null) is { } conflict ? request.Failed(conflict)
-            : request.Done(Payloads.Encode(new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write));
+            : request.Done(Payloads.Encode(writer => WriteBuild(writer, request)));
+    }
+
+    private void WriteBuild(WireWriter writer, BackupRequest request)
+    {
+        new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write(writer);
+        if (request.Call.Payload.IsEmpty || request.Client.Protocol < Protocols.UnsizedRings || setup.Scaling is not { } scaling)
+        {
+            return;
+        }
+
+        string[] names = [.. setup.Machines.Names.Where(setup.Machines.TakesRestoredCount)];
+        writer.Int32(names.Length);
+        foreach (string name in names)
+        {
+            new UnsizedRing(name, scaling.DeclaredReplicas[name]).Write(writer);
+        }
     }
 
     /// <summary>A restore ends with an order to pause effects and consumers, which a node of an earlier release could not apply.</summary>

@@ -2,6 +2,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Storage;
+using static System.FormattableString;
 
 namespace Dike.Node.Shards;
 
@@ -13,12 +14,16 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
 
     // By group, until when its table stays nearly full at least. The size alone would not tell, because an idle group keeps its expired keys.
     private readonly Dictionary<GroupId, long> _crowdedUntil = [];
+    private Dictionary<GroupHost, FillForecast> _forecasts = [];
     private int _ticks;
 
     /// <summary>How full the fullest table is. Safe from any thread.</summary>
     public long Percent { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     public string? Finding { get; private set; }
+
+    /// <summary>For each ring whose keys come faster than they expire, when it will be full.</summary>
+    public IReadOnlyList<string> Warnings { get; private set; } = [];
 
     public void Tick(in Moment now)
     {
@@ -27,25 +32,69 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
             return;
         }
 
+        ShareDisk();
+        Forecast(now.MonotonicMs);
         (long most, GroupHost? fullest) = (0, null);
         foreach (GroupHost host in groups.All.Where(static host => !host.IsHalted && !host.IsBlocked))
         {
-            long percent = host.Summary is { IsLeader: true } led ? 100 * led.IdempotencyBytes / setup.GroupOptions.MaxIdempotencyBytes : 0;
+            long percent = host.Summary is { IsLeader: true } led ? 100 * led.IdempotencyBytes / host.Options.IdempotencyLimit : 0;
             percent = percent < WarningPercent || IsCrowded(host, now) ? percent : WarningPercent - 1;
             (most, fullest) = percent > most ? (percent, host) : (most, fullest);
         }
 
         bool wasReported = Finding is not null;
-        (Percent, Finding) = (most, most < WarningPercent ? null : Describe(fullest!.Description, most));
+        (Percent, Finding) = (most, most < WarningPercent ? null : Describe(fullest!, most));
         if (Finding is not null && !wasReported)
         {
             MemoryLog.IdempotencyNearlyFull(setup.Logger, setup.Identity.Name, Finding);
         }
     }
 
-    private static string Describe(GroupDescription group, long percent) =>
-        $"The idempotency table of partition {group.Partition} of ring '{group.Ring}' is {percent}% full. "
-        + "A full table refuses new keys until older ones expire. Raise Dike:Limits:MaxIdempotencyBytes, or shorten IdempotencyRetention.";
+    private static string Describe(GroupHost host, long percent) => Describe(host, $"is {percent}% full");
+
+    private static string Describe(GroupHost host, string state) =>
+        $"The idempotency table of partition {host.Description.Partition} of ring '{host.Description.Ring}' {state}. "
+        + $"A full table refuses new keys until older ones expire. {host.Options.IdempotencyRemedy}";
+
+    private void ShareDisk()
+    {
+        if (setup.Machines.Disk?.FreeBytes is not (> 0 and long free))
+        {
+            return;
+        }
+
+        GroupHost[] hosts = [.. groups.All.Where(static host => !host.IsHalted && host.Options.IdempotencyOnDisk is not null)];
+        long all = hosts.Sum(static host => host.Summary.IdempotencyBytes);
+        foreach (GroupHost host in hosts)
+        {
+            GroupSummary table = host.Summary;
+            host.Options.IdempotencyOnDisk!.Bytes =
+                DiskAllowance.Share(table.IdempotencyBytes, table.IdempotencyBytesInMemory, host.Options.MaxIdempotencyBytes, all, free);
+        }
+    }
+
+    private void Forecast(long nowMs)
+    {
+        _forecasts = groups.All.Where(static host => !host.IsHalted && host.Summary is { IsLeader: true, IdempotencyKeys: > 0 })
+            .ToDictionary(host => host, host => _forecasts.GetValueOrDefault(host) ?? new FillForecast());
+        List<(GroupHost Host, TimeSpan FullIn, double KeysPerSecond)> filling = [];
+        foreach ((GroupHost host, FillForecast forecast) in _forecasts)
+        {
+            GroupSummary table = host.Summary;
+            forecast.Add(new FillSample(nowMs, table.IdempotencyBytes, table.IdempotencyKeys, table.IdempotencyKeySeconds));
+            if (forecast.Forecast(host.Options.IdempotencyLimit) is (TimeSpan fullIn, double keysPerSecond))
+            {
+                filling.Add((host, fullIn, keysPerSecond));
+            }
+        }
+
+        Warnings =
+        [
+            .. from one in filling.OrderBy(one => one.FullIn).DistinctBy(one => one.Host.Description.Ring)
+               let rate = Invariant($"{Math.Ceiling(one.KeysPerSecond):N0} more keys a second")
+               select Describe(one.Host, $"will be full in {FillForecast.Describe(one.FullIn)}, at {rate}"),
+        ];
+    }
 
     private bool IsCrowded(GroupHost host, in Moment now)
     {
@@ -57,7 +106,7 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
         }
 
         // As a step, so that a table that cannot be read halts only its replica.
-        long threshold = (long)setup.GroupOptions.MaxIdempotencyBytes * WarningPercent / 100;
+        long threshold = host.Options.IdempotencyLimit * WarningPercent / 100;
         host.Step((core, bytes, _, _) => _crowdedUntil[group] = core.Applier.Sessions.Idempotency.HasRoomFrom(bytes), threshold, now);
         return _crowdedUntil.GetValueOrDefault(group) > now.UtcTicks;
     }

@@ -53,6 +53,9 @@ internal sealed class GroupHost
 
     public GroupLoan? Loan { get; }
 
+    /// <summary>The group's own limits. They may be read while it is lent.</summary>
+    public GroupOptions Options => _core.Options;
+
     public GroupSummary Summary => Loan is { IsOut: true } ? Loan.Summary : new GroupSummary(_core);
 
     /// <summary>As in <see cref="Summary"/>, which is too dear to make for every group in each tick.</summary>

@@ -52,7 +52,9 @@ internal sealed class GroupOpener
     public GroupHost? OpenDirectory()
     {
         GroupDescription founded = _agent.DescribeDirectory();
-        return TryDescribe(GroupId.Directory, founded.Ring, 0, founded) is { } description ? Make(description, new MachineType<DirectoryMachine>()) : null;
+        return TryDescribe(GroupId.Directory, founded.Ring, 0, founded) is { } description
+            ? Make(description, new MachineType<DirectoryMachine>(), partitions: 1)
+            : null;
     }
 
     /// <summary>The replica was deleted, so a new one may be opened.</summary>
@@ -94,7 +96,8 @@ internal sealed class GroupOpener
 
         ImmutableArray<GroupMember> known = [.. invite.Members.Select(GroupMember.Of)];
         string ring = place?.Ring.Name ?? DirectoryMachine.WireName;
-        return Make(new GroupDescription(group, ring, place?.Partition ?? 0, known, invite.Here.Id) { Here = invite.Here }, type);
+        var description = new GroupDescription(group, ring, place?.Partition ?? 0, known, invite.Here.Id) { Here = invite.Here };
+        return Make(description, type, place?.Ring.Groups.Count ?? 1);
     }
 
     /// <summary>The groups of this node in rings that the directory has learned of since the last call.</summary>
@@ -116,7 +119,7 @@ internal sealed class GroupOpener
             else if (type is not null)
             {
                 _setup.Snapshots.LoadAhead(here.Select(one => (one.Group, _setup.Recovered.GetValueOrDefault(one.Group)?.Snapshot)), type);
-                GroupHost[] made = [.. here.Select(description => Make(description, type)).OfType<GroupHost>()];
+                GroupHost[] made = [.. here.Select(description => Make(description, type, ring.Groups.Count)).OfType<GroupHost>()];
                 opened.AddRange(made);
                 NodeLog.GroupsOpened(_setup.Logger, _setup.Identity.Name, made.Length, ring.Name, ring.Machine, _setup.Machines.DurabilityOf(ring.Machine));
             }
@@ -168,7 +171,7 @@ internal sealed class GroupOpener
     }
 
     /// <summary>Makes the group, or says why it cannot be: then it is not here, and the others go on without this replica.</summary>
-    private GroupHost? Make(GroupDescription known, MachineType machine)
+    private GroupHost? Make(GroupDescription known, MachineType machine, int partitions)
     {
         GroupDescription description = _setup.AddressOf(_setup.Identity.Name) is { Length: > 0 } address ? known with { Address = address } : known;
         RecoveredState recovered = _setup.Recovered.GetValueOrDefault(description.Group) ?? RecoveredState.Empty;
@@ -176,7 +179,7 @@ internal sealed class GroupOpener
         // The limit on commands is the application's. Updates of the layout are cut to fit a batch.
         GroupOptions options = description.Group == GroupId.Directory
             ? _setup.GroupOptions with { MaxCommandBytes = 2 * _setup.TargetFrameBytes }
-            : _setup.GroupOptions;
+            : _setup.RingLimits?.Apply(_setup.GroupOptions, machine.Contract.Name, partitions) ?? _setup.GroupOptions;
 
         // The directory has no user code, and admin calls must not wait for any.
         ApplyShard? shard = description.Group == GroupId.Directory || _setup.Shards.IsEmpty

@@ -52,6 +52,17 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
 
+    public long IdempotencyBytesInMemory { get; } =
+        core.Applier.Tables.Disk is null ? core.Applier.Sessions.Idempotency.Bytes : core.Applier.Sessions.Idempotency.LocalBytes;
+
+    public int IdempotencyKeys { get; } = core.Applier.Sessions.Idempotency.Count;
+
+    /// <inheritdoc cref="IdempotencyTable.KeySeconds"/>
+    public long IdempotencyKeySeconds { get; } = core.Applier.Sessions.Idempotency.KeySeconds;
+
+    /// <inheritdoc cref="StateTable.StoredBytes"/>
+    public long StateBytes { get; } = core.Applier.States.StoredBytes;
+
     public long SessionBytes { get; } = core.Applier.Sessions.Bytes;
 
     /// <summary>-1 for a machine with one state per partition.</summary>

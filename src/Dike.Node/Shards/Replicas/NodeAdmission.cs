@@ -22,7 +22,7 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
             return call.RetryLater($"a transaction cannot return values yet. {pending}");
         }
 
-        if (call.Call.Extras?.IdempotencyKey is not null && RefuseIdempotencyKeys() is { } held)
+        if (call.Stamp is { } stamp && RefuseIdempotencyKeys(new TimeSpan(stamp.Retention)) is { } held)
         {
             return call.RetryLater($"idempotency keys cannot be used yet. {held}");
         }
@@ -68,7 +68,7 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
         memory.Sessions.IsCrowded ? memory.Sessions.Refuse(call, isHeapFull: memory.Of(groups.Find(call.Call.Group)!) is not null) : null;
 
     // A key that is stamped with a late time expires when the time is corrected, and its command could run twice.
-    private string? RefuseIdempotencyKeys() => node.Core.PossibleLag > setup.GroupOptions.IdempotencyRetention / 10
+    private string? RefuseIdempotencyKeys(TimeSpan retention) => node.Core.PossibleLag > retention / 10
         ? "No two clocks have agreed since this node started, so a key could expire early. Start the other nodes, or correct their clocks."
         : setup.Features.Refuse(FeatureLevels.Idempotency);
 }

@@ -63,7 +63,11 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
 
     private void Round(ClusterMap map, in Moment now)
     {
-        ClusterFacts facts = gossip.Facts(map.Layout) with { Growing = [.. Undersized(map.Layout).Select(ring => ring.Name)] };
+        ClusterFacts facts = gossip.Facts(map.Layout) with
+        {
+            Growing = [.. Undersized(map.Layout).Select(ring => ring.Name)],
+            Gathered = [.. scaling.DeclaredReplicas.Keys.Where(setup.Machines.IsAddedRing)],
+        };
         ClusterLayout layout = GrowDeclared(ReplaceOverdue(AdmitClaims(NodeRules.Advance(TakeNotes(map, now.UtcTicks), facts), facts), facts));
         ClusterOrderReceived? order = NextOrder(now.MonotonicMs);
         CallResult? refusal = null;
@@ -137,7 +141,9 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
                 null,
                 "ring-declared",
                 $"Node '{setup.Identity.Name}' declares this ring, and would create it again at its next start. "
-                + $"Remove Partitions and Replicas from Dike:StateMachines:{order.Ring} on all nodes first.")
+                + (setup.Machines.IsAddedRing(order.Ring)
+                    ? "First deploy a build that registers its machine with AddStateMachine in place of AddRing, and sets no Partitions or Replicas."
+                    : $"Remove Partitions and Replicas from Dike:StateMachines:{order.Ring} on all nodes first."))
             : new OrderRules(layout, facts, utcTicks).Judge(order);
 
     private ClusterLayout TakeNotes(ClusterMap map, long utcTicks)

@@ -84,8 +84,8 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
     }
 
     private (RingOutbox, FeedSample?, string?[]) Sample(GroupHost host, long utcTicks) => (
-        TotalsOf(host.Core, setup.GroupOptions, utcTicks),
-        host.Summary.UsesEvents ? FeedSample.Of(host.Core, setup.GroupOptions, utcTicks) : null,
+        TotalsOf(host.Core, host.Options, utcTicks),
+        host.Summary.UsesEvents ? FeedSample.Of(host.Core, host.Options, utcTicks) : null,
         host.Core.FindWarnings(utcTicks));
 
     private static IEnumerable<string> TroublesOf(RingOutbox ring)

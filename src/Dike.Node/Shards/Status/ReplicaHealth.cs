@@ -28,6 +28,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
     public OutboxWatch Outboxes { get; } = new(setup, groups);
 
+    public GrowthMonitor Growth { get; } = new(setup, groups, control);
+
     public void MarkChanged() => _untilLook = 0;
 
     public void EndTurn(bool isTick)
@@ -41,7 +43,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         }
     }
 
-    public NodeNotices AddTo(NodeNotices own) => new([.. own.Findings, .. Findings()], [.. own.Warnings, .. Outboxes.Warnings, .. Builds()])
+    public NodeNotices AddTo(NodeNotices own) => new([.. own.Findings, .. Findings()], [.. own.Warnings, .. Warnings()])
     {
         Outboxes = [.. Outboxes.Rings.Where(ring => !ring.IsIdle).OrderByDescending(ring => ring.OldestAge)],
         Consumers = [.. Outboxes.Feeds.Consumers],
@@ -81,6 +83,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     }
 
     private static bool IsOut(GroupHost host) => host.IsHalted || host.Deploy?.Stage == DeployStage.Refused;
+
+    private IEnumerable<string> Warnings() => [.. Outboxes.Warnings, .. Builds(), .. Idempotency.Warnings, .. Growth.Warnings];
 
     private IEnumerable<string> Builds() =>
         from host in groups.All

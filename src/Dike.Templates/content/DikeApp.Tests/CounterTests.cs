@@ -36,7 +36,7 @@ public sealed class CounterTests
     {
         // The test cluster does not read appsettings.json.
         await using var cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions().AddStateMachine<Counter>().Configure(node => node.Client.StrictArguments = true));
+            new DikeTestClusterOptions().AddRing<Counter>().Configure(node => node.Client.StrictArguments = true));
         await using var app = new WebApplicationFactory<Program>()
             .WithWebHostBuilder(host => host.ConfigureTestServices(services => services.UseDikeTestCluster(cluster)));
         using HttpClient http = app.CreateClient();

@@ -13,7 +13,7 @@ AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
 var builder = WebApplication.CreateBuilder(args);
 
 // Keys are spread over the partitions. Only a backup and restore can raise their number.
-builder.AddDike(dike => dike.AddStateMachine<DikeNamespace.Counter>(machine => machine.Partitions = 16));
+builder.AddDike(dike => dike.AddRing<DikeNamespace.Counter>());
 builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
 builder.Services.AddOpenApi().AddDikeOpenApi();
 

@@ -1,0 +1,69 @@
+using Dike.Wire;
+using static System.FormattableString;
+
+namespace Dike.Node.Shards;
+
+/// <summary>What one partition holds and does.</summary>
+/// <param name="Keys">Its number of keys, or -1 if it has one shared state.</param>
+/// <param name="MemoryBytes">Its states in memory.</param>
+/// <param name="DiskBytes">Its records on disk, without idempotency keys.</param>
+/// <param name="IsBottleneck">Whether it keeps its shard busy while another shard of the node idles.</param>
+/// <param name="HasSpareNode">Whether an active node has no replica of its ring.</param>
+internal readonly record struct PartitionLoad(int Keys, long MemoryBytes, long DiskBytes, bool IsBottleneck, bool HasSpareNode);
+
+/// <summary>Decides when a ring should have more partitions. The first split costs most of a ring's speed, so the advice comes late. Pure.</summary>
+internal static class GrowthAdvice
+{
+    /// <summary>A deploy pauses a partition while it copies the states in memory.</summary>
+    public const long MostMemoryBytes = 128 << 20;
+
+    /// <summary>A move or a repair copies a partition as a whole.</summary>
+    public const long MostDiskBytes = 8L << 30;
+
+    /// <summary>A snapshot or a catch-up can hold a partition twice.</summary>
+    private const int HeapDivisor = 8;
+
+    /// <summary>Fewer keys would not spread evenly over the new partitions.</summary>
+    private const int LeastKeys = 64;
+
+    private const int Factor = 4;
+
+    /// <summary>The warning for a partition, or null.</summary>
+    public static string? Of(string ring, int partitions, PartitionLoad load, long heapBytes)
+    {
+        int wanted = partitions * Factor;
+        if (load.Keys < LeastKeys || wanted > FrameLimits.MaxPartitions || FindReason(load, heapBytes) is not { } reason)
+        {
+            return null;
+        }
+
+        return Invariant($"Ring '{ring}' should have more partitions: {reason}. Back it up, start an empty cluster with Dike:Cluster:WaitForRestore, ")
+            + Invariant($"and run 'dike backup restore FILE --partitions {ring}={wanted}'.");
+    }
+
+    private static string? FindReason(PartitionLoad load, long heapBytes)
+    {
+        long mostMemory = Math.Min(MostMemoryBytes, heapBytes / HeapDivisor);
+        if (load.MemoryBytes >= mostMemory)
+        {
+            return Invariant($"a partition has {load.MemoryBytes >> 20} MiB of state in memory, and a deploy pauses it while it copies all of that");
+        }
+
+        if (load.DiskBytes >= MostDiskBytes)
+        {
+            return Invariant($"a partition has {load.DiskBytes >> 30} GiB on disk, which a move or a repair copies as a whole");
+        }
+
+        if (load.IsBottleneck)
+        {
+            return "its handlers keep one thread busy while another idles, which more partitions fix unless a few keys take most calls";
+        }
+
+        if (load.HasSpareNode && (load.MemoryBytes >= mostMemory / Factor || load.DiskBytes >= MostDiskBytes / Factor))
+        {
+            return Invariant($"a partition has {Math.Max(load.MemoryBytes, load.DiskBytes) >> 20} MiB, and some nodes hold nothing of the ring");
+        }
+
+        return null;
+    }
+}
