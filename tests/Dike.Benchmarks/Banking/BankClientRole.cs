@@ -3,12 +3,14 @@ using System.Diagnostics;
 using Dike.Benchmarks.Control;
 using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Killing;
+using Dike.Uniqueness;
 
 namespace Dike.Benchmarks.Banking;
 
 /// <summary>The process that opens the accounts in Dike and calls them, through one client.</summary>
 internal sealed class BankClientRole
 {
+    /// <summary>Keys are opened in batches that fit a partition of every layout.</summary>
     private const int Partitions = 16;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
@@ -27,19 +29,29 @@ internal sealed class BankClientRole
 
     public async Task<Answer> AnswerAsync(Order order) => order switch
     {
-        { Kind: OrderKind.Join } => await JoinAsync(order.Addresses),
+        { Kind: OrderKind.Join } => await JoinAsync(order.Addresses, DikeLayout.Find(order.Layout)),
         { Kind: OrderKind.Open } => await OpenAsync(order.Accounts),
-        { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load), HasEvenLeaders = await HasEvenLeadersAsync() },
+        { Kind: OrderKind.Run, Load: { } load } => new Answer { Result = await RunAsync(load), IsBalanced = await IsBalancedAsync() },
         { Kind: OrderKind.Audit } => await AuditAsync(),
         { Kind: OrderKind.Report } => new Answer(),
         _ => throw new InvalidOperationException($"A bank client does not know {order.Kind}."),
     };
 
-    private async Task<Answer> JoinAsync(ImmutableArray<string> nodes)
+    private async Task<Answer> JoinAsync(ImmutableArray<string> nodes, DikeLayout layout)
     {
         _client = await DikeClient.ConnectAsync(nodes, new DikeClientOptions { Timeout = CallTimeout });
-        await Client.Admin.CreateRingAsync(nameof(Checking), Partitions, nodes.Length);
         await Client.Checking(_keys[0]).AddAsync(1);
+        await Client.Unique("email", "nobody").OwnerAsync();
+        if (layout.SpreadsLeaders)
+        {
+            await Client.Admin.Cluster.WaitAsync(status => status.IsBalanced);
+            foreach ((string ring, int node) in new[] { (nameof(Checking), 0), (nameof(Login), 0), (nameof(Member), 1), ("dike.unique", 2) })
+            {
+                await Client.Admin.Cluster.TransferLeadershipAsync(ring, partition: 0, $"node{node}");
+            }
+        }
+
+        await Client.Admin.Cluster.WaitAsync(status => status.IsBalanced);
         return new Answer();
     }
 
@@ -73,46 +85,19 @@ internal sealed class BankClientRole
     private async Task<LoadResult> RunAsync(Load load)
     {
         Workload workload = Workload.All.Single(one => one.Name == load.Workload).Within(_keys.Count - 1);
-        if (workload.Call == BankCall.Page && !_hasRanked)
+        if (workload.IsRead && !_hasRanked)
         {
             // A ring of its own, so that the other workloads keep no index.
             _hasRanked = true;
-            await Client.Admin.CreateRingAsync(nameof(Ranked), Partitions, replicas: 3);
             await RankedLoad.OpenAsync(Client, 0, workload.Accounts, RankedLoad.Open);
         }
 
-        LoadResult result = await _loop.RunAsync(load, _ => () => new ValueTask(CallAsync(workload)));
-        return workload.Call == BankCall.Message ? result with { Seconds = result.Seconds + await AwaitDeliveryAsync() } : result;
+        var calls = new BankCalls(Client, _keys);
+        LoadResult result = await _loop.RunAsync(load, _ => () => new ValueTask(calls.CallAsync(workload)));
+        return workload.Call is BankCall.Message or BankCall.Notice ? result with { Seconds = result.Seconds + await AwaitDeliveryAsync() } : result;
     }
 
-    private async Task<bool> HasEvenLeadersAsync()
-    {
-        RingRoute ring = (await Client.Admin.GetRoutingTableAsync()).Rings.Single(one => one.Name == nameof(Checking));
-        return ring.Partitions.GroupBy(partition => partition.Leader).All(led => led.Key is not null && led.Count() <= (Partitions / 3) + 1);
-    }
-
-    private Task CallAsync(Workload workload)
-    {
-        int index = Random.Shared.Next(workload.Accounts);
-        (string first, string other) = (_keys[1 + index], _keys[1 + ((index + Random.Shared.Next(1, workload.Accounts)) % workload.Accounts)]);
-        DikeCallOptions? options = workload.IsKeyed ? new() { IdempotencyKey = Guid.NewGuid().ToString() } : null;
-        return workload.Call switch
-        {
-            BankCall.Deposit => Client.Checking(first, options).AddAsync(1),
-            BankCall.Transfer => TransferAsync(first, other, options),
-            BankCall.BusyTransfer => TransferAsync(first, _keys[0], options),
-            BankCall.Message => Client.Checking(first, options).PayAsync(other, 1),
-            BankCall.Page => RankedLoad.ReadPageAsync(Client, workload.Accounts),
-        };
-    }
-
-    private Task TransferAsync(string from, string to, DikeCallOptions? options) => Client.TransactAsync(
-        transaction =>
-        {
-            transaction.Checking(from).Add(-1);
-            transaction.Checking(to).Add(1);
-        },
-        options);
+    private async Task<bool> IsBalancedAsync() => (await Client.Admin.Cluster.GetStatusAsync()).IsBalanced;
 
     /// <returns>The seconds until every outbox was empty.</returns>
     private async Task<double> AwaitDeliveryAsync()

@@ -13,24 +13,36 @@ internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
 {
     private readonly HashSet<bool> _warmPaths = [];
 
+    /// <summary>The delay between the servers of a system, in each direction.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary>Starts the systems, measures, and removes their processes and data.</summary>
     /// <param name="workloads">They share the accounts.</param>
-    /// <param name="hasDike">Whether to run Dike.</param>
+    /// <param name="layouts">A cluster of Dike for each.</param>
     /// <param name="postgres">The directory of PostgreSQL's programs, or null to leave it out.</param>
-    public async Task<List<BankRow>> RunAsync(Workload[] workloads, bool hasDike, string? postgres, CancellationToken token)
+    public async Task<List<BankRow>> RunAsync(Workload[] workloads, DikeLayout[] layouts, string? postgres, CancellationToken token)
     {
-        TimeSpan limit = TimeSpan.FromMinutes(20) + TimeSpan.FromSeconds(2 * workloads.Length * (warmUpSeconds + (runs * (seconds + 30))));
+        TimeSpan limit = TimeSpan.FromMinutes(20) + TimeSpan.FromSeconds(4 * workloads.Length * (warmUpSeconds + (runs * (seconds + 30))));
         DirectoryInfo directory = Directory.CreateTempSubdirectory("dike-benchmark-");
         try
         {
-            await using PostgresCluster? cluster = postgres is null ? null : new(postgres);
+            await using PostgresCluster? cluster = postgres is null ? null : new(postgres, Delay);
             await using var processes = new ProcessSet(limit);
-            IBank[] banks = cluster is null ? [] : [await PostgresBank.StartAsync(cluster, token)];
-            banks = hasDike ? [await DikeBank.StartAsync(processes, directory.FullName, token), .. banks] : banks;
+            List<IBank> banks = [];
+            foreach (DikeLayout layout in layouts)
+            {
+                banks.Add(await DikeBank.StartAsync(processes, directory.FullName, layout, Delay, token));
+            }
+
+            if (cluster is not null)
+            {
+                banks.Add(await PostgresBank.StartAsync(cluster, token));
+            }
+
             List<BankRow> rows = [];
             foreach (Workload workload in workloads)
             {
-                rows.Add(await MeasureAsync(workload, banks, token));
+                rows.Add(await MeasureAsync(workload, [.. banks], token));
             }
 
             return rows;
@@ -62,7 +74,7 @@ internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
         {
             foreach (IBank bank in banks)
             {
-                row.Systems[bank.Name].Add(await TakeTurnAsync(workload, bank, banks.SingleOrDefault(other => other != bank), token));
+                row.Systems[bank.Name].Add(await TakeTurnAsync(workload, bank, Array.FindAll(banks, other => other != bank), token));
             }
         }
 
@@ -78,20 +90,24 @@ internal sealed class BankComparison(int seconds, int runs, int warmUpSeconds)
         return row;
     }
 
-    private async Task<OrderedDictionary<string, double>> TakeTurnAsync(Workload workload, IBank bank, IBank? idle, CancellationToken token)
+    private async Task<OrderedDictionary<string, double>> TakeTurnAsync(Workload workload, IBank bank, IBank[] idle, CancellationToken token)
     {
         OrderedDictionary<string, double> measures = [];
-        if (idle is null)
+        double used = 0;
+        Func<Task> turn = async () => measures = await bank.RunAsync(workload, seconds, token);
+        foreach (IBank other in idle)
         {
-            measures = await bank.RunAsync(workload, seconds, token);
-        }
-        else
-        {
-            var clock = Stopwatch.StartNew();
-            double used = await idle.IdleDuringAsync(async () => measures = await bank.RunAsync(workload, seconds, token), token);
-            measures["idle_percent"] = 100 * used / clock.Elapsed.TotalSeconds / Environment.ProcessorCount;
+            Func<Task> inner = turn;
+            turn = async () =>
+            {
+                double own = await other.IdleDuringAsync(inner, token);
+                used += own;
+            };
         }
 
+        var clock = Stopwatch.StartNew();
+        await turn();
+        measures["idle_percent"] = 100 * used / clock.Elapsed.TotalSeconds / Environment.ProcessorCount;
         await Console.Error.WriteLineAsync($"{workload.Name}, {bank.Name}: {Tables.Number(measures["ops_s"])} calls/s.");
         return measures;
     }

@@ -3,17 +3,17 @@ using static Dike.Benchmarks.Compare.Tables;
 
 namespace Dike.Benchmarks.Banking;
 
-/// <summary>The results as Markdown: throughput and ratios, then the details of each system.</summary>
+/// <summary>The results as Markdown: throughput and ratios to the last system, then the details of each system.</summary>
 internal static class BankTables
 {
     public static string Of(List<BankRow> rows)
     {
         string[] systems = [.. rows[0].Systems.Keys];
-        string[] ratio = systems.Length == 2 ? [string.Join(" / ", systems)] : [];
+        IEnumerable<string> ratio = systems[..^1].Select(system => $"{system} / {systems[^1]}");
         List<string> lines = [.. Header(["Calls/s", "Accounts", .. systems, .. ratio]), .. rows.Select(ThroughputOf), ""];
         foreach (string system in systems)
         {
-            List<(string Title, Func<RunSet, string> Cell)> columns = ColumnsOf(system, systems.SingleOrDefault(other => other != system));
+            List<(string Title, Func<RunSet, string> Cell)> columns = ColumnsOf(system, hasOthers: systems.Length > 1);
             lines.AddRange(Header([system, .. columns.Select(column => column.Title)]));
             lines.AddRange(rows.Select(row => Line([row.Workload.Label, .. columns.Select(column => column.Cell(row.Systems[system]))])));
             lines.Add("");
@@ -25,11 +25,11 @@ internal static class BankTables
     private static string ThroughputOf(BankRow row)
     {
         RunSet[] sets = [.. row.Systems.Values];
-        string[] ratio = sets is [RunSet dike, RunSet postgres] ? [WithRange(dike.RatioTo(postgres, "ops_s"))] : [];
+        IEnumerable<string> ratio = sets[..^1].Select(runs => WithRange(runs.RatioTo(sets[^1], "ops_s")));
         return Line([row.Workload.Label, Whole(row.Workload.Accounts), .. sets.Select(runs => WithRange(runs.FigureOf("ops_s"))), .. ratio]);
     }
 
-    private static List<(string Title, Func<RunSet, string> Cell)> ColumnsOf(string system, string? other)
+    private static List<(string Title, Func<RunSet, string> Cell)> ColumnsOf(string system, bool hasOthers)
     {
         List<(string, Func<RunSet, string>)> columns =
         [
@@ -38,7 +38,7 @@ internal static class BankTables
             ("Failed", runs => Whole(runs.FigureOf("errors").Runs.Sum())),
             ("Aborted", runs => Whole(runs.FigureOf("aborts").Runs.Sum())),
         ];
-        if (system == DikeBank.Title)
+        if (DikeLayout.All.Any(layout => layout.Title == system))
         {
             columns.Add(("CPU, µs", runs => Number(runs.FigureOf("cpu_us_op").Median)));
             columns.Add(("Allocated, B", runs => Whole(runs.FigureOf("alloc_bytes_op").Median)));
@@ -49,9 +49,9 @@ internal static class BankTables
             }
         }
 
-        if (other is not null)
+        if (hasOthers)
         {
-            columns.Add(($"Idle {other}, %", runs => Number(runs.FigureOf("idle_percent").Median)));
+            columns.Add(("Idle, %", runs => Number(runs.FigureOf("idle_percent").Median)));
         }
 
         return columns;

@@ -23,6 +23,9 @@ internal sealed partial class Checking
         return _balance -= amount;
     }
 
+    [Command]
+    public void Notify(string member, CommandContext context) => context.Send<Member>(member).Notify();
+
     [Query]
     public long Balance() => _balance;
 }

@@ -3,7 +3,7 @@ using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
 
-/// <summary>The bank on PostgreSQL, called by pgbench. Every call is one prepared statement, and so one round trip.</summary>
+/// <summary>The bank on PostgreSQL, called by pgbench. Every call but a workflow is one prepared statement.</summary>
 internal sealed class PostgresBank(PostgresCluster cluster) : IBank
 {
     public const string Title = "PostgreSQL";
@@ -16,7 +16,11 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
         update account set balance = balance + case when a > b then 1 else -1 end where id = least(a, b);
         """;
 
+    private const string SignUp = "with made as (insert into member select id, id || '@example.org' from gen_random_uuid() id returning id) "
+        + "insert into login select gen_random_uuid(), id from made";
+
     private int _opened;
+    private bool _hasRanked;
 
     public string Name => Title;
 
@@ -26,6 +30,9 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
         [
             $"create table account(id int primary key, balance bigint check (balance >= -{Checking.Overdraft})) with (fillfactor = 80)",
             "create table request(key uuid primary key, result bigint)",
+            "create table member(id uuid primary key, email text unique)",
+            "create table login(secret uuid primary key, member uuid)",
+            "create table flow(id bigint primary key, step int) with (fillfactor = 80)",
             $"create procedure transfer(a int, b int) language plpgsql as $$ begin {Transfer} end $$",
             $"""
             create procedure transfer_once(k uuid, a int, b int) language plpgsql
@@ -51,9 +58,10 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
     /// <summary>The table is in the cache since it was written, and every run begins with its own warm-up.</summary>
     public async Task WarmUpAsync(Workload workload, int maxSeconds, CancellationToken token)
     {
-        if (workload.Call == BankCall.Page)
+        if (workload.IsRead && !_hasRanked)
         {
             // A table of its own, so that the other workloads keep no index.
+            _hasRanked = true;
             string create = $"create table ranked as select id, id::bigint balance from generate_series(1, {workload.Accounts}) id";
             await cluster.QueryAsync([create, "create index on ranked(balance, id)", "vacuum analyze ranked"], token);
             await cluster.CatchUpAsync(token);
@@ -74,7 +82,7 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
         string[] logs = Directory.GetFiles(cluster.Root, "pgbench_log.*");
         OrderedDictionary<string, double> measures = PgbenchLog.Measure(logs.SelectMany(File.ReadLines));
         Array.ForEach(logs, File.Delete);
-        await cluster.QueryAsync(["vacuum account"], token);
+        await cluster.QueryAsync(["vacuum account, flow"], token);
         await cluster.CatchUpAsync(token);
         return measures;
     }
@@ -94,6 +102,10 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
         return await CpuTime.DuringAsync(cluster.ProcessIds, turn);
     }
 
+    /// <summary>The least that a workflow needs: a commit for its start, for each step and for its end. No queue hands the steps out.</summary>
+    private static string WorkflowScript() => "\\set id random(1, 9000000000000000000)\ninsert into flow values (:id, 0);\n"
+        + string.Concat(Enumerable.Repeat("update flow set step = step + 1 where id = :id;\n", Workload.WorkflowSteps + 1));
+
     private static string ScriptOf(Workload workload)
     {
         // One database needs no messages, so they are compared with its plain transfer.
@@ -102,6 +114,9 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
             { Call: BankCall.Deposit, IsKeyed: true } => $"with done as ({Deposit}) insert into request select gen_random_uuid(), balance from done",
             { Call: BankCall.Deposit } => Deposit,
             { Call: BankCall.Page } => "select id, balance from ranked where balance <= :a order by balance desc, id desc limit 20",
+            { Call: BankCall.Lookup } => "select id, balance from ranked where balance = :a",
+            { Call: BankCall.SignUp } => SignUp,
+            { Call: BankCall.Workflow } => WorkflowScript(),
             { IsKeyed: true } => "call transfer_once(gen_random_uuid(), :a, :b)",
             _ => "call transfer(:a, :b)",
         };

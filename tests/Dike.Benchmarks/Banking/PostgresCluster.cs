@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Dike.Benchmarks.Cluster;
 using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
@@ -25,9 +26,16 @@ internal sealed class PostgresCluster : IAsyncDisposable
 
     private readonly List<Process> _servers = [];
     private readonly PostgresPrograms _programs;
+    private readonly TimeSpan _delay;
     private string _port = "";
 
-    public PostgresCluster(string binaries) => _programs = new PostgresPrograms(binaries, Root);
+    /// <param name="binaries">The directory of the programs.</param>
+    /// <param name="delay">The delay between the primary and its standbys, in each direction.</param>
+    public PostgresCluster(string binaries, TimeSpan delay)
+    {
+        _programs = new PostgresPrograms(binaries, Root);
+        _delay = delay;
+    }
 
     /// <summary>Holds the data, and is the working directory of all programs.</summary>
     public string Root { get; } = Directory.CreateTempSubdirectory("dike-benchmark-").FullName;
@@ -44,9 +52,12 @@ internal sealed class PostgresCluster : IAsyncDisposable
         await File.AppendAllTextAsync(Path.Combine(Root, Primary, "postgresql.conf"), Settings, token);
         _port = await StartServerAsync(Primary, token);
         await QueryAsync(statements, token);
+
+        // A standby keeps connecting to the port that it was copied from.
+        string source = _delay == TimeSpan.Zero ? _port : $"{new DelayRelay($"127.0.0.1:{_port}", _delay).Port}";
         foreach (string standby in (string[])["standby1", "standby2"])
         {
-            await RunAsync("pg_basebackup", ["--checkpoint=fast", "--write-recovery-conf", "--no-sync", "-D", standby], token);
+            await _programs.RunAsync("pg_basebackup", ["-p", source, "--checkpoint=fast", "--write-recovery-conf", "--no-sync", "-D", standby], token);
             await StartServerAsync(standby, token);
         }
 

@@ -8,7 +8,11 @@ internal enum BankCall
     Transfer,
     BusyTransfer,
     Message,
+    Notice,
     Page,
+    Lookup,
+    SignUp,
+    Workflow,
 }
 
 /// <summary>A row of the bank comparison. Callers pick among the accounts 1 to <paramref name="Accounts"/>; the busy account is 0.</summary>
@@ -16,6 +20,7 @@ internal sealed record Workload(string Name, string Label, BankCall Call, int Ac
 {
     public const int SmallBank = 100_000;
     public const int LargeBank = 3_000_000;
+    public const int WorkflowSteps = 5;
 
     /// <summary>In running order. Idempotency keys and accounts stay in the state, so the workloads that add many come last.</summary>
     public static ImmutableArray<Workload> All { get; } =
@@ -26,12 +31,19 @@ internal sealed record Workload(string Name, string Label, BankCall Call, int Ac
         new("busy-512", "Transfers into one account, 512 callers", BankCall.BusyTransfer, SmallBank, Callers: 512),
         new("one-caller", "Transfers, one caller", BankCall.Transfer, SmallBank, Callers: 1),
         new("messages", "Transfers by message", BankCall.Message, SmallBank),
+        new("notices", "Messages to another ring", BankCall.Notice, SmallBank),
         new("pages", "Pages of 20 by an index", BankCall.Page, SmallBank),
+        new("lookups", "One key by an index", BankCall.Lookup, SmallBank),
+        new("sign-ups", "Sign-ups across three rings", BankCall.SignUp, SmallBank),
+        new("workflows", "Workflows of five steps", BankCall.Workflow, SmallBank),
         new("deposits-keyed", "Deposits with idempotency keys", BankCall.Deposit, 1000, IsKeyed: true),
         new("transfers-keyed", "Transfers with idempotency keys", BankCall.Transfer, SmallBank, IsKeyed: true),
         new("deposits-large", "Deposits, large bank", BankCall.Deposit, LargeBank),
         new("transfers-large", "Transfers, large bank", BankCall.Transfer, LargeBank),
     ];
+
+    /// <summary>Whether it reads the accounts that have an index.</summary>
+    public bool IsRead => Call is BankCall.Page or BankCall.Lookup;
 
     public Workload Within(int accounts) => this with { Accounts = Math.Min(Accounts, accounts) };
 }

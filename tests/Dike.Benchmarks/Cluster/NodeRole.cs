@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using Dike.Benchmarks.Banking;
 using Dike.Benchmarks.Control;
 using Dike.Benchmarks.Killing;
 using Dike.Benchmarks.OneNode;
@@ -31,7 +31,7 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
                 _listener = DikeListener.Bind(order.Addresses is [string address] ? address : "127.0.0.1:0");
                 return new Answer { Address = _listener.Address };
             case OrderKind.Join:
-                await JoinAsync(order.Addresses, Enum.Parse<Durability>(order.Durability, ignoreCase: true), order.Certificates, order.Shards);
+                await JoinAsync(order);
                 _load = new RegisterLoad(_node!.Client, Load.ComparedPayload, order.Addresses.Length);
                 return new Answer();
             case OrderKind.Run:
@@ -56,16 +56,24 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         }
     }
 
-    private async Task JoinAsync(ImmutableArray<string> seeds, Durability durability, string? certificates, int? shards)
+    private static void AddBank(StateMachineCollection machines, DikeLayout layout)
     {
+        Action<StateMachineOptions>? size = layout.Partitions == 1 ? null : ring => ring.Partitions = layout.Partitions;
+        machines.AddRing<Checking>(size).AddRing<Indexes.Ranked>(size).AddRing<Workflows.FlowChain>(size);
+        machines.AddRing<Member>(size).AddRing<Login>(size).AddUniqueValues(size);
+    }
+
+    private async Task JoinAsync(Order order)
+    {
+        Durability durability = Enum.Parse<Durability>(order.Durability, ignoreCase: true);
         var options = new DikeNodeOptions
         {
             Node = new NodeOptions { Name = name, Listener = _listener, DataDirectory = directory },
             Cluster = new ClusterOptions { Name = "benchmark" },
-            Shards = shards,
+            Shards = order.Shards,
         };
-        CertificateFiles.Use(options.Tls, certificates, name);
-        foreach (string seed in seeds)
+        CertificateFiles.Use(options.Tls, order.Certificates, name);
+        foreach (string seed in order.Addresses)
         {
             options.Cluster.Seeds.Add(seed);
         }
@@ -74,7 +82,16 @@ internal sealed class NodeRole(string name, string directory, Func<ILogStore, Wa
         options.StateMachines.Add<Ledger>();
         options.StateMachines.Add<Warehouse>();
         options.StateMachines.Add<Backup.BankAccount>();
-        options.StateMachines.Add<Banking.Checking>().Add<Indexes.Ranked>();
+        if (order.Layout is not null)
+        {
+            AddBank(options.StateMachines, DikeLayout.Find(order.Layout));
+        }
+
+        if (order.Delay > TimeSpan.Zero)
+        {
+            options.Platform = new DelayedPlatform(options, order.Delay);
+        }
+
         if (watch is not null)
         {
             // These are the benchmarks with large states, for which the manual recommends pacing.

@@ -12,8 +12,8 @@ internal sealed record Answer
     /// <summary>The node that leads the first group.</summary>
     public string? Leader { get; init; }
 
-    /// <summary>After a load on the bank: whether each node leads its share of the partitions.</summary>
-    public bool HasEvenLeaders { get; init; }
+    /// <summary>After a load on the bank: whether all leaders are where they should be.</summary>
+    public bool IsBalanced { get; init; }
 
     /// <summary>What a load showed.</summary>
     public LoadResult? Result { get; init; }

@@ -19,6 +19,12 @@ internal sealed record Order
     /// <summary>For <see cref="OrderKind.Join"/>: the node's shards, or null for the default.</summary>
     public int? Shards { get; init; }
 
+    /// <summary>For <see cref="OrderKind.Join"/>: the name of the bank's layout, or null outside the bank.</summary>
+    public string? Layout { get; init; }
+
+    /// <summary>For <see cref="OrderKind.Join"/>: the delay between nodes, in each direction.</summary>
+    public TimeSpan Delay { get; init; }
+
     /// <summary>For <see cref="OrderKind.Run"/>: what to do.</summary>
     public Load? Load { get; init; }
 

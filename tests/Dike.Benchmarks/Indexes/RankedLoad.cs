@@ -21,6 +21,16 @@ internal static class RankedLoad
 
     public static void Open(IDikeTransaction transaction, int number) => transaction.Ranked(KeyOf(number)).Add(number);
 
+    /// <summary>The one account with this balance.</summary>
+    public static async Task FindAsync(IDikeClient client, int balance)
+    {
+        DikeKeyPage<KeyValuePair<string, long>> page = await client.RankedPartitions().ByBalance(balance).BalanceAsync().ToKeyPageAsync(Ranked.PageKeys);
+        if (page.Items is not [var found] || found.Value != balance)
+        {
+            throw new BenchmarkException($"The look-up of the balance {balance} has not found exactly its account.");
+        }
+    }
+
     /// <summary>The highest balances up to a random one.</summary>
     public static async Task ReadPageAsync(IDikeClient client, int accounts)
     {
