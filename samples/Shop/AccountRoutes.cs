@@ -20,7 +20,7 @@ public static class AccountRoutes
         {
             tx.Unique("email", login.Email, ignoreCase: true).Claim(tenant);
             tx.Tenant(tenant).SignUp(login.Email);
-            tx.Session(secret).Open(tenant);
+            tx.Session(Session.KeyOf(secret)).Open(tenant);
         });
         SignIn(secret, http);
     }
@@ -32,7 +32,7 @@ public static class AccountRoutes
             string secret = RandomNumberGenerator.GetHexString(SessionAuthentication.SecretLength);
             await dike.TransactAsync(tx =>
             {
-                tx.Session(secret).Open(tenant);
+                tx.Session(Session.KeyOf(secret)).Open(tenant);
                 tx.Tenant(tenant).Notify($"Your sign-in code is {secret}");
             });
         }

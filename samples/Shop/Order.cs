@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Dike;
 using Dike.Workflows;
 
@@ -24,22 +25,21 @@ public sealed partial class Order
     private string _note = "";
     private DateTimeOffset _placedAt;
 
-    public static string TenantOf(string key) => key.Split(':')[0];
-
     /// <summary>A workflow starts once per key, so a second call is rejected and changes nothing.</summary>
     [Command(Creates = true)]
-    public Reply Place(string product, int count, CommandContext context)
+    public Reply Place(string tenant, [Required, MaxLength(64)] string product, [Range(1, 1000)] int count, CommandContext context)
     {
+        // The attributes guard HTTP and imports, but not C# callers.
         if (count < 1 || product.Length is 0 or > 64)
         {
             return Reply.Reject("invalid", "Name a product, and order at least one piece.");
         }
 
-        _tenant = TenantOf(context.Key);
+        _tenant = tenant;
         _product = product;
         _count = count;
         _placedAt = context.Time;
-        return StartFulfil(context, _tenant, product, count);
+        return StartFulfil(context, tenant, product, count);
     }
 
     [Query]
@@ -84,7 +84,8 @@ public sealed partial class Order
         }
         catch (WorkflowStepException failure)
         {
-            reason = failure.Error;
+            // The buyer reads this. Only a rejection has a code, and a message that is meant for buyers.
+            reason = failure.Code is null ? "A provider has failed." : failure.Error;
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Dike;
 using Microsoft.AspNetCore.Authentication;
 using Shop;
 
@@ -11,13 +12,16 @@ builder.AddDike(dike => dike
     .AddRing<Order>()
     .AddRing<Session>()
     .AddUniqueValues());
-builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
+builder.Services.AddDikeProblemDetails().Configure<DikeHttpOptions>(http =>
+{
+    http.HideInternals = true;
+    http.TreatWarningsAsErrors = true;
+});
 builder.Services.AddValidation().AddOpenApi().AddDikeOpenApi();
 builder.Services.AddSingleton<IPayments, DemoProviders>().AddSingleton<ICarrier, DemoProviders>().AddSingleton<IMailer, DemoProviders>();
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, SessionAuthentication>("session", null);
 builder.Services.AddAuthorizationBuilder()
-    .AddPolicy("staff", policy => policy.RequireAssertion(call => builder.Environment.IsDevelopment() || call.User.IsInRole("staff")))
-    .AddPolicy("owner", policy => policy.RequireAssertion(call => call.Resource is HttpContext http && OwnerOf(http) == call.User.Identity?.Name));
+    .AddPolicy("staff", policy => policy.RequireAssertion(call => builder.Environment.IsDevelopment() || call.User.IsInRole("staff")));
 
 WebApplication app = builder.Build();
 app.UseFileServer();
@@ -30,16 +34,15 @@ app.MapPost("/account/sign-in", AccountRoutes.SignIn);
 app.MapGet("/account", (ClaimsPrincipal user) => new { Tenant = user.Identity!.Name }).RequireAuthorization();
 app.MapDelete("/account", AccountRoutes.EraseAsync).RequireAuthorization();
 
-RouteGroupBuilder own = app.MapGroup("").RequireAuthorization("owner");
-own.MapDike<Tenant>("/tenants", api => api.Expose(nameof(Tenant.Read)));
-own.MapDike<Order>("/tenants/{tenant}/orders", api => api.ExposeIndex("ByTenant", nameof(Order.Read)));
-own.MapDike<Order>("/orders", api => api.Expose(nameof(Order.Place), nameof(Order.Read), nameof(Order.Cancel)));
+// Each key begins with the signed-in tenant, so these routes reach no other tenant's data.
+RouteGroupBuilder own = app.MapGroup("/my").RequireAuthorization();
+own.MapDike<Tenant>("/profile", api => api.KeyFrom("{user:id}").Expose(nameof(Tenant.Read)));
+own.MapDike<Order>("/orders", api => api.KeyFrom("{user:id}:{key}").ArgumentFrom("tenant", "{user:id}")
+    .Expose(nameof(Order.Place), nameof(Order.Read), nameof(Order.Cancel)).ExposeIndex("ByTenant", nameof(Order.Read)));
 
 RouteGroupBuilder staff = app.MapGroup("/staff").RequireAuthorization("staff");
 staff.MapDike<Order>("/orders", api => api.Expose(nameof(Order.Signal)).ExposeIndex("ByStatus", nameof(Order.Read)));
-staff.MapDike<Invoice>("/invoices", api => api.Expose(nameof(Invoice.Signal), nameof(Invoice.Status)));
+staff.MapDike<Invoice>("/tenants/{tenant}/invoices", api => api.KeyFrom("{tenant}:{key}").Expose(nameof(Invoice.Signal), nameof(Invoice.Status)));
 app.MapDikeDashboard("/dike").RequireAuthorization("staff");
 
 app.Run();
-
-static string OwnerOf(HttpContext http) => (string?)http.GetRouteValue("tenant") ?? Order.TenantOf((string)http.GetRouteValue("key")!);

@@ -22,7 +22,8 @@ public sealed class SessionAuthentication(IOptionsMonitor<AuthenticationSchemeOp
 
         try
         {
-            var identity = new ClaimsIdentity([new Claim(ClaimTypes.Name, await dike.Session(secret).RenewAsync())], Scheme.Name);
+            string tenant = await dike.Session(Session.KeyOf(secret)).RenewAsync();
+            var identity = new ClaimsIdentity([new Claim(ClaimTypes.Name, tenant)], Scheme.Name);
             return AuthenticateResult.Success(new AuthenticationTicket(new ClaimsPrincipal(identity), Scheme.Name));
         }
         catch (CommandRejectedException)

@@ -24,8 +24,8 @@ public sealed class ShopDeployTests(LocalFeed feed) : IDisposable
     {
         Tier.FullOnly();
         await StartAsync();
-        await SendAsync($"orders/{_tenant}:desk/place", new { product = "desk", count = 1 });
-        await SendAsync($"orders/{_tenant}:piano/place", new { product = "piano", count = 1 });
+        await SendAsync("my/orders/desk/place", new { product = "desk", count = 1 });
+        await SendAsync("my/orders/piano/place", new { product = "piano", count = 1 });
         await SendAsync($"staff/orders/{_tenant}:piano/signal-approval", new { signal = new { isGranted = true } });
         using var stop = new CancellationTokenSource();
         Task load = Task.WhenAll(OrderAsync(stop.Token), OrderAsync(stop.Token));
@@ -42,7 +42,7 @@ public sealed class ShopDeployTests(LocalFeed feed) : IDisposable
 
         await SendAsync($"staff/orders/{_tenant}:desk/signal-approval", new { signal = new { isGranted = true } });
         await UntilAsync(async () => await CountAsync("Shipped") == _orders + 1);
-        string parcel = $"{(await SendAsync($"orders/{_tenant}:desk/read"))!["note"]}";
+        string parcel = $"{(await SendAsync("my/orders/desk/read"))!["note"]}";
         await UntilAsync(() => Task.FromResult(_reader.Log.Contains($"Shipped as {parcel}", StringComparison.Ordinal)));
         Assert.Equal($"{Pens - _orders}", $"{(await SendAsync("products?prefix=pen"))!["items"]![0]!["value"]!["inStock"]}");
         await UntilAsync(async () => (await DikeAsync($"state Order {_tenant}:piano")).Contains("No truck is free", StringComparison.Ordinal));
@@ -95,13 +95,13 @@ public sealed class ShopDeployTests(LocalFeed feed) : IDisposable
 
     private Task OrderAsync(CancellationToken stop) => UntilAsync(async () =>
     {
-        await SendAsync($"orders/{_tenant}:{Interlocked.Increment(ref _orders)}/place", new { product = "pen", count = 1 });
+        await SendAsync($"my/orders/{Interlocked.Increment(ref _orders)}/place", new { product = "pen", count = 1 });
         return stop.IsCancellationRequested;
     });
 
     private async Task<int> CountAsync(string status, JsonNode? cursor = null)
     {
-        JsonNode page = (await SendAsync($"tenants/{_tenant}/orders/by-tenant?status={status}&limit=1000&cursor={cursor}"))!;
+        JsonNode page = (await SendAsync($"my/orders/by-tenant?status={status}&limit=1000&cursor={cursor}"))!;
         return page["items"]!.AsArray().Count + (page["nextCursor"] is { } next ? await CountAsync(status, next) : 0);
     }
 

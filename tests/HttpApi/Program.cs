@@ -4,7 +4,11 @@ using HttpApi;
 
 WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
 builder.Logging.SetMinimumLevel(LogLevel.Warning);
-builder.AddDike(dike => dike.AddStateMachine<Purse>(machine => machine.Partitions = 4).AddStateMachine<Loan>(machine => machine.Partitions = 1));
+builder.AddDike(dike => dike
+    .AddStateMachine<Purse>(machine => machine.Partitions = 4)
+    .AddStateMachine<Loan>(machine => machine.Partitions = 1)
+    .AddRing<Jar>());
+builder.Services.Configure<DikeHttpOptions>(http => http.HideInternals = true);
 builder.Services.AddDikeProblemDetails().AddOpenApi().AddDikeOpenApi();
 builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Insert(0, AppJson.Default));
 
@@ -12,6 +16,7 @@ WebApplication app = builder.Build();
 app.MapOpenApi();
 app.MapDike<Purse>("/purses", api => api.Expose("Open", "Deposit", "Echo", "Balance", "Spell").ExposeEvents()).AllowAnonymous();
 app.MapDike<Purse>("/purses", api => api.ExposePages().ExposeIndex("ByCity", "Balance")).AllowAnonymous();
+app.MapDike<Jar>("/jars/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Tip", "Plan").ExposePages()).AllowAnonymous();
 app.MapDike<Loan>("/loans", api => api.Expose("StartApply", "Signal", "Cancel", "Retry", "Status", "Steps", "Result")).AllowAnonymous();
 
 // What the benchmark compares MapDike with. The return types are for Native AOT, whose generator cannot see the generated client.

@@ -41,7 +41,9 @@ public sealed class ApiTests : ShopTest
 
         await PostAsync(http, "/account/mail-code", Buyer);
         await Cluster.RunUntilIdleAsync();
-        await PostAsync(http, "/account/sign-in", Assert.Single(Providers.Mails).Value.Split(' ')[^1]);
+        string code = Assert.Single(Providers.Mails).Value.Split(' ')[^1];
+        await PostAsync(http, "/account/sign-in", code);
+        Assert.Equal([Session.KeyOf(code)], await Client.SessionPartitions().KeysAsync().ToListAsync());
         Assert.Equal(tenant, $"{(await GetAsync(http, "/account"))["tenant"]}");
     }
 
@@ -51,21 +53,23 @@ public sealed class ApiTests : ShopTest
         await using WebApplicationFactory<Program> app = StartApp();
         using HttpClient http = app.CreateClient();
         string tenant = await SignUpAsync(http);
-        await Client.Order("t:1").PlaceAsync("desk", 1);
+        await Client.Order("t:1").PlaceAsync("t", "desk", 1);
         foreach (int count in (int[])[1, 2, 99, 3])
         {
-            await PostAsync(http, $"/orders/{tenant}:{count}/place", new { product = "desk", count });
+            await PostAsync(http, $"/my/orders/{count}/place", new { product = "desk", count });
             await Cluster.RunUntilIdleAsync();
         }
 
-        string url = $"/tenants/{tenant}/orders/by-tenant?status=Shipped&descending=true&limit=2";
-        JsonNode first = await GetAsync(http, url);
-        JsonNode second = await GetAsync(http, $"{url}&cursor={first["nextCursor"]}");
+        const string Url = "/my/orders/by-tenant?status=Shipped&descending=true&limit=2";
+        JsonNode first = await GetAsync(http, Url);
+        JsonNode second = await GetAsync(http, $"{Url}&cursor={first["nextCursor"]}");
         Assert.Equal([3, 2, 1], first["items"]!.AsArray().Concat(second["items"]!.AsArray()).Select(item => (int)item!["value"]!["count"]!));
-        foreach (string foreign in (string[])["/tenants/t/read", "/tenants/t/orders/by-tenant", "/orders/t:1/read", "/staff/orders/by-status"])
-        {
-            Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync(foreign)).StatusCode);
-        }
+        Assert.Equal(2, (await Client.Order($"{tenant}:2").ReadAsync()).Count);
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("/my/orders/t:1/read")).StatusCode);
+        Assert.Equal(HttpStatusCode.BadRequest, (await http.GetAsync("/my/orders/by-tenant?tenant=t")).StatusCode);
+        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync(http, "/my/orders/4/place", new { tenant = "t", product = "desk", count = 1 }));
+        Assert.Equal(HttpStatusCode.BadRequest, await PostAsync(http, "/my/orders/4/place", new { product = "desk", count = 0 }));
+        Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync("/staff/orders/by-status")).StatusCode);
     }
 
     [Fact]
@@ -83,7 +87,7 @@ public sealed class ApiTests : ShopTest
 
         JsonArray products = (await GetAsync(http, "/products"))["items"]!.AsArray();
         Assert.Equal(["200", "50", "500", "5"], products.Select(item => $"{item!["value"]!["inStock"]}"));
-        Assert.NotNull((await GetAsync(http, "/openapi/v1.json"))["paths"]!["/orders/{key}/place"]);
+        Assert.NotNull((await GetAsync(http, "/openapi/v1.json"))["paths"]!["/my/orders/{key}/place"]);
     }
 
     private static async Task<JsonNode> GetAsync(HttpClient http, string url) => JsonNode.Parse(await http.GetStringAsync(url))!;

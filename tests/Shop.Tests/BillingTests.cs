@@ -34,7 +34,7 @@ public sealed class BillingTests : ShopTest
     {
         Providers.IsDeclining = true;
         await PassAsync(days: 100);
-        await Client.Order("t:1").PlaceAsync("desk", 1);
+        await Client.Order("t:1").PlaceAsync("t", "desk", 1);
         await Client.Order("t:1").WaitForFulfilAsync();
 
         Assert.Equal(3, Providers.Mails.Count);

@@ -7,9 +7,9 @@ public sealed class OrderTests : ShopTest
     [Fact]
     public async Task SmallOrder_Ships_AndCannotBePlacedAgain()
     {
-        await First.PlaceAsync("desk", 2);
+        await First.PlaceAsync("t", "desk", 2);
 
-        Assert.Equal("already-started", await RejectionAsync(First.PlaceAsync("desk", 3)));
+        Assert.Equal("already-started", await RejectionAsync(First.PlaceAsync("t", "desk", 3)));
         await AssertAsync(OrderStatus.Shipped, inStock: 8, revenue: 20_000);
         Assert.Equal(2, (await First.ReadAsync()).Count);
     }
@@ -18,7 +18,7 @@ public sealed class OrderTests : ShopTest
     public async Task LargeOrder_WaitsForApproval_AcrossAFailover()
     {
         Assert.Equal("not-found", await RejectionAsync(First.SignalAsync(new Approval(true))));
-        await First.PlaceAsync("desk", 6);
+        await First.PlaceAsync("t", "desk", 6);
         await AssertAsync(OrderStatus.AwaitingApproval, inStock: 4, revenue: 0);
 
         await Cluster.LeaderOf<Order>("t:1").KillAsync();
@@ -31,12 +31,12 @@ public sealed class OrderTests : ShopTest
     [InlineData("desk", 11, "not enough")]
     [InlineData("desk", 6, "not approved")]
     [InlineData("desk", 1, "declined")]
-    [InlineData("desk", 1, "No truck")]
+    [InlineData("desk", 1, "A provider has failed")]
     public async Task FailedOrder_ReturnsStockAndMoney(string product, int count, string reason)
     {
         Providers.IsDeclining = reason == "declined";
         Providers.IsCarrierDown = true;
-        await First.PlaceAsync(product, count);
+        await First.PlaceAsync("t", product, count);
         await PassAsync(days: 4);
 
         await AssertAsync(OrderStatus.Cancelled, inStock: 10, revenue: 0);
@@ -49,7 +49,7 @@ public sealed class OrderTests : ShopTest
     public async Task CallWithoutAnAnswer_IsTakenBack(string call)
     {
         Providers.LosesAnswersOf = call;
-        await First.PlaceAsync("desk", 1);
+        await First.PlaceAsync("t", "desk", 1);
         await Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
         Assert.Equal(10_000, Providers.Revenue);
         await (call == "charge" ? First.CancelAsync() : PassAsync(days: 2));

@@ -30,7 +30,7 @@ public sealed class SimulationTests
         for (int number = 0; number < Orders; number++)
         {
             IOrder order = run.Client.Order($"t:{number}");
-            await order.PlaceAsync("desk", 1);
+            await order.PlaceAsync("t", "desk", 1);
 
             // Reads take time, so the cancel meets a different step each time.
             for (int reads = run.Random.Next(8); reads > 0; reads--)

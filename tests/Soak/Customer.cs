@@ -69,7 +69,7 @@ internal sealed class Customer(IDikeClient dike, ImpatientCalls calls, string na
         (string product, uint cents) = purchase == Purchase.Lamp ? ("lamp", 4_900u) : ("desk", 64_900u);
         await calls.CommandAsync(_random, (options, token) => dike.Product(product, options).RestockAsync(product, cents, 1, token));
         await calls.QueryAsync(_random, (options, token) => dike.Product(product, options).ReadAsync(token));
-        await calls.CommandAsync(_random, (options, token) => dike.Order(order, options).PlaceAsync(product, 1, token));
+        await calls.CommandAsync(_random, (options, token) => dike.Order(order, options).PlaceAsync(tenant, product, 1, token));
         if (purchase == Purchase.ApprovedDesk)
         {
             await calls.CommandAsync(_random, (options, token) => dike.Order(order, options).SignalAsync(new Approval(IsGranted: true), token));

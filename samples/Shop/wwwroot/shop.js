@@ -1,7 +1,7 @@
 const $ = id => document.getElementById(id);
 const money = cents => (cents / 100).toLocaleString("en-US", { style: "currency", currency: "USD" });
 const describe = order => [`${order.count} × ${order.product}`, order.status, order.note];
-const urlOf = order => `orders/${encodeURIComponent(order)}`;
+const urlOf = order => `my/orders/${encodeURIComponent(order)}`;
 let tenant, followed, stream, retry, nextCursor;
 
 async function call(url, body, method = body === undefined ? "GET" : "POST") {
@@ -26,7 +26,7 @@ function fill(id, rows) {
 
 async function listOrders(cursor = "") {
   const query = new URLSearchParams({ status: $("status").value, descending: true, limit: 5, cursor });
-  const page = await call(`tenants/${tenant}/orders/by-tenant?${query}`);
+  const page = await call(`my/orders/by-tenant?${query}`);
   nextCursor = page.nextCursor;
   $("older").disabled = !nextCursor;
   fill("orders", page.items.map(({ key, value }) => [...describe(value), button("Follow", () => follow(key))]));
@@ -43,14 +43,14 @@ async function listAll() {
 }
 
 async function place(product) {
-  const order = `${tenant}:${Date.now()}`;
+  const order = `${Date.now()}`;
   await call(`${urlOf(order)}/place`, { product, count: $("count").valueAsNumber });
   follow(order);
 }
 
 async function decide(order, isGranted) {
-  await call(`staff/${urlOf(order)}/signal-approval`, { signal: { isGranted } });
-  if (order.startsWith(tenant)) follow(order);
+  await call(`staff/orders/${encodeURIComponent(order)}/signal-approval`, { signal: { isGranted } });
+  if (order.startsWith(`${tenant}:`)) follow(order.slice(tenant.length + 1));
   await listAll();
 }
 
@@ -62,7 +62,7 @@ function follow(order) {
   if (!order || document.hidden) return;
   stream = new EventSource(`${urlOf(order)}/read`);
   stream.onmessage = event => {
-    fill("live", [[order, ...describe(JSON.parse(event.data)), button("Cancel", () => call(`${urlOf(order)}/cancel`, {}))]]);
+    fill("live", [[`${tenant}:${order}`, ...describe(JSON.parse(event.data)), button("Cancel", () => call(`${urlOf(order)}/cancel`, {}))]]);
     listAll();
   };
   stream.onerror = () => {
@@ -72,7 +72,7 @@ function follow(order) {
 
 async function open() {
   const account = await call("account").catch(() => null);
-  const profile = account && await call(`tenants/${account.tenant}/read`).catch(() => null);
+  const profile = account && await call("my/profile/read").catch(() => null);
   $("guest").hidden = !!profile;
   $("member").hidden = !profile;
   if (!profile) return;

@@ -566,7 +566,8 @@ internal sealed class CallFlow(
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
-            Extras = protocol < Protocols.Extras ? null : CallRetention.For(PollTimes.ExtrasOf(keyed, timeoutMs), protocol),
+            Extras = protocol < Protocols.Extras ? null
+                : CallExtras.WithoutUnknownOwner(CallRetention.For(PollTimes.ExtrasOf(keyed, timeoutMs), protocol), protocol),
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),

@@ -128,7 +128,7 @@ internal sealed class KeyChannel : ICallChannel
                 : _timeout,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
             Extras = _options?.IdempotencyKey is { } key && !method.IsQuery
-                ? new CallExtras { IdempotencyKey = key, Retention = _options.IdempotencyRetention }
+                ? new CallExtras { IdempotencyKey = key, Retention = _options.IdempotencyRetention, Owner = _options.IdempotencyOwner }
                 : null,
             Schema = _machine.Sheet is null ? null : _machine.Schema,
         };

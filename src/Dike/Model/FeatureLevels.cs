@@ -68,5 +68,8 @@ internal static class FeatureLevels
     /// <summary>A coordinator passes the retention of an idempotency key on to its peers.</summary>
     public const int CallRetention = 7;
 
+    /// <summary>Leaders keep the idempotency keys of different owners apart.</summary>
+    public const int KeyOwners = 7;
+
     public const int Newest = KeyedIds;
 }

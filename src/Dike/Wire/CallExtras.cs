@@ -21,6 +21,8 @@ internal sealed record CallExtras
     private const byte MoreFlag = 128;
 
     private const byte RetentionFlag = 1;
+    private const byte OwnerFlag = 2;
+    private const int OwnerBytes = 16;
     private const int TraceIdBytes = 16;
     private const int IdBytes = TraceIdBytes + 8;
     private const int MaxTraceStateBytes = 512;
@@ -36,6 +38,9 @@ internal sealed record CallExtras
 
     /// <summary>How long to keep the idempotency key, if not as long as the leader would. Needs <see cref="Protocols.CallRetention"/>.</summary>
     public TimeSpan? Retention { get; init; }
+
+    /// <summary>The hash of the user to whom a plain command's idempotency key belongs. Needs <see cref="Protocols.KeyOwners"/>.</summary>
+    public UInt128? Owner { get; init; }
 
     /// <summary>Whether the group only binds the key to this transaction's arguments, and runs nothing.</summary>
     public bool IsClaim { get; init; }
@@ -63,7 +68,7 @@ internal sealed record CallExtras
     /// <summary>The most that it adds to a call.</summary>
     public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes) + (HomePart is null ? 0 : sizeof(byte))
         + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
-        + (Retention is null ? 0 : sizeof(byte) + sizeof(long))
+        + (Retention is null ? 0 : sizeof(byte) + sizeof(long)) + (Owner is null ? 0 : sizeof(byte) + OwnerBytes)
         + (CallerSchema is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(CallerSchema))
         + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
 
@@ -80,7 +85,8 @@ internal sealed record CallExtras
 
         byte flags = reader.Byte();
         bool hasMore = (flags & MoreFlag) != 0;
-        if (flags == 0 || (hasMore && reader.Byte() != RetentionFlag))
+        int more = hasMore ? reader.Byte() : 0;
+        if (flags == 0 || (hasMore && more is 0 or > (RetentionFlag | OwnerFlag)))
         {
             throw new InvalidFrameException($"the flags {flags} at its end are unknown");
         }
@@ -95,23 +101,29 @@ internal sealed record CallExtras
             CallerSchema = (flags & SchemaFlag) == 0 ? null : reader.String(int.MaxValue),
             HomePart = (flags & HomeFlag) == 0 ? null : reader.Byte(),
             IsLookup = (flags & LookupFlag) != 0,
-            Retention = hasMore ? new TimeSpan(reader.Int64()) : null,
+            Retention = (more & RetentionFlag) == 0 ? null : new TimeSpan(reader.Int64()),
+            Owner = (more & OwnerFlag) == 0 ? null : reader.UInt128(),
         };
     }
 
+    /// <summary>A node of an earlier release lets all callers share an idempotency key, as its whole cluster still does.</summary>
+    public static CallExtras? WithoutUnknownOwner(CallExtras? extras, ushort protocol) =>
+        protocol < Protocols.KeyOwners && extras?.Owner is not null ? extras with { Owner = null } : extras;
+
     public void WriteAfterScan(WireWriter writer)
     {
+        int more = (Retention is null ? 0 : RetentionFlag) | (Owner is null ? 0 : OwnerFlag);
         int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag)
             | (Poll is null ? 0 : PollFlag) | (CallerSchema is null ? 0 : SchemaFlag)
-            | (HomePart is null ? 0 : HomeFlag) | (IsLookup ? LookupFlag : 0) | (Retention is null ? 0 : MoreFlag);
+            | (HomePart is null ? 0 : HomeFlag) | (IsLookup ? LookupFlag : 0) | (more == 0 ? 0 : MoreFlag);
         if (flags != 0)
         {
             writer.Byte((byte)flags);
         }
 
-        if (Retention is not null)
+        if (more != 0)
         {
-            writer.Byte(RetentionFlag);
+            writer.Byte((byte)more);
         }
 
         if (IdempotencyKey is not null)
@@ -139,6 +151,11 @@ internal sealed record CallExtras
         {
             writer.Int64(retention.Ticks);
         }
+
+        if (Owner is { } owner)
+        {
+            writer.UInt128(owner);
+        }
     }
 
     public void WriteTrace(WireWriter writer)
@@ -162,6 +179,11 @@ internal sealed record CallExtras
         if (Retention is not null && (IdempotencyKey is null || Retention < LeastRetention))
         {
             return "a retention needs an idempotency key, and at least one minute";
+        }
+
+        if (Owner is not null && (IdempotencyKey is null || isTransaction))
+        {
+            return "an owner needs a plain command with an idempotency key";
         }
 
         return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0)

@@ -50,6 +50,9 @@ internal static class Protocols
     /// <summary>A <see cref="Call"/> may say how long its idempotency key is kept.</summary>
     public const ushort CallRetention = 6;
 
+    /// <summary>A <see cref="Call"/> may name the owner of its idempotency key.</summary>
+    public const ushort KeyOwners = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -48,7 +48,8 @@ internal static class AnalyzerRun
             (exception, analyzer, _) => failures.Enqueue($"{analyzer}: {exception}"),
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false);
-        CompilationWithAnalyzers run = compilation.WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer()], options);
+        CompilationWithAnalyzers run = compilation.WithAnalyzers(
+            [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer(), new HttpAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
         Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id == "AD0001");

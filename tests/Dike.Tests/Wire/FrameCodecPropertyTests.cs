@@ -107,6 +107,22 @@ public sealed class FrameCodecPropertyTests
     }
 
     [Fact]
+    public void Owner_EndsACall_AndIsLeftOutForAnEarlierRelease()
+    {
+        var plain = (Call)SampleFrames.Of(FrameKind.Call) with { Extras = null };
+        var shared = new CallExtras { IdempotencyKey = "k" };
+        CallExtras owned = shared with { Owner = 7 };
+
+        byte[] body = FrameCodecGoldenTests.Encode(plain with { Extras = owned });
+
+        Assert.Equal([.. FrameCodecGoldenTests.Encode(plain), 129, 2, 1, 0, 0, 0, (byte)'k', .. new byte[8], 7, .. new byte[7]], body);
+        Assert.Equal(owned, ((Call)FrameCodec.Read(FrameKind.Call, body)).Extras);
+        Assert.Equal(shared, CallExtras.WithoutUnknownOwner(owned, Protocols.KeyOwners - 1));
+        byte[] keyless = FrameCodecGoldenTests.Encode(plain with { Extras = owned with { IdempotencyKey = null } });
+        Assert.Throws<InvalidFrameException>(() => FrameCodec.Read(FrameKind.Call, keyless));
+    }
+
+    [Fact]
     public void Read_PollOfTheTransactionMethod_IsInvalid() => Queries.Where(call => call.Poll is not null).Seeded().Sample(call =>
     {
         byte[] body = FrameCodecGoldenTests.Encode(call with { Method = TransactionPart.Tag, Arguments = default });

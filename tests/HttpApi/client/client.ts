@@ -39,6 +39,23 @@ async function checkTypes(api: Client<paths>) {
   assert.equal(found.data?.items[0].value, `${first}`);
 }
 
+/** Native AOT can read no attributes, so this shows that the rules need none. */
+async function checkRules(nodes: Client<paths>[]) {
+  const jar = (key: string) => ({ path: { tenant: "acme", key } });
+  const tip = await nodes[0].POST("/jars/{tenant}/{key}/tip", { params: jar("a"), body: { amount: -500 } });
+  assert.deepEqual(tip.error?.errors, { amount: ["The field amount must be between 1 and 100."] });
+
+  const party = { title: "x", guests: [{ email: "ann" }], gift: { $type: "Voucher" as const, code: "abc" }, price: "10" };
+  const plan = await nodes[0].POST("/jars/{tenant}/{key}/plan", { params: jar("a"), body: { party } });
+  assert.deepEqual(Object.keys(plan.error?.errors ?? {}).sort(), ["party.gift.code", "party.guests[0].email", "party.price", "party.title"]);
+
+  // An encrypted cursor works on every node.
+  for (const key of ["a", "b"]) await nodes[0].POST("/jars/{tenant}/{key}/tip", { params: jar(key), body: { amount: 1 } });
+  const path = { tenant: "acme" };
+  const cursor = (await nodes[0].GET("/jars/{tenant}", { params: { path, query: { limit: 1 } } })).data!.nextCursor!;
+  assert.deepEqual((await nodes[1].GET("/jars/{tenant}", { params: { path, query: { cursor } } })).data?.items, ["b"]);
+}
+
 async function firstEvent(api: Client<paths>): Promise<PurseEvent> {
   const { data } = await api.GET("/purses/{key}/events", { params, parseAs: "stream" });
   const reader = data!.pipeThrough(new TextDecoderStream()).getReader();
@@ -53,6 +70,7 @@ export async function run(cluster: Cluster) {
   await nodes[1].POST("/purses/{key}/open", { params, body: { city: "Oslo" } });
   assert.equal(await deposit(nodes, 0, first), first);
   await checkTypes(nodes[1]);
+  await checkRules(nodes);
   await nodes[1].POST("/loans/{key}/start", { params, body: { cents: "500" } });
 
   // Every node is killed under load, so the leader is too.

@@ -14,7 +14,7 @@ internal ref struct IncomingCall
     public SystemCommand? Command { get; set; }
 
     /// <summary>The idempotency key, hashed once for all rules and for the log. Null without one.</summary>
-    public IdempotencyStamp? Stamp { get; init; }
+    public IdempotencyStamp? Stamp { get; set; }
 
     public required Moment Now { get; init; }
 

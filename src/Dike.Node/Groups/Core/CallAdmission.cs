@@ -30,6 +30,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (group, ref call) => group.Revisions.RefuseAtBarrier(call),
         static (group, ref call) => group.Revisions.RefuseUnknownToPeers(call),
         static (group, ref call) => call.Call.Extras is { IsLookup: true } ? group.LookUp(call) : null,
+        static (group, ref call) => call.Call.Extras is { Owner: { } owner } ? group.ScopeToOwner(ref call, owner) : null,
         static (_, ref call) => call.Node?.RefuseWithoutSpace(call),
         static (_, ref call) => call.Node?.RefuseDuringBackup(call),
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
@@ -196,6 +197,32 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
 
         responder.AnswerOrJoin(call.Ticket, call.Call, first, call.DeadlineMs, call.Outputs);
         return Taken;
+    }
+
+    /// <summary>
+    /// Gives a user's idempotency key the id under which it is logged. Earlier releases know only the id that all callers share. A call keeps that
+    /// id while such a node could get its repeat, and if it repeats a call that has it.
+    /// </summary>
+    private CallResult? ScopeToOwner(ref IncomingCall call, UInt128 owner)
+    {
+        // After that, each earlier attempt is either in the table or pending here.
+        if (!leadership.HasAppliedInherited(call.Applier.Applied))
+        {
+            return call.RetryLater("it is still applying its log");
+        }
+
+        IdempotencyTable table = call.Applier.Sessions.Idempotency;
+        IdempotencyStamp shared = call.Stamp!;
+        IdempotencyStamp own = shared.OwnedBy(owner);
+        bool repeatsShared = commands.HasRepeat(call.Call, shared.Id) || (table.Find(shared.Id) is { } first && first.Expires > call.LogTime
+            && CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first.Result));
+        bool repeatsOwn = commands.HasRepeat(call.Call, own.Id) || table.Find(own.Id)?.Expires > call.LogTime;
+        if (repeatsOwn || (!repeatsShared && call.Options.ClusterLevel() >= FeatureLevels.KeyOwners))
+        {
+            call.Stamp = own;
+        }
+
+        return null;
     }
 
     private CallResult? JoinPending(in IncomingCall call)

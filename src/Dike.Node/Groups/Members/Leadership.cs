@@ -17,6 +17,9 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     // The slot at which this replica will have caught up with a leader for the first time since it started; null until a leader is known.
     private Slot? _caughtUpAt;
 
+    // The end of the log when the epoch began.
+    private Slot _inherited;
+
     public bool IsLeader => replica.IsLeader;
 
     /// <summary>Why this replica serves nobody although it takes part in the group, or null: it does not apply what is decided.</summary>
@@ -49,6 +52,9 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
     /// <summary>Whether a slot is at or after all that was in the leader's log at some moment after this replica started.</summary>
     public bool HasPassedStart(Slot slot) => _caughtUpAt <= slot;
 
+    /// <summary>Whether this replica leads, and has applied all that earlier leaders have left in its log.</summary>
+    public bool HasAppliedInherited(Slot applied) => _epoch is not null && !HasChanged && _inherited <= applied;
+
     /// <returns>Whether the peer has just come.</returns>
     public bool OnPeerChanged(ReplicaId peer, bool isUp) => _peers.Set(peer, isUp);
 
@@ -76,6 +82,11 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
         Ballot? epoch = Epoch;
         bool ends = _epoch is not null && epoch != _epoch;
         Invariant.Require(epoch is null || epoch.Value.Owner == members.Here.Id, $"leads in {epoch}");
+        if (epoch != _epoch)
+        {
+            _inherited = replica.Last;
+        }
+
         _epoch = epoch;
         if (epoch is not null)
         {

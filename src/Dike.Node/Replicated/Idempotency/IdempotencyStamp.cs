@@ -42,6 +42,16 @@ internal sealed record IdempotencyStamp(UInt128 Id, long Retention, bool IsClaim
             : throw new InvalidFrameException($"an idempotency key is kept for {stamp.Retention} ticks");
     }
 
+    /// <summary>The same key in the scope of one owner. The first byte, which no UTF-8 holds, keeps it apart from all shared keys.</summary>
+    public IdempotencyStamp OwnedBy(UInt128 owner)
+    {
+        Span<byte> name = stackalloc byte[1 + 16 + 16];
+        name[0] = 0xFE;
+        BinaryPrimitives.WriteUInt128BigEndian(name[1..], Id);
+        BinaryPrimitives.WriteUInt128BigEndian(name[17..], owner);
+        return this with { Id = BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(name)) };
+    }
+
     public void Write(WireWriter writer)
     {
         writer.UInt64((ulong)(Id >> 64));

@@ -14,7 +14,14 @@ var builder = WebApplication.CreateBuilder(args);
 
 // Keys are spread over the partitions. Only a backup and restore can raise their number.
 builder.AddDike(dike => dike.AddRing<DikeNamespace.Counter>());
-builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
+builder.Services.AddDikeProblemDetails().Configure<DikeHttpOptions>(http =>
+{
+    // Callers get no command ids, no error texts of workflows and no readable cursors.
+    http.HideInternals = true;
+
+    // The app does not start with a route parameter or a validation attribute that has no effect.
+    http.TreatWarningsAsErrors = true;
+});
 builder.Services.AddOpenApi().AddDikeOpenApi();
 
 var app = builder.Build();
