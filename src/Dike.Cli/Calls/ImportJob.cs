@@ -23,6 +23,7 @@ internal sealed class ImportJob(Terminal terminal, string path, string directory
         await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         await using FileStream rejects = OpenScratch(options.JournalDirectory);
         options = options with { Rejects = rejects, Progress = this, OnFault = options.CheckOnly ? terminal.Error.WriteLine : null };
+        options = options with { OnSkip = ReportSkip };
         try
         {
             if (options.CheckOnly)
@@ -71,6 +72,19 @@ internal sealed class ImportJob(Terminal terminal, string path, string directory
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new UsageException($"The journal cannot be written: {error.Message} Give --journal a directory that lasts.", error);
+        }
+    }
+
+    private void ReportSkip(string sentence)
+    {
+        if (_bar is null)
+        {
+            terminal.Error.WriteLine(sentence);
+        }
+        else
+        {
+            // The bar would draw over a line that is written past it.
+            terminal.Progress.WriteLine(sentence);
         }
     }
 

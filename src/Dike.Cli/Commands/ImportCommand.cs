@@ -15,6 +15,10 @@ internal sealed class ImportCommand : ICliVerb
     private readonly Option<string> _key = new("--key") { HelpName = "COLUMN", Description = "The column with the keys. Default: key." };
     private readonly Option<string[]> _columns = new("--column") { HelpName = "COLUMN=PARAMETER", Description = "Renames a column. Repeatable." };
     private readonly Option<string[]> _ignored = new("--ignore") { HelpName = "COLUMN", Description = "Leaves out a column. Repeatable." };
+    private readonly Option<string> _format = new("--format") { Description = "What wrote the file. Default: CSV or JSON lines, as detected." };
+    private readonly Option<int?> _header = new("--header-line") { HelpName = "N", Description = "Skips all lines above this one." };
+    private readonly Option<bool> _all = new("--all-rows") { Description = "Imports rows that look like totals, a footer or a header." };
+    private readonly Option<string> _null = new("--null") { HelpName = "TEXT", Description = "The cell that means null, such as NULL." };
     private readonly Option<string> _encoding = new("--encoding") { HelpName = "NAME", Description = "Such as windows-1252. Default: Unicode." };
     private readonly Option<string> _decimal = new("--decimal") { Description = "The decimal separator, which settles 1,234." };
     private readonly Option<string> _dates = new("--dates") { Description = "The order of day and month, which settles 01/02/2025." };
@@ -31,11 +35,13 @@ internal sealed class ImportCommand : ICliVerb
 
     public ImportCommand(Terminal terminal)
     {
+        _format.AcceptOnlyFromAmong("csv", "postgres", "postgres-text");
         _decimal.AcceptOnlyFromAmong("point", "comma");
         _dates.AcceptOnlyFromAmong("dmy", "mdy");
         Command = new Command("import", "Calls a command for each row of a file. Run it again to continue after an interruption.")
         {
-            _ring, _command, _file, _key, _columns, _ignored, _encoding, _decimal, _dates, _zone, _check, _id, _unknown, _journal, _new,
+            _ring, _command, _file, _key, _columns, _ignored, _format, _header, _all, _null, _encoding, _decimal, _dates, _zone,
+            _check, _id, _unknown, _journal, _new,
         };
         Command.Connected(terminal, TimeoutSeconds, RunAsync, CallCommand.DevNodes);
 
@@ -62,6 +68,14 @@ internal sealed class ImportCommand : ICliVerb
         }
     }
 
+    private static DikeImportFormat FormatOf(string? name) => name switch
+    {
+        "csv" => DikeImportFormat.Csv,
+        "postgres" => DikeImportFormat.Postgres,
+        "postgres-text" => DikeImportFormat.PostgresText,
+        _ => DikeImportFormat.Detect,
+    };
+
     private static TimeZoneInfo ZoneOf(string name) => TimeZoneInfo.TryFindSystemTimeZoneById(name, out TimeZoneInfo? zone)
         ? zone
         : throw new UsageException($"--time-zone '{name}' is unknown. Give a name such as UTC or Europe/Berlin.");
@@ -75,6 +89,10 @@ internal sealed class ImportCommand : ICliVerb
             JournalDirectory = journal,
             Id = parsed.GetValue(_id) ?? "",
             KeyColumn = parsed.GetValue(_key),
+            Format = FormatOf(parsed.GetValue(_format)),
+            HeaderLine = parsed.GetValue(_header) is < 1 ? throw new UsageException("--header-line counts from 1.") : parsed.GetValue(_header),
+            AllRows = parsed.GetValue(_all),
+            Null = parsed.GetValue(_null),
             Encoding = parsed.GetValue(_encoding) is { } encoding ? EncodingOf(encoding) : null,
             DecimalSeparator = parsed.GetValue(_decimal) switch { "point" => '.', "comma" => ',', _ => null },
             DayFirst = parsed.GetValue(_dates) is { } order ? order == "dmy" : null,

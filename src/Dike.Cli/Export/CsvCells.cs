@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Dike.Import;
 using Dike.Json;
 using Dike.Migration;
@@ -8,22 +6,26 @@ using Dike.Migration;
 namespace Dike.Cli.Export;
 
 /// <summary>Writes cells that a spreadsheet neither runs nor changes. An apostrophe protects them, and an import removes it.</summary>
-internal sealed partial class CsvCells(bool hasDecimalComma)
+internal sealed class CsvCells(bool hasDecimalComma) : ICsvFormat
 {
     private const int SpreadsheetDigits = 15;
 
-    private static readonly SearchValues<char> NeedQuotes = SearchValues.Create("\",;\t\r\n");
+    private char Separator => hasDecimalComma ? ';' : ',';
 
-    public char Separator => hasDecimalComma ? ';' : ',';
+    public static string OfText(string text) => SpreadsheetText.QuoteIfNeeded(SpreadsheetText.Protect(text));
 
-    public static string OfText(string text)
+    public string Header(string[] members) => "\ufeff" + Line(ColumnMatcher.ExportedKey, members);
+
+    public string Row(string key, ExportedCell[] cells)
     {
-        bool isChanged = Special().IsMatch(text) || (text.Any(char.IsDigit) && NumberOrDate().IsMatch(text));
-        text = isChanged ? "'" + text : text;
-        return text.Length == 0 || text.AsSpan().ContainsAny(NeedQuotes) || char.IsWhiteSpace(text[^1]) ? CsvRows.Quote(text) : text;
+        // An import refuses a last row that could be totals.
+        string first = FalseRows.IsFooter(key) ? SpreadsheetText.QuoteIfNeeded("'" + key) : OfText(key);
+        return Line(first, cells.Select(cell => Of(cell.Type, cell.Value)));
     }
 
-    public string Of(Layout type, JsonNode? value)
+    private string Line(string key, IEnumerable<string> cells) => string.Join(Separator, cells.Prepend(key)) + "\r\n";
+
+    private string Of(Layout type, JsonNode? value)
     {
         type = type.Form == LayoutForm.Nullable ? type.Item : type;
         if (value is null)
@@ -41,14 +43,4 @@ internal sealed partial class CsvCells(bool hasDecimalComma)
         bool isPlain = type.Kind is "Boolean" or "DateOnly" or "DateTime" or "DateTimeOffset";
         return isPlain ? text : OfText(text);
     }
-
-    [GeneratedRegex(@"^([-=+@'#\s\p{Cc}\p{Cf}\uff0b\uff0d\uff1d\uff20]|(true|false)\s*$)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex Special();
-
-    /// <summary>Its only letters are those of an exponent, a time or a month.</summary>
-    [GeneratedRegex(
-        @"^(?>[^\p{L}\[{]+|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?"
-            + @"|(?<=[\d.]\s*)([ap]m?|[etz]))(?!\p{L}))*$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex NumberOrDate();
 }

@@ -8,7 +8,7 @@ using Dike.Migration;
 namespace Dike.Cli.Export;
 
 /// <summary>Exports a ring to a new file, or to standard output. Each method returns an <see cref="ExitCode"/>.</summary>
-internal sealed class ExportJob(Terminal terminal, string ring, string? path, CsvCells? csv, CancellationToken cancellationToken)
+internal sealed class ExportJob(Terminal terminal, string ring, string? path, ICsvFormat? csv, CancellationToken cancellationToken)
 {
     public Task<int> FromBackupAsync(Stream backup) => WriteAsync(rows => BackupStates.WriteAsync(backup, ring, rows, cancellationToken));
 

@@ -10,7 +10,7 @@ using Dike.Migration;
 namespace Dike.Cli.Export;
 
 /// <summary>Writes a row per key, as CSV or else as JSON lines. The members of an object are columns; any other value is one column.</summary>
-internal sealed class RowWriter(TextWriter output, CsvCells? csv)
+internal sealed class RowWriter(TextWriter output, ICsvFormat? csv)
 {
     public static readonly JsonSerializerOptions Compact = new()
     {
@@ -46,7 +46,7 @@ internal sealed class RowWriter(TextWriter output, CsvCells? csv)
 
         if (csv is not null)
         {
-            _pending.Append('\ufeff').AppendJoin(csv.Separator, _columns.Select(one => one.Name).Prepend(_key)).Append("\r\n");
+            _pending.Append(csv.Header([.. _columns.Select(one => one.Name)]));
         }
         else if (_columns.All(one => one.Name != "key"))
         {
@@ -67,7 +67,8 @@ internal sealed class RowWriter(TextWriter output, CsvCells? csv)
         }
         else
         {
-            _pending.AppendJoin(csv.Separator, _columns.Select(one => csv.Of(one.Type, row[one.Name])).Prepend(CsvCells.OfText(key))).Append("\r\n");
+            _pending.Append(csv.Row(key, [.. _columns.Select((one, index) => new ExportedCell(
+                one.Type, row[one.Name], row[one.Name] is null && IsJsonNull(layout, bytes, index)))]));
         }
 
         Rows++;
@@ -88,6 +89,25 @@ internal sealed class RowWriter(TextWriter output, CsvCells? csv)
 
     private static (string Name, Layout Type)[] ColumnsOf(Layout layout) =>
         HasColumns(layout) ? Array.ConvertAll(layout.Members, one => (WebJson.NameOf(one.Name), one.Layout)) : [(ValueColumn, layout)];
+
+    /// <summary>Whether a column that is rendered as null holds the JSON value null. Only the bytes tell that from an absent value.</summary>
+    private static bool IsJsonNull(Layout layout, ReadOnlySpan<byte> bytes, int column)
+    {
+        Layout type = HasColumns(layout) ? layout.Members[column].Layout : layout;
+        if ((type.Form == LayoutForm.Nullable ? type.Item : type).Kind != "JsonElement" || (HasColumns(layout) && !layout.IsPlain(bytes)))
+        {
+            return false;
+        }
+
+        if (HasColumns(layout))
+        {
+            var ranges = new Range[layout.Members.Length];
+            layout.Split(bytes, ranges);
+            bytes = bytes[ranges[column]];
+        }
+
+        return bytes.EndsWith("null"u8);
+    }
 
     private static JsonNode? Render(string key, Layout layout, byte[] bytes)
     {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Dike.Json;
+using Dike.Migration;
 
 namespace Dike.Import;
 
@@ -9,6 +10,9 @@ namespace Dike.Import;
 /// <param name="separator">The separator of cells, or null for JSON.</param>
 internal sealed partial class CellText(DikeImportOptions options, char? separator)
 {
+    /// <summary>Bounds the work on a cell that is no string. It has room for all flags of an enum.</summary>
+    private const int LongestValue = 10_000;
+
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
     private static readonly string[] Times = ["H:mm", "H:mm:ss.FFFFFFF", "h:mm tt", "h:mm:ss tt"];
     private static readonly string[] ClearDates =
@@ -19,19 +23,54 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
 
     public static bool IsRounded(string text) => Scientific().IsMatch(text);
 
-    /// <exception cref="FormatException">The text is ambiguous.</exception>
-    public string Normalize(string scalar, string text) => scalar switch
-    {
-        "String" or "Char" or "Uri" => text,
-        "Boolean" => text.Trim().ToUpperInvariant() switch { "1" or "YES" => "true", "0" or "NO" => "false", _ => text },
-        "DateOnly" or "DateTime" => Date(text.Trim()),
-        "DateTimeOffset" => WithOffset(Date(text.Trim())),
-        _ when WebJson.IsNumber(scalar) && separator is not null => Number(scalar, text.Trim().Replace('\u2212', '-')),
+    public bool IsPostgres => options.Format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText;
 
-        // Data frames write whole numbers as 12.0. A longer one may have been rounded as a double.
-        _ when WebJson.IsNumber(scalar) && scalar != "Decimal" && text is [.., '.', '0'] and { Length: <= 17 } => text[..^2],
-        _ => text.Trim(),
+    /// <summary>For the items of a PostgreSQL array, whose numbers have one form in any file.</summary>
+    public CellText InArray => field ??= new(options with { Format = DikeImportFormat.Postgres, DecimalSeparator = null }, ',');
+
+    /// <exception cref="FormatException">The text is ambiguous, or the type would change its value.</exception>
+    public string Normalize(string scalar, string text)
+    {
+        if (scalar is "String" or "Char" or "Uri")
+        {
+            return text;
+        }
+
+        text = Short(text);
+        return scalar switch
+        {
+            "Boolean" => text.ToUpperInvariant() switch { "1" or "YES" or "T" => "true", "0" or "NO" or "F" => "false", _ => text },
+            "DateOnly" or "DateTime" => Date(text),
+            "DateTimeOffset" => WithOffset(Date(text)),
+            "TimeSpan" => PostgresText.Interval(text),
+            _ when WebJson.IsNumber(scalar) && separator is not null => ExactNumber.Require(scalar, Number(scalar, text.Replace('\u2212', '-'))),
+
+            // Data frames write whole numbers as 12.0. A longer one may have been rounded as a double.
+            _ when WebJson.IsNumber(scalar) && scalar != "Decimal" && text is [.., '.', '0'] and { Length: <= 17 } => text[..^2],
+            _ => ExactNumber.Require(scalar, text),
+        };
+    }
+
+    /// <summary>The JSON string that stands for the value, or null if the text must be JSON itself.</summary>
+    /// <inheritdoc cref="Normalize" path="/exception"/>
+    public string? AsJsonString(Layout type, string text) => type switch
+    {
+        { Form: LayoutForm.Enum } => EnumNames(type, Short(text)),
+        { IsSimple: true } => Normalize(type.Kind, text),
+        { IsBytes: true } => PostgresText.Bytes(text.Trim()),
+        { IsWrapper: true } when text is not ['{', ..] => Normalize(type.Members[0].Layout.Kind, text),
+        _ => null,
     };
+
+    private static string Short(string text) => text.Trim() is { Length: <= LongestValue } trimmed
+        ? trimmed
+        : throw new FormatException($"'{ErrorText.ShortKey(text)}' is too long for this type.");
+
+    /// <summary>Finds <c>FreeTrial</c> by <c>free_trial</c> or <c>Free trial</c>.</summary>
+    private static string EnumNames(Layout type, string text) => string.Join(',',
+        from name in type.IsFlags ? text.Split(',', StringSplitOptions.TrimEntries) : [text]
+        let isOld = Array.Exists(type.Members, one => one.OldNames.Contains(name))
+        select isOld ? name : Names.FindIdentifier(type.Members, one => one.Name, name.Replace(' ', '_'))?.Name ?? name);
 
     private static string[] WithTimes(params string[] dates) => [.. dates, .. from date in dates from time in Times select $"{date} {time}"];
 
@@ -44,9 +83,17 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
     [GeneratedRegex(@"^[+-]?([0-9]*|[1-9][0-9]{0,2}([,'\u2019 \u00a0\u202f])[0-9]{3}(\2[0-9]{3})*)(\.[0-9]+)?([eE][+-]?[0-9]+)?$")]
     private static partial Regex Grouped();
 
+    [GeneratedRegex(@"^([0-9]{1,2}([-/. ])([0-9]{1,2}|\p{L}{3,9})\2|\p{L}{3,9} [0-9]{1,2}, )[0-9]{2}( |$)")]
+    private static partial Regex ShortYear();
+
     /// <summary>The number without its grouping, or null if it cannot have a decimal point.</summary>
     private static string? Ungroup(string text) =>
         Grouped().IsMatch(text) ? string.Concat(text.Where(one => char.IsAsciiLetterOrDigit(one) || one is '.' or '-' or '+')) : null;
+
+    private static bool IsWhole(string scalar) => !WebJson.IsReal(scalar) && scalar != "Decimal";
+
+    private static string WithoutZeroFraction(string scalar, string number) =>
+        IsWhole(scalar) && number.Split('.') is [string whole, string fraction] && fraction.All(digit => digit == '0') ? whole : number;
 
     private string Number(string scalar, string text)
     {
@@ -60,7 +107,12 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
             throw new FormatException($"'{text}' looks like a number that a spreadsheet has rounded. Write all its digits.");
         }
 
-        bool isWhole = !WebJson.IsReal(scalar) && scalar != "Decimal";
+        if (IsPostgres && options.DecimalSeparator is null)
+        {
+            return WithoutZeroFraction(scalar, PostgresText.Money(text));
+        }
+
+        bool isWhole = IsWhole(scalar);
         string? byPoint = Ungroup(text);
         string? byComma = Ungroup(string.Concat(text.Select(one => one switch { '.' => ',', ',' => '.', _ => one })));
         string? number = options.DecimalSeparator switch
@@ -80,11 +132,17 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
             throw new FormatException($"expected a number{form}, but got '{ErrorText.ShortKey(text)}'.");
         }
 
-        return isWhole && number.Split('.') is [string whole, string fraction] && fraction.All(digit => digit == '0') ? whole : number;
+        return WithoutZeroFraction(scalar, number);
     }
 
     private string Date(string text)
     {
+        if (ShortYear().IsMatch(text))
+        {
+            throw new FormatException($"the year of '{text}' has two digits, so its century is unknown. Write the year with four digits.");
+        }
+
+        text = PostgresText.Timestamp(text);
         if (text is [_, _, _, _, '-', _, _, '-', _, _] or [_, _, _, _, '-', _, _, '-', _, _, 'T', ..])
         {
             return text;

@@ -9,6 +9,11 @@ internal sealed record ColumnMap(string[] Names, int Key, Layout Owner, int[] Of
     public int Origin { get; } = Array.IndexOf(Names, ColumnMatcher.Origin);
 
     public int Error { get; } = Array.IndexOf(Names, ColumnMatcher.Error);
+
+    public int Check { get; } = Array.IndexOf(Names, ColumnMatcher.Check);
+
+    /// <summary>Whether a file of rejected rows has added the column.</summary>
+    public bool IsAdded(int column) => column == Origin || column == Error || column == Check;
 }
 
 /// <summary>Matches columns to a command's parameters, whatever their case, spaces, hyphens and underscores.</summary>
@@ -23,6 +28,12 @@ internal sealed class ColumnMatcher(ImportTarget target, DikeImportOptions optio
     /// <summary>Why a row was rejected, and in which import. So even an unchanged file of rejected rows is a new import.</summary>
     public const string Error = "$error";
 
+    /// <summary>Shows whether a rejected row has lost characters; see <see cref="CsvRejects"/>.</summary>
+    public const string Check = "$check";
+
+    private const int LongestName = 1000;
+
+    private readonly Dictionary<Layout, Dictionary<string, int>> _members = [];
     private readonly ILookup<string, string?> _renamed = options.Columns.ToLookup(pair => Fold(pair.Key), pair => pair.Value);
 
     /// <summary>How much these names look like the header.</summary>
@@ -38,7 +49,8 @@ internal sealed class ColumnMatcher(ImportTarget target, DikeImportOptions optio
         int[] columns = Array.ConvertAll(members, _ => -1);
         if (key < 0)
         {
-            faults.Add(line, null, $"there is no column '{options.KeyColumn ?? "key"}'. Name the column of the keys with --key (KeyColumn).");
+            faults.Add(line, null, $"there is no column '{options.KeyColumn ?? "key"}'. "
+                + "Name the column of the keys with --key (KeyColumn). A CSV file needs a header.");
         }
 
         foreach ((int column, string name) in names.Index().Where(one => one.Item.Length > 0 && !IsIgnored(one.Item)))
@@ -65,22 +77,38 @@ internal sealed class ColumnMatcher(ImportTarget target, DikeImportOptions optio
         return faults.Count == before ? new ColumnMap(names, key, owner, columns, _renamed.Contains("")) : null;
     }
 
-    private static string Fold(string name) =>
-        string.Concat(name.Where(one => one is not ('_' or '-') && !char.IsWhiteSpace(one))).ToUpperInvariant();
-
-    private bool IsIgnored(string name) => name is Origin or Error || _renamed[Fold(name)].Contains(null);
-
-    private int KeyOf(string[] names)
+    public int KeyOf(string[] names)
     {
         string wanted = Fold(options.KeyColumn ?? (names.Contains(ExportedKey) ? ExportedKey : "key"));
         return Array.FindIndex(names, name => Fold(name) == wanted);
     }
 
+    /// <summary>Whether a header could have this name.</summary>
+    public bool IsKnown(Layout owner, string name) => name.Length > 0 && (MemberOf(owner, name) >= 0 || IsIgnored(name));
+
+    /// <summary>Whether a key alone is no row, either with empty cells for the other columns or without those.</summary>
+    public bool NeedsMoreThanKey(ColumnMap map, bool hasEmptyCells) => target.Json.MembersOf(map.Owner)
+        .Where((member, index) => map.OfMembers[index] != map.Key && member.Default is null && !member.TakesNull)
+        .Any(member => !hasEmptyCells || member.Layout.Kind != "String");
+
+    /// <summary>Equal for the names that match.</summary>
+    public static string Fold(string name) => name.Length > LongestName
+        ? name
+        : string.Concat(name.Where(one => one is not ('_' or '-') && !char.IsWhiteSpace(one))).ToUpperInvariant();
+
+    private bool IsIgnored(string name) => name is Origin or Error or Check || _renamed[Fold(name)].Contains(null);
+
     private int MemberOf(Layout owner, string column)
     {
-        string name = Fold(_renamed[Fold(column)].FirstOrDefault() ?? column);
-        int index = Array.FindIndex(owner.Members, one => Fold(one.Name) == name);
-        return index >= 0 ? index : Array.FindIndex(owner.Members, one => one.OldNames.Any(old => Fold(old) == name));
+        if (!_members.TryGetValue(owner, out Dictionary<string, int>? byName))
+        {
+            IEnumerable<(string Name, int Index)> current = owner.Members.Select((one, index) => (Fold(one.Name), index));
+            IEnumerable<(string Name, int Index)> old = owner.Members.SelectMany((one, index) => one.OldNames.Select(name => (Fold(name), index)));
+            byName = current.Concat(old).DistinctBy(one => one.Name).ToDictionary();
+            _members[owner] = byName;
+        }
+
+        return byName.GetValueOrDefault(Fold(_renamed[Fold(column)].FirstOrDefault() ?? column), -1);
     }
 
     private int Matches(Layout owner, string[] names) => names.Select(name => MemberOf(owner, name)).Where(index => index >= 0).Distinct().Count();

@@ -2,104 +2,124 @@ using nietras.SeparatedValues;
 
 namespace Dike.Import;
 
-/// <summary>Finds the header and the separator of a CSV file, and reads the rows below it.</summary>
+/// <summary>Reads the rows below the header of a CSV file.</summary>
 internal sealed class CsvRows : IRowSource
 {
-    private const int MostTitleLines = 50;
-    private const string QuoteAdvice = "a quote is stray or not closed. Put the whole value in quotes, and double each quote within it.";
-
     private readonly SourceText _source;
     private readonly ImportFaults _faults;
-    private readonly int _headerLine;
-    private readonly string[] _header;
+    private readonly SkippedLines _skipped;
+    private readonly CsvHeader _header;
     private readonly ColumnMap _columns;
-    private readonly bool _isExport;
-    private readonly bool _isPadded;
-    private readonly bool _quotesAll;
+    private readonly CsvCellReader _cells;
+    private readonly CsvRejects _rejects;
+    private readonly FalseRows? _falseRows;
+    private readonly int _leastCells;
 
-    public CsvRows(SourceText source, ColumnMatcher matcher, ImportFaults faults)
+    public CsvRows(SourceText source, ColumnMatcher matcher, DikeImportOptions options, ImportFaults faults, SkippedLines skipped)
     {
         _source = source;
         _faults = faults;
-        using StreamReader reader = source.Open();
-        string[] lines = [.. Enumerable.Range(0, MostTitleLines).Select(_ => reader.ReadLine() ?? "")];
-        (_headerLine, Separator, _header) = (
-            from line in lines.Index()
-            from separator in ",;\t|"
-            select (Line: line.Index + 1, Separator: separator, Cells: Split(line.Item, separator)))
-            .MaxBy(one => matcher.Score(NamesOf(one.Cells)));
-        _columns = matcher.Match(_headerLine, NamesOf(_header))!;
-        faults.ThrowIfAny();
-        _isExport = _columns.Names.Contains(ColumnMatcher.ExportedKey);
-        _isPadded = _header.Length > 1 && Own(_header).Skip(1).DefaultIfEmpty("").All(cell => cell.StartsWith(' '));
-        _quotesAll = _header[_columns.Key].Contains('"');
-        for (int line = 1; line < _headerLine; line++)
+        _skipped = skipped;
+
+        // Rejected rows are imported with the options of their source, but have a format of their own.
+        DikeImportFormat format = source.IsRejects ? DikeImportFormat.Csv : options.Format;
+        int? headerLine = source.IsRejects ? null : options.HeaderLine;
+        _header = CsvHeader.Find(source, matcher, format, headerLine);
+        using (StreamReader rows = OpenAtHeader())
         {
-            // A sort can move the header below rows, which must not pass for a title.
-            string[] cells = NamesOf(Split(lines[line - 1], Separator));
-            if (cells.Length >= _header.Length && cells[_columns.Key].Length > 0 && Filled(cells) > Filled(_columns.Names) / 2)
-            {
-                faults.Add(line, null, $"it looks like a row, but the header is in line {_headerLine}. Move it down, or delete it.");
-            }
+            source.Limits.Check(rows, _header.Line, _header.Syntax, faults);
         }
 
-        static int Filled(string[] cells) => cells.Count(cell => cell.Length > 0);
+        _columns = matcher.Match(_header.Line, _header.Names)!;
+        faults.ThrowIfAny();
+        _leastCells = 1 + Array.FindLastIndex(_columns.Names, name => name.Length > 0);
+        _cells = new CsvCellReader(_header, _columns, format, options.Null);
+        _rejects = new CsvRejects(_header, _columns, _cells, options.Null);
+        _falseRows = options.AllRows ? null : new FalseRows(_header, _columns, _cells, matcher, faults);
+        SkipTitle(matcher, isHeaderGiven: headerLine is not null);
     }
 
-    public char Separator { get; }
+    public char Separator => _header.Syntax.Separator;
 
-    public string RejectsHeader => "\ufeff" + Rejected(string.Join(Separator, Own(_header)), ColumnMatcher.Origin, ColumnMatcher.Error);
+    public string RejectsHeader => _rejects.Header;
 
-    public static string Quote(string text) => $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
-
-    public string Rejected(string text, string origin, string error) => $"{Quote(origin)}{Separator}{Quote(error)}{Separator}{text}\r\n";
+    public string Rejected(string text, string origin, string error) => _rejects.Row(text, origin, error);
 
     public IEnumerable<SourceRow> Read()
     {
-        using StreamReader text = _source.Open();
-        for (int line = 1; line < _headerLine; line++)
+        using StreamReader text = OpenAtHeader();
+        using SepReader? reader = Start(text);
+        long next = _header.Line + 1;
+        bool followsGap = false;
+        while (reader is not null && MoveNext(reader, next))
+        {
+            long line = _header.Line - 1 + reader.Current.LineNumberFrom;
+            next = _header.Line - 1 + reader.Current.LineNumberToExcl;
+            string[] raw = reader.Current[..].ToStringsArray();
+            if (!_cells.IsFromDatabase && Array.TrueForAll(raw, CsvSyntax.IsBlank))
+            {
+                _skipped.AddEmpty(line);
+                followsGap = true;
+            }
+            else if (Parse(line, raw) is { } cells)
+            {
+                long before = _faults.Count;
+                _falseRows?.Add(line, raw, followsGap);
+                followsGap = false;
+                if (_faults.Count == before)
+                {
+                    yield return new SourceRow(line, _columns, cells, string.Join(Separator, raw));
+                }
+            }
+        }
+
+        _falseRows?.End();
+    }
+
+    private StreamReader OpenAtHeader()
+    {
+        StreamReader text = _source.Open();
+        for (int line = 1; line < _header.Line && !text.EndOfStream; line++)
         {
             text.ReadLine();
         }
 
-        using SepReader reader = OptionsOf(Separator).From(text);
-        reader.MoveNext();
-        long next = _headerLine + 1;
-        (long Line, string Key) last = (0, "");
-        while (MoveNext(reader, next))
+        return text;
+    }
+
+    private void SkipTitle(ColumnMatcher matcher, bool isHeaderGiven)
+    {
+        foreach ((int index, string line) in _source.Lines().Take(_header.Line - 1).Index())
         {
-            long line = _headerLine - 1 + reader.Current.LineNumberFrom;
-            next = _headerLine - 1 + reader.Current.LineNumberToExcl;
-            string[] raw = CellsOf(reader);
-            if (!Array.TrueForAll(raw, IsBlank) && Parse(line, raw) is { } cells)
+            if (line.All(one => one == Separator || one == '"' || char.IsWhiteSpace(one)))
             {
-                last = (line, raw[_columns.Key].TrimEnd(':'));
-                yield return new SourceRow(line, _columns, cells, string.Join(Separator, Own(raw)));
+                _skipped.AddEmpty(index + 1);
+            }
+            else if (isHeaderGiven || _header.IsTitle(line, matcher, _columns))
+            {
+                _skipped.AddTitle(index + 1, line);
+            }
+            else
+            {
+                _faults.Add(index + 1, null, $"it looks like a row or a header, but the header is in line {_header.Line}. Move it down, "
+                    + $"or into a file of its own. To skip all lines above the header, give --header-line {_header.Line} (HeaderLine).");
             }
         }
-
-        if (!_isExport && _columns.Origin < 0 && last.Key is "Total" or "TOTAL" or "Totals" or "Grand Total" or "Sum" or "Summe" or "Gesamt")
-        {
-            _faults.Add(last.Line, null, $"it looks like a row of totals. Delete it, or put the key '{last.Key}' in quotes.");
-        }
     }
 
-    // Cells keep their quotes, which tell an empty string from null, and show a quote that has swallowed other rows.
-    private static SepReaderOptions OptionsOf(char separator) => new(new Sep(separator)) { HasHeader = false, DisableColCountCheck = true };
-
-    private static bool IsBlank(string cell) => cell.AsSpan().Trim() is "" or "\"\"" or "\u001a";
-
-    private static string[] CellsOf(SepReader reader) => reader.Current[..].ToStringsArray();
-
-    private static string[] NamesOf(string[] cells) => Array.ConvertAll(cells, cell => cell.Trim().Trim('"').Trim());
-
-    private static string[] Split(string line, char separator)
+    /// <summary>A reader after the header, or null if a quote in the header would swallow rows.</summary>
+    private SepReader? Start(TextReader text)
     {
-        using SepReader reader = OptionsOf(separator).FromText(line[..Math.Min(line.Length, 1 << 20)]);
-        return reader.MoveNext() ? CellsOf(reader) : [];
-    }
+        if (_header.Syntax.HasQuotes && _header.Cells.Sum(cell => cell.AsSpan().Count('"')) % 2 != 0)
+        {
+            _faults.Add(_header.Line, null, "the header must be one line, or " + CsvSyntax.QuoteAdvice);
+            return null;
+        }
 
-    private IEnumerable<string> Own(string[] cells) => cells.Where((_, index) => index != _columns.Origin && index != _columns.Error);
+        SepReader reader = _header.Syntax.Options.From(text);
+        reader.MoveNext();
+        return reader;
+    }
 
     private bool MoveNext(SepReader reader, long line)
     {
@@ -109,7 +129,7 @@ internal sealed class CsvRows : IRowSource
         }
         catch (NotSupportedException)
         {
-            _faults.Add(line, null, "the row is too long, or " + QuoteAdvice);
+            _faults.Add(line, null, "the row is too long, or " + CsvSyntax.QuoteAdvice);
             return false;
         }
     }
@@ -122,57 +142,32 @@ internal sealed class CsvRows : IRowSource
         for (int index = 0; index < raw.Length; index++)
         {
             string name = index < names.Length ? names[index] : "";
-            if (name.Length == 0 && !IsBlank(raw[index]) && !(index < names.Length && _columns.IgnoresUnnamed))
+            if (name.Length == 0 && !CsvSyntax.IsBlank(raw[index]) && !(index < names.Length && _columns.IgnoresUnnamed))
             {
                 _faults.Add(line, $"column {index + 1}", $"it has no header. Name it, or put a value with '{Separator}' in quotes.");
+                continue;
             }
-            else if (Unquote(raw[index], index == _columns.Key, out cells[index]) is { } problem)
+
+            try
             {
-                _faults.Add(line, ImportFaults.Column(index, name), problem);
+                cells[index] = _cells.Read(raw[index], index == _columns.Key);
+            }
+            catch (FormatException error)
+            {
+                _faults.Add(line, ImportFaults.Column(index, name), error.Message);
             }
         }
 
-        if (_faults.Count == before && raw.Length <= Array.FindLastIndex(names, name => name.Length > 0))
+        if (_faults.Count == before && raw.Length < _leastCells)
         {
             _faults.Add(line, ImportFaults.Column(raw.Length, names[raw.Length]), "the row ends before it. Complete the row, or delete it.");
         }
-        else if (raw.AsSpan(1).SequenceEqual(_header.AsSpan(1)) && raw[0].TrimStart('\ufeff') == _header[0])
+
+        if (_faults.Count == before && _columns.Check >= 0 && CsvRejects.FindDamage(cells[_columns.Check].Text ?? "", cells) is { } damage)
         {
-            _faults.Add(line, null, "it repeats the header. Delete it.");
+            _faults.Add(line, ImportFaults.Column(_columns.Check, ColumnMatcher.Check), damage);
         }
 
         return _faults.Count == before ? cells : null;
-    }
-
-    /// <summary>Returns what is wrong with the cell, or null.</summary>
-    private string? Unquote(string raw, bool isKey, out Cell cell)
-    {
-        cell = default;
-        string trimmed = raw.Trim();
-        string text = _isPadded ? trimmed : raw;
-        bool isQuoted = trimmed is ['"', .., '"'] && !trimmed[1..^1].Replace("\"\"", "", StringComparison.Ordinal).Contains('"');
-        if (isQuoted)
-        {
-            text = trimmed[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal);
-        }
-        else if (trimmed.StartsWith('"') || raw.AsSpan().ContainsAny(Separator, '\r', '\n'))
-        {
-            return QuoteAdvice;
-        }
-        else if (isKey && text != trimmed && !_isExport)
-        {
-            return "the key begins or ends with a space. Remove it, or put the key in quotes.";
-        }
-        else if (isKey && CellText.IsRounded(text))
-        {
-            return $"the key '{text}' looks like a number that a spreadsheet has rounded. Restore its digits, or put it in quotes.";
-        }
-
-        if (text.Length > 0 || (isQuoted && !_quotesAll))
-        {
-            cell = new Cell(_isExport && text.StartsWith('\'') ? text[1..] : text);
-        }
-
-        return text.Contains(SourceText.Undecodable, StringComparison.Ordinal) ? SourceText.EncodingAdvice : null;
     }
 }

@@ -24,6 +24,11 @@ public static class DikeImport
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(options);
         ArgumentException.ThrowIfNullOrEmpty(options.JournalDirectory);
+        if (options.HeaderLine < 1 || !Enum.IsDefined(options.Format))
+        {
+            throw new ArgumentException("HeaderLine must be at least 1, and Format one of its named values.", nameof(options));
+        }
+
         return options.DecimalSeparator is null or '.' or ','
             ? ImportRun.RunAsync(client, source, options, cancellationToken)
             : throw new ArgumentException("DecimalSeparator must be a point or a comma.", nameof(options));

@@ -29,6 +29,21 @@ public sealed record DikeImportOptions
     /// <summary>The parameter of each column that has another name, or null to ignore the column.</summary>
     public IDictionary<string, string?> Columns { get; } = new Dictionary<string, string?>();
 
+    /// <summary>How the source was written. Default: CSV or JSON lines, by its first characters.</summary>
+    public DikeImportFormat Format { get; init; }
+
+    /// <summary>The line of a CSV header, from 1. All lines above it are skipped. Default: it is detected, and only titles are skipped.</summary>
+    public int? HeaderLine { get; init; }
+
+    /// <summary>Whether rows that look like totals, a footer or a header are data. Default: they are faults.</summary>
+    public bool AllRows { get; init; }
+
+    /// <summary>
+    /// The CSV cell that means null unless it is in quotes, such as <c>NULL</c>. An empty cell is then an empty string.
+    /// Default: not set, so <c>NULL</c> and <c>\N</c> are faults. Set it to an empty string if they are text.
+    /// </summary>
+    public string? Null { get; init; }
+
     /// <summary>The encoding of a source without a byte-order mark. Default: UTF-8 or UTF-16.</summary>
     public Encoding? Encoding { get; init; }
 
@@ -52,6 +67,9 @@ public sealed record DikeImportOptions
 
     /// <summary>Gets each fault, with its line and column. Default: none, so the exception lists the first 100.</summary>
     public Action<string>? OnFault { get; init; }
+
+    /// <summary>Gets a sentence for each title and each run of empty lines that is skipped, before anything is sent.</summary>
+    public Action<string>? OnSkip { get; init; }
 
     /// <summary>Told the numbers so far, after each batch of rows.</summary>
     public IProgress<DikeImportResult>? Progress { get; init; }

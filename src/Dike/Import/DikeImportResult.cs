@@ -15,6 +15,9 @@ public sealed record DikeImportResult
     /// <summary>How many of the applied and rejected rows the journal had from earlier runs.</summary>
     public long DoneEarlier { get; init; }
 
+    /// <summary>The titles and empty lines of the source. <see cref="DikeImportOptions.OnSkip"/> names them.</summary>
+    public long SkippedLines { get; init; }
+
     /// <summary>Names the import in its cluster, and is the same in all its runs.</summary>
     internal string Name { get; init; } = "";
 }

@@ -14,7 +14,7 @@ internal interface IRowSource
     string Rejected(string text, string origin, string error);
 }
 
-/// <summary>A row. Its text is as in the source, without the columns that a file of rejected rows adds.</summary>
+/// <summary>A row. Its text is as in the source.</summary>
 internal readonly record struct SourceRow(long Line, ColumnMap Columns, Cell[] Cells, string Text);
 
 /// <summary>A JSON value, or else the text of a CSV cell. An empty cell has neither.</summary>

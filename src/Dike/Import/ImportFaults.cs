@@ -6,6 +6,7 @@ namespace Dike.Import;
 internal sealed class ImportFaults(Action<string>? report)
 {
     private const int MostListed = 100;
+    private const int LongestProblem = 4000;
 
     private readonly List<string> _listed = [];
 
@@ -17,6 +18,12 @@ internal sealed class ImportFaults(Action<string>? report)
 
     public void Add(long line, string? column, string problem)
     {
+        // A problem can quote a name or a value of any length.
+        if (problem.Length > LongestProblem)
+        {
+            problem = $"{problem[..(LongestProblem / 2)]}…{problem[^(LongestProblem / 2)..]}";
+        }
+
         string fault = PlainText.Escape(Invariant($"Line {line}{(column is null ? "" : ", ")}{column}: {problem}"));
         report?.Invoke(fault);
         if (++Count <= MostListed && report is null)

@@ -25,10 +25,10 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
 
     private async Task<DikeImportResult> RunAsync(Stream source)
     {
-        (IRowSource format, ImportIdentity identity) = await CheckAsync(source).ConfigureAwait(false);
+        (ImportSource read, ImportIdentity identity) = await CheckAsync(source).ConfigureAwait(false);
         if (options.CheckOnly || rows.Count == 0)
         {
-            return new DikeImportResult { Rows = rows.Count };
+            return new DikeImportResult { Rows = rows.Count, SkippedLines = read.Skipped };
         }
 
         using var folder = new JournalFolder(options.JournalDirectory, $"{_scope:x16}");
@@ -52,13 +52,13 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         DikeImportResult result = await new RowSender(target, journal, options, cancellationToken).RunAsync(rows).ConfigureAwait(false);
         if (result.Rejected > 0 && options.Rejects is { } rejects)
         {
-            await WriteRejectsAsync(rejects, format, journal).ConfigureAwait(false);
+            await WriteRejectsAsync(rejects, read.Format, journal).ConfigureAwait(false);
         }
 
-        return result;
+        return result with { SkippedLines = read.Skipped };
     }
 
-    private async Task<(IRowSource Format, ImportIdentity Identity)> CheckAsync(Stream source)
+    private async Task<(ImportSource Read, ImportIdentity Identity)> CheckAsync(Stream source)
     {
         // The source may be a pipe or a request's body, and finding the header takes more than one look.
         using FileStream copy = RowSpool.Scratch(options.JournalDirectory);
@@ -67,27 +67,18 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         copy.Position = 0;
         await bytes.AppendAsync(copy, cancellationToken).ConfigureAwait(false);
 
-        var faults = new ImportFaults(options.OnFault);
-        var text = new SourceText(copy, options.Encoding);
-        var matcher = new ColumnMatcher(target, options, faults);
-        IRowSource format = text.IsJson ? new JsonRows(text, matcher, faults) : new CsvRows(text, matcher, faults);
-        var encoder = new RowEncoder(target, new CellText(options, (format as CsvRows)?.Separator), faults);
+        var limits = RowLimits.Of(target.Limits.CommandBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        var read = new ImportSource(copy, target, options, limits);
         var values = new XxHash128((long)_scope);
-        foreach (SourceRow read in format.Read())
+        foreach ((ImportRow row, string error) in read.Read(cancellationToken))
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            ImportRow row = encoder.Encode(read);
-            if (faults.Count == 0)
-            {
-                rows.Add(row);
-                values.Append(ScalarWriter.Bytes(ImportRow.HashOf(encoder.StringAt(read, read.Columns.Error), row.Hash)));
-                _rowsByPartition[ring.PartitionOf(row.Key)]++;
-            }
+            rows.Add(row);
+            values.Append(ScalarWriter.Bytes(ImportRow.HashOf(error, row.Hash)));
+            _rowsByPartition[ring.PartitionOf(row.Key)]++;
         }
 
-        faults.ThrowIfAny();
         ulong place = ImportRow.HashOf($"{target.Tools.Shell.Cluster().Id}", (ulong)ring.Partitions[0].Group);
-        return (format, new ImportIdentity(place, values.GetCurrentHashAsUInt128(), bytes.GetCurrentHashAsUInt128()));
+        return (read, new ImportIdentity(place, values.GetCurrentHashAsUInt128(), bytes.GetCurrentHashAsUInt128()));
     }
 
     private async Task WriteRejectsAsync(Stream rejects, IRowSource format, ImportJournal journal)

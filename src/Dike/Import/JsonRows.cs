@@ -4,7 +4,7 @@ using System.Text.Json;
 namespace Dike.Import;
 
 /// <summary>Reads one JSON object per line.</summary>
-internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportFaults faults) : IRowSource
+internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportFaults faults, SkippedLines skipped) : IRowSource
 {
     private ColumnMap? _columns;
 
@@ -19,7 +19,11 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
             {
                 faults.Add(line, $"character {text.IndexOf(SourceText.Undecodable, StringComparison.Ordinal) + 1}", SourceText.EncodingAdvice);
             }
-            else if (!string.IsNullOrWhiteSpace(text) && Parse(line, text) is { } row)
+            else if (string.IsNullOrWhiteSpace(text))
+            {
+                skipped.AddEmpty(line);
+            }
+            else if (Parse(line, text) is { } row)
             {
                 yield return row;
             }
@@ -39,7 +43,13 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
     {
         try
         {
-            JsonProperty[] members = [.. JsonElement.Parse(text).EnumerateObject()];
+            JsonElement row = source.Limits.Parse(text);
+            if (row.GetPropertyCount() > RowLimits.Columns)
+            {
+                throw new FormatException(RowLimits.TooManyColumns());
+            }
+
+            JsonProperty[] members = [.. row.EnumerateObject()];
             string[] names = Array.ConvertAll(members, one => one.Name);
             if (_columns is null || !names.AsSpan().SequenceEqual(_columns.Names))
             {
@@ -47,6 +57,11 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
             }
 
             return _columns is null ? null : new SourceRow(line, _columns, Array.ConvertAll(members, one => new Cell(null, one.Value)), text);
+        }
+        catch (FormatException error)
+        {
+            faults.Add(line, null, error.Message);
+            return null;
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {

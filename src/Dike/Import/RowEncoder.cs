@@ -5,7 +5,7 @@ using Dike.Migration;
 namespace Dike.Import;
 
 /// <summary>Turns the cells of a row into a key and arguments, and reports each cell that does not fit.</summary>
-internal sealed class RowEncoder(ImportTarget target, CellText texts, ImportFaults faults)
+internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits limits, ImportFaults faults)
 {
     private readonly WebArgumentWriter _writer = new(target.Schema, target.Json);
     private readonly List<byte> _bytes = [];
@@ -89,7 +89,10 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, ImportFaul
     private byte[] Value(WebMember member, Cell cell)
     {
         Layout type = member.Layout.Form == LayoutForm.Nullable ? member.Layout.Item : member.Layout;
-        string? text = cell.Json.ValueKind == JsonValueKind.Number && !WebJson.IsNumber(type.Kind) ? null : cell.AsString();
+
+        // SQLite has no booleans, and writes 0 and 1.
+        bool takesNumber = WebJson.IsNumber(type.Kind) || type.Kind == "Boolean";
+        string? text = cell.Json.ValueKind == JsonValueKind.Number && !takesNumber ? null : cell.AsString();
         if (!cell.IsJson && (text is null || (string.IsNullOrWhiteSpace(text) && type.Kind is not ("String" or "Char" or "Uri") && !type.IsBytes)))
         {
             return Empty(member);
@@ -101,15 +104,44 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, ImportFaul
             return type == member.Layout ? scalar : [1, .. scalar];
         }
 
-        JsonElement value = type switch
+        JsonElement value = JsonOf(type, cell, text);
+        if (value.ValueKind == JsonValueKind.Null && type.Kind == "JsonElement" && texts.IsPostgres)
         {
-            _ when cell.IsJson => cell.Json,
-            { IsSimple: true } or { IsBytes: true } => ArgumentWriter.Quoted(text!.Trim()),
-            { IsWrapper: true } when text is not ['{', ..] => ArgumentWriter.Quoted(texts.Normalize(type.Members[0].Layout.Kind, text!)),
-            _ => JsonElement.Parse(text!),
-        };
+            return NullOfJsonColumn(member, cell);
+        }
+
         return value.ValueKind == JsonValueKind.Null && !member.TakesNull
             ? throw new FormatException("it must not be null.")
             : _writer.Encode(member.Layout, value, member.Name);
+    }
+
+    private JsonElement JsonOf(Layout type, Cell cell, string? text)
+    {
+        if (cell.IsJson && !(cell.Json.ValueKind == JsonValueKind.String && (type.Form == LayoutForm.Enum || type.IsBytes)))
+        {
+            return cell.Json;
+        }
+
+        if (texts.AsJsonString(type, text!) is { } simple)
+        {
+            return ArgumentWriter.Quoted(simple);
+        }
+
+        return PostgresArray.IsList(type) && text.AsSpan().TrimStart() is ['{', ..]
+            ? new PostgresArray(text!.Trim(), texts.InArray, limits).Read(type)
+            : limits.Parse(text!);
+    }
+
+    /// <summary>A column of PostgreSQL tells NULL from the JSON value null, and so does <c>JsonElement?</c>.</summary>
+    private byte[] NullOfJsonColumn(WebMember member, Cell cell)
+    {
+        bool isNullable = member.Layout.Form == LayoutForm.Nullable;
+        if (cell.IsJson)
+        {
+            return isNullable ? Empty(member) : throw new FormatException("it must not be null.");
+        }
+
+        byte[] json = ScalarWriter.Encode("String", "null");
+        return isNullable ? [1, .. json] : json;
     }
 }

@@ -14,9 +14,11 @@ internal sealed class SourceText
     private readonly Stream _stream;
     private readonly Encoding _encoding;
 
-    public SourceText(Stream stream, Encoding? given)
+    /// <exception cref="InvalidDataException">The stream is no text, or a line is too long.</exception>
+    public SourceText(Stream stream, Encoding? given, RowLimits limits, ImportFaults faults)
     {
         _stream = stream;
+        Limits = limits;
         stream.Position = 0;
         byte[] start = new byte[4];
         Encoding found = start[..stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)] switch
@@ -29,8 +31,7 @@ internal sealed class SourceText
             [0xFE, 0xFF, ..] or [0, > 0, 0, > 0] => Encoding.BigEndianUnicode,
             _ => given ?? Encoding.UTF8,
         };
-        _encoding = (Encoding)found.Clone();
-        _encoding.DecoderFallback = new DecoderReplacementFallback(Undecodable);
+        _encoding = Marking(found);
         using StreamReader reader = Open();
         char[] first = new char[1024];
         string text = string.Concat(first[..reader.ReadBlock(first)].Where(one => !char.IsWhiteSpace(one)));
@@ -39,13 +40,67 @@ internal sealed class SourceText
         {
             throw ImportFaults.Refuse($"The file is a JSON array. Write one object per line, as jq -c '.[]' does.");
         }
+
+        using StreamReader all = Open();
+        limits.Check(all, 1, syntax: null, faults);
+        IsRejects = HasRejectsColumns(Lines().FirstOrDefault() ?? "");
+
+        // Rejected rows are written as UTF-8, perhaps saved again without a byte-order mark, and imported with the encoding of their source.
+        if (ReferenceEquals(found, given) && IsRejects && IsUtf8())
+        {
+            _encoding = Marking(Encoding.UTF8);
+        }
     }
 
     public bool IsJson { get; }
 
-    public StreamReader Open()
+    public bool IsRejects { get; }
+
+    public RowLimits Limits { get; }
+
+    public StreamReader Open() => Open(_encoding);
+
+    public IEnumerable<string> Lines()
+    {
+        using StreamReader reader = Open();
+        while (reader.ReadLine() is { } line)
+        {
+            yield return line;
+        }
+    }
+
+    private static Encoding Marking(Encoding encoding)
+    {
+        var marking = (Encoding)encoding.Clone();
+        marking.DecoderFallback = new DecoderReplacementFallback(Undecodable);
+        return marking;
+    }
+
+    private static bool HasRejectsColumns(string line) => line.Contains(CsvRejects.KeyMark, StringComparison.Ordinal)
+        || (line.Contains(ColumnMatcher.Origin, StringComparison.Ordinal) && line.Contains(ColumnMatcher.Error, StringComparison.Ordinal));
+
+    private StreamReader Open(Encoding encoding)
     {
         _stream.Position = 0;
-        return new StreamReader(_stream, _encoding, detectEncodingFromByteOrderMarks: false, bufferSize: 16 << 10, leaveOpen: true);
+        return new StreamReader(_stream, encoding, detectEncodingFromByteOrderMarks: false, bufferSize: 16 << 10, leaveOpen: true);
+    }
+
+    /// <summary>Text in another encoding is hardly ever valid UTF-8, unless it is all ASCII.</summary>
+    private bool IsUtf8()
+    {
+        using StreamReader reader = Open(Marking(Encoding.UTF8));
+        Span<char> buffer = stackalloc char[4096];
+        bool isAscii = true;
+        for (int count = reader.Read(buffer); count > 0; count = reader.Read(buffer))
+        {
+            if (buffer[..count].Contains(Undecodable[0]))
+            {
+                return false;
+            }
+
+            isAscii &= Ascii.IsValid(buffer[..count]);
+        }
+
+        return !isAscii;
     }
 }

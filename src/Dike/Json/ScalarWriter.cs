@@ -59,6 +59,9 @@ internal static class ScalarWriter
 
     public static byte[] WithLength(byte[] bytes) => [.. Bytes(bytes.Length), .. bytes];
 
+    /// <summary>Whether a number differs from zero, whatever its exponent.</summary>
+    public static bool HasNonZeroDigit(string number) => number.Split('e', 'E')[0].AsSpan().ContainsAnyInRange('1', '9');
+
     private static byte[] Parse(string scalar, string text) => scalar switch
     {
         "Boolean" => [bool.Parse(text) ? (byte)1 : (byte)0],
@@ -70,7 +73,7 @@ internal static class ScalarWriter
         "Half" => Bytes(BitConverter.HalfToInt16Bits(Real<Half>(text))),
         "Single" => Bytes(BitConverter.SingleToInt32Bits(Real<float>(text))),
         "Double" => Bytes(BitConverter.DoubleToInt64Bits(Real<double>(text))),
-        "Decimal" => [.. decimal.GetBits(Real<decimal>(text)).SelectMany(Bytes)],
+        "Decimal" => [.. decimal.GetBits(Decimal(text)).SelectMany(Bytes)],
         "BigInteger" => WithLength(BigInteger.Parse(text, Invariant).ToByteArray()),
         "DateTime" => Instant(DateTime.ParseExact(text, Instants, Invariant, DateTimeStyles.AdjustToUniversal)),
         "DateTimeOffset" => Instant(DateTimeOffset.ParseExact(text, Instants, Invariant, DateTimeStyles.AssumeUniversal)),
@@ -86,6 +89,10 @@ internal static class ScalarWriter
         T.Parse(text, NumberStyles.Float, Invariant) is var value && T.IsInfinity(value) && text.Any(char.IsAsciiDigit)
             ? throw new OverflowException()
             : value;
+
+    // The parser turns a number that is too small into zero.
+    private static decimal Decimal(string text) =>
+        Real<decimal>(text) is var value && value == 0 && HasNonZeroDigit(text) ? throw new OverflowException() : value;
 
     private static byte[] Instant(DateTime time) => [.. Bytes(time.Ticks), (byte)time.Kind];
 

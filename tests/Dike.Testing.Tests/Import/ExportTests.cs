@@ -22,6 +22,7 @@ public sealed class ExportTests : ImportTest
     public async Task Export_ImportsToEqualValues(bool isQuery, char? csvDecimal)
     {
         var cards = Guarded.Concat(Others).ToDictionary(text => text, text => new PatronCard(text, text, Tags: [text]));
+        cards["Grand total"] = new("NULL", @"\N");
         cards["empty"] = new("", "", long.MinValue, decimal.MaxValue, DateOnly.MinValue, Score: -1.5e300, Tags: []);
         cards["none"] = new(new string('x', 1_200_000), null, -5, 1.230m, null, Cluster.Now.ToOffset(new(2, 0, 0)), true, 0.1, DayOfWeek.Friday);
         await Task.WhenAll(cards.Select(one => Cluster.Client.Patron(one.Key).RegisterAsync(one.Value, Token)));
@@ -44,6 +45,15 @@ public sealed class ExportTests : ImportTest
     {
         Assert.All(Guarded, text => Assert.Equal("'" + text, CsvCells.OfText(text).Trim('"')));
         Assert.All(Others, text => Assert.DoesNotContain('\'', CsvCells.OfText(text)));
+    }
+
+    [Fact]
+    public async Task Csv_ProtectsAKeyThatCouldBeTotals()
+    {
+        await ImportAsync("$key,step\n" + new CsvCells(hasDecimalComma: false).Row("total", []).TrimEnd() + ",1");
+
+        Assert.Equal("1 ", await TrailAsync("total"));
+        await RefusesAsync("totals", "$key,step\nann,1\ntotal,1");
     }
 
     [Fact]

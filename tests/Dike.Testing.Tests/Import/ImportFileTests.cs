@@ -21,6 +21,7 @@ public sealed class ImportFileTests : ImportTest
     [InlineData("sep=|\n\"key\"|name|note|credit|born|is-active\n\"007\"|\"Zoë\"|\"\"|1 234,5|25 Mar 1990|yes\n")]
     [InlineData("key, name, credit, born, isActive\n007, \"Zoë\", 1234.5, 1990/03/25, true")]
     [InlineData("""{"Key":"007","name":"Zoë","note":null,"number":0.0,"credit":1234.5,"born":"1990-03-25","isActive":true}""")]
+    [InlineData("""{"key":"007","name":"Zoë","credit":1234.5,"born":"1990-03-25","isActive":1,"day":"SUNDAY"}""")]
     [InlineData("""{"key":"007","card":{"name":"Zoë","credit":"1234.5","born":"1990-03-25","isActive":true}}""")]
     public async Task SavedFile_GivesTheSameValuesInEveryEncoding(string text)
     {
@@ -40,7 +41,19 @@ public sealed class ImportFileTests : ImportTest
     [Theory]
     [InlineData("Title\nkey,name,number,day\na,\"x\ny\",1,Monday\n\nb,x,one,Noday", @"2 faults.\nLine 6, column 4 \(day\).*\nLine 6, column 3")]
     [InlineData("key,name,born\na,x,01/02/1990", "--dates")]
-    [InlineData("key,name,born\na,x,25/02/90", "expected DateOnly")]
+    [InlineData("key,name,born\na,x,01/31/25", "year of '01/31/25' has two digits")]
+    [InlineData("key,name,seen\na,x,31-Jan-25 9:30", "year .* two digits")]
+    [InlineData("key,name,born\na,x,infinity", "expected DateOnly")]
+    [InlineData("key,name,credit\na,x,1e-30", "'1e-30' has more decimal places")]
+    [InlineData("key,name,credit\na,x,0.123456789012345678901234567891", "more decimal places")]
+    [InlineData("key,name,score\na,x,1e-400", "more decimal places")]
+    [InlineData("""{"key":"a","card":{"name":"x","credit":1e-30}}""", "credit: expected Decimal")]
+    [InlineData("""{"key":"a","name":"x","isActive":2}""", "expected Boolean")]
+    [InlineData("key,name,note\na,x,NULL", "Line 2, column 3 .* --null 'NULL'")]
+    [InlineData("key,name\n\\N,x", "Line 2, column 1 .* --null")]
+    [InlineData("key\tname\tnote\na\tx\\ny\t\\N", "(?s)column 2.*--format postgres-text.*column 3")]
+    [InlineData("key,name,tags\na,x,\"{red,{blue}}\"", "array with a value at character 6")]
+    [InlineData("key,\"name\na,x\nb,y\"", "Line 1: the header must be one line")]
     [InlineData("key;name;credit\na;x;1.234", "--decimal")]
     [InlineData("key,name,credit\na,x,\"1,234\"", "--decimal")]
     [InlineData("key,name,number\na,x,1.000", "--decimal")]
@@ -64,6 +77,20 @@ public sealed class ImportFileTests : ImportTest
         await RefusesAsync(pattern, text, Cards);
 
         Assert.Null(await CardAsync("a"));
+    }
+
+    [Fact]
+    public async Task NullWord_IsNullWithoutQuotes_AndMakesAnEmptyCellAString()
+    {
+        await ImportAsync("key,name,note,born\na,x,NULL,NULL\nb,x,\"NULL\",\nc,x,,", Cards with { Null = "NULL" });
+        await ImportAsync("key\tname\tnote\nd\tNULL\tC:\\temp", Cards with { Null = "", Format = DikeImportFormat.Csv });
+
+        Assert.Equal(new PatronCard("x"), await CardAsync("a"));
+        Assert.Equal(new PatronCard("x", "NULL"), await CardAsync("b"));
+        Assert.Equal(new PatronCard("x", ""), await CardAsync("c"));
+        Assert.Equal(new PatronCard("NULL", @"C:\temp"), await CardAsync("d"));
+        await RefusesAsync("column 2 .* must not be null", "key,name\ne,NULL", Cards with { Null = "NULL" });
+        await RefusesAsync("postgres-text", "key,name\ne,a\\nb", Cards with { Null = @"\N" });
     }
 
     [Fact]

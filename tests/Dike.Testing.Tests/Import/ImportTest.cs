@@ -9,13 +9,13 @@ public abstract class ImportTest : IAsyncLifetime
 
     protected string Folder { get; } = Directory.CreateTempSubdirectory("dike-import-").FullName;
 
-    protected DikeTestCluster Cluster { get; private set; } = null!;
+    protected DikeTestCluster Cluster { get; set; } = null!;
 
     protected DikeImportOptions Visits => new() { Ring = "patron", Command = "visit", JournalDirectory = Folder, NewJournal = true };
 
     protected DikeImportOptions Cards => Visits with { Command = "Register" };
 
-    public async ValueTask InitializeAsync() => Cluster = await DikeTestCluster.StartAsync<Patron>();
+    public virtual async ValueTask InitializeAsync() => Cluster = await DikeTestCluster.StartAsync<Patron>();
 
     public async ValueTask DisposeAsync()
     {

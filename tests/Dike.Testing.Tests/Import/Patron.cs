@@ -15,6 +15,18 @@ public sealed partial class Patron
     public void Register(PatronCard card) => _card = card;
 
     [Command]
+    public Reply<bool> Renew(PatronCard card)
+    {
+        if (_isBlocked)
+        {
+            return Reply.Reject("blocked", "=1+1");
+        }
+
+        _card = card;
+        return true;
+    }
+
+    [Command]
     public void Load(PatronCard? card, string trail, bool isBlocked) => (_card, _trail, _isBlocked) = (card, trail, isBlocked);
 
     /// <summary>The trail shows a step that was repeated, lost or overtaken.</summary>
