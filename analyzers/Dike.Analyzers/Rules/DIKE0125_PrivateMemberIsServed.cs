@@ -1,9 +1,11 @@
+using Dike.Compatibility;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
 
+/// <summary>Takes the stored members from the machine's contract, because a reference assembly has no private fields.</summary>
 internal static class DIKE0125_PrivateMemberIsServed
 {
     public const string Id = "DIKE0125";
@@ -20,48 +22,65 @@ internal static class DIKE0125_PrivateMemberIsServed
 
     public static IEnumerable<Diagnostic> Check(IInvocationOperation map, INamedTypeSymbol machine, Compilation compilation)
     {
-        var types = new TypeClassifier(compilation, machine);
-        IEnumerable<(string Source, string Member)> shown =
-            from served in ServedBy(map, machine)
-            from shape in types.Reach([served.Type])
-            where shape.Type.ContainingAssembly?.Name != "Dike"
-            from member in shape.Object?.Members ?? []
-            where !IsPublic(member)
-            select (served.Name, $"{shape.Type.Name}.{member.Name}");
-        return shown.GroupBy(one => one.Member, one => one.Source)
-            .Select(member => Diagnostic.Create(Descriptor, map.Syntax.GetLocation(), member.First(), member.Key));
+        if (ContractOf(machine) is not { } contract)
+        {
+            yield break;
+        }
+
+        HashSet<string> seen = [];
+        foreach ((string source, string result) in ServedBy(map, machine, contract))
+        {
+            foreach (string type in Reach(contract, result, seen))
+            {
+                INamedTypeSymbol[] symbols = Resolve(type, compilation);
+                bool hasMembers = contract.Find(LineKind.Type, type)?.Fields[0] is "class" or "struct";
+                foreach (ContractPart member in hasMembers && symbols.Length > 0 ? contract.MembersOf(type) : [])
+                {
+                    if (member.Name != ConverterShape.Member && !symbols.Any(symbol => Shows(symbol, member.Name)))
+                    {
+                        yield return Diagnostic.Create(Descriptor, map.Syntax.GetLocation(), source, $"{symbols[0].Name}.{member.Name}");
+                    }
+                }
+            }
+        }
     }
 
-    /// <summary>A field behind a public property of its name shows nothing new.</summary>
-    private static bool IsPublic(ObjectMember member) => member.Level.GetMembers().Any(other =>
-        other is IFieldSymbol or IPropertySymbol { GetMethod.DeclaredAccessibility: Accessibility.Public }
-        && other.DeclaredAccessibility == Accessibility.Public
-        && other.Name.TrimStart('_').Equals(member.Name.TrimStart('_'), StringComparison.OrdinalIgnoreCase));
+    private static ContractSheet? ContractOf(INamedTypeSymbol machine)
+    {
+        if (SymbolNames.FindAttribute(machine, KnownNames.StateMachineAttribute) is not { } mark)
+        {
+            return null;
+        }
 
-    /// <summary>The results and events that the call exposes. If it does not name them with constants, that may be any.</summary>
-    private static IEnumerable<(string Name, ITypeSymbol Type)> ServedBy(IInvocationOperation map, INamedTypeSymbol machine)
+        IFieldSymbol? text = machine.ContainingNamespace.GetTypeMembers("I" + SymbolNames.ClientNameOf(machine, mark))
+            .SelectMany(client => client.GetMembers("Contract")).OfType<IFieldSymbol>().FirstOrDefault();
+        return text?.ConstantValue is string lines ? new ContractSet(lines).Find(SymbolNames.WireNameOf(machine, mark)) : null;
+    }
+
+    /// <summary>The types of the results and events that the call exposes. If it does not name them with constants, that may be any.</summary>
+    private static IEnumerable<(string Source, string Type)> ServedBy(IInvocationOperation map, INamedTypeSymbol machine, ContractSheet contract)
     {
         IInvocationOperation[] calls =
         [
             .. map.Arguments.Where(one => one.Parameter?.Type.TypeKind == TypeKind.Delegate).SelectMany(one => one.Descendants())
                 .OfType<IInvocationOperation>().Where(call => call.TargetMethod.Name.StartsWith("Expose", StringComparison.Ordinal)),
         ];
-        Optional<object?>[] names =
+        Optional<object?>[] given =
             [.. calls.SelectMany(call => call.Arguments).SelectMany(one => ItemsOf(one.Value)).Select(one => one.ConstantValue)];
-        bool isUnknown = calls.Length == 0 || names.Any(name => !name.HasValue);
-        IEnumerable<(string, ITypeSymbol)> results =
-            from level in MachineLevels.Of(machine).Concat(MachineLevels.ForeignOf(machine))
-            from method in level.GetMembers().OfType<IMethodSymbol>()
-            let mark = SymbolNames.FindAttribute(method, KnownNames.QueryAttribute) ?? SymbolNames.FindAttribute(method, KnownNames.CommandAttribute)
-            where mark is not null && !SymbolNames.NamedArgument(mark, "Internal", false)
-            where isUnknown || names.Any(name => Equals(name.Value, method.Name) || Equals(name.Value, SymbolNames.WireNameOf(method, mark!)))
-            select (method.Name, ValueOf(method.ReturnType));
-        IEnumerable<(string, ITypeSymbol)> events =
-            from mark in machine.GetAttributes()
-            where calls.Length == 0 || calls.Any(call => call.TargetMethod.Name == "ExposeEvents")
-            where mark.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.PublishesAttribute)
-            select ("the events", mark.AttributeClass!.TypeArguments[0]);
-        return results.Concat(events);
+        bool isUnknown = calls.Length == 0 || given.Any(name => !name.HasValue);
+        bool hasEvents = calls.Length == 0 || calls.Any(call => call.TargetMethod.Name == "ExposeEvents");
+        string[] names = [.. given.Select(name => name.Value).OfType<string>().SelectMany(name => WireNamesOf(machine, name))];
+        foreach (ContractLine method in contract.Methods)
+        {
+            if (SchemaNote.IsEvent(method.Name) && hasEvents)
+            {
+                yield return ("the events", method.Parameters[0].BareType);
+            }
+            else if (isUnknown || names.Contains(method.Name))
+            {
+                yield return (method.Name, method.Result);
+            }
+        }
     }
 
     private static IEnumerable<IOperation> ItemsOf(IOperation argument) => argument switch
@@ -71,6 +90,56 @@ internal static class DIKE0125_PrivateMemberIsServed
         _ => [argument],
     };
 
-    private static ITypeSymbol ValueOf(ITypeSymbol result) =>
-        result is INamedTypeSymbol { Name: "Reply", Arity: 1, ContainingAssembly.Name: "Dike" } reply ? reply.TypeArguments[0] : result;
+    private static IEnumerable<string> WireNamesOf(INamedTypeSymbol machine, string name) =>
+    [
+        name,
+        .. from method in LevelsOf(machine).SelectMany(level => level.GetMembers(name))
+           let mark = SymbolNames.FindAttribute(method, KnownNames.QueryAttribute) ?? SymbolNames.FindAttribute(method, KnownNames.CommandAttribute)
+           where mark is not null
+           select SymbolNames.WireNameOf(method, mark!),
+    ];
+
+    /// <summary>The user's types within a type, except those that were seen.</summary>
+    private static IEnumerable<string> Reach(ContractSheet contract, string root, HashSet<string> seen)
+    {
+        for (var open = new Stack<string>([root]); open.Count > 0;)
+        {
+            string text = open.Pop();
+            if (!seen.Add(text))
+            {
+                continue;
+            }
+
+            var type = WireType.Parse(text);
+            IEnumerable<string> parts = type.Arguments;
+            if (type.IsOfUser)
+            {
+                parts = contract.MembersOf(text).Concat(contract.MembersOf(WireType.SubclassesOf(text))).Select(member => member.BareType);
+                yield return text;
+            }
+
+            parts.ToList().ForEach(open.Push);
+        }
+    }
+
+    /// <summary>The types with that name and any number of type parameters.</summary>
+    private static INamedTypeSymbol[] Resolve(string type, Compilation compilation)
+    {
+        IEnumerable<INamespaceOrTypeSymbol> found = [compilation.GlobalNamespace];
+        foreach (string name in type.Trim('{', '}').Split('<')[0].Split('.'))
+        {
+            found = [.. found.SelectMany(owner => owner.GetMembers(name.TrimStart('@'))).OfType<INamespaceOrTypeSymbol>()];
+        }
+
+        // A type inside a generic one would be taken for that.
+        return type.Contains(">.") ? [] : [.. found.OfType<INamedTypeSymbol>()];
+    }
+
+    /// <summary>A field behind a public property of its name shows nothing new.</summary>
+    private static bool Shows(INamedTypeSymbol type, string member) => LevelsOf(type).SelectMany(level => level.GetMembers()).Any(other =>
+        other is IFieldSymbol { DeclaredAccessibility: Accessibility.Public }
+            or IPropertySymbol { GetMethod.DeclaredAccessibility: Accessibility.Public }
+        && other.Name.TrimStart('_').Equals(member.TrimStart('_'), StringComparison.OrdinalIgnoreCase));
+
+    private static IEnumerable<INamedTypeSymbol> LevelsOf(INamedTypeSymbol type) => MachineLevels.Of(type).Concat(MachineLevels.ForeignOf(type));
 }

@@ -24,14 +24,11 @@ internal static class BodyArguments
     public static async ValueTask<byte[]> ReadAsync(HttpContext http, ApiMachine machine, ApiMethod method, int maxBytes)
     {
         HttpRequest request = http.Request;
-
-        // The middleware that decompresses a body removes this header.
-        if (request.Headers.ContentEncoding.ToString() is { Length: > 0 } coding && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase))
+        byte[] body = await ReadAsync(request, machine.MaxBodyBytes).ConfigureAwait(false);
+        if (IsCompressed(request, body))
         {
             throw new InvalidRequestException(HeaderNames.ContentEncoding, "Send the body without compression.", Status415UnsupportedMediaType);
         }
-
-        byte[] body = await ReadAsync(request, machine.MaxBodyBytes).ConfigureAwait(false);
 
         // A page of another site can make a browser post its cookies, but needs the app's consent for this content type.
         bool isForeign = request.Headers.Origin.Count > 0 && request.Headers["Sec-Fetch-Site"] != "same-origin";
@@ -51,6 +48,11 @@ internal static class BodyArguments
                 : throw new FormatException("expected an object with a member for each parameter.");
         });
     }
+
+    /// <summary>The middleware that decompresses a body removes the header. Some clients put a charset there, and send plain JSON.</summary>
+    private static bool IsCompressed(HttpRequest request, ReadOnlySpan<byte> body) =>
+        request.Headers.ContentEncoding.ToString() is { Length: > 0 } coding && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase)
+        && body.TrimStart("\uFEFF \t\r\n"u8) is [not (byte)'{', ..];
 
     /// <summary>A parsed value takes up to 24 bytes however short its JSON is, so they are counted first.</summary>
     private static void LimitValues(ReadOnlySpan<byte> json, int maxValues)

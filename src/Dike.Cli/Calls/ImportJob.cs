@@ -23,7 +23,7 @@ internal sealed class ImportJob(Terminal terminal, string path, string directory
         await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         await using FileStream rejects = OpenScratch(options.JournalDirectory);
         options = options with { Rejects = rejects, Progress = this, OnFault = options.CheckOnly ? terminal.Error.WriteLine : null };
-        options = options with { OnSkip = ReportSkip };
+        options = options with { OnSkip = ReportSkip, OnWarning = warning => terminal.Error.WriteLine($"Warning: {PlainText.Escape(warning)}") };
         try
         {
             if (options.CheckOnly)

@@ -56,6 +56,9 @@ public sealed record DikeImportOptions
     /// <summary>The zone of a <see cref="DateTimeOffset"/> without an offset. Default: none, so that is a fault.</summary>
     public TimeZoneInfo? TimeZone { get; init; }
 
+    /// <summary>Whether to take rows that break the command's validation attributes. Default: they are faults.</summary>
+    public bool SkipValidation { get; init; }
+
     /// <summary>Whether to look for faults only, and send nothing.</summary>
     public bool CheckOnly { get; init; }
 
@@ -70,6 +73,9 @@ public sealed record DikeImportOptions
 
     /// <summary>Gets a sentence for each title and each run of empty lines that is skipped, before anything is sent.</summary>
     public Action<string>? OnSkip { get; init; }
+
+    /// <summary>Gets a sentence for each validation attribute that an import cannot apply, before any row is read.</summary>
+    public Action<string>? OnWarning { get; init; }
 
     /// <summary>Told the numbers so far, after each batch of rows.</summary>
     public IProgress<DikeImportResult>? Progress { get; init; }

@@ -1,3 +1,5 @@
+using Dike.Json;
+
 namespace Dike.Import;
 
 /// <summary>Reads a stream that can seek as checked rows. It needs no cluster and writes nothing.</summary>
@@ -17,7 +19,13 @@ internal sealed class ImportSource
         Format = text.IsJson && options.Format == DikeImportFormat.Detect
             ? new JsonRows(text, matcher, _faults, _skipped)
             : new CsvRows(text, matcher, options, _faults, _skipped);
-        _encoder = new RowEncoder(target, new CellText(options, (Format as CsvRows)?.Separator), limits, _faults);
+        ArgumentRules? rules = options.SkipValidation ? null : new(target.Json, target.Arguments);
+        foreach ((string rule, string place) in rules?.Unsupported ?? [])
+        {
+            options.OnWarning?.Invoke($"The validation {rule} of {place} is not applied to the rows.");
+        }
+
+        _encoder = new RowEncoder(target, new CellText(options, (Format as CsvRows)?.Separator), limits, _faults) { Rules = rules };
     }
 
     public IRowSource Format { get; }

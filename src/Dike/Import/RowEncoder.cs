@@ -10,6 +10,9 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
     private readonly WebArgumentWriter _writer = new(target.Schema, target.Json);
     private readonly List<byte> _bytes = [];
 
+    /// <summary>Null to apply no validation attributes.</summary>
+    public ArgumentRules? Rules { get; init; }
+
     /// <summary>The result is incomplete after a fault.</summary>
     public ImportRow Encode(SourceRow row)
     {
@@ -21,6 +24,7 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
         }
 
         _bytes.Clear();
+        long earlierFaults = faults.Count;
         (int Members, int Bytes) needed = default;
         foreach ((int index, WebMember member) in target.Json.MembersOf(map.Owner).Index())
         {
@@ -42,6 +46,11 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
             faults.Add(row.Line, null, $"the row takes {arguments.Length} bytes, which is more than Dike:Limits:MaxCommandBytes.");
         }
 
+        if (faults.Count == earlierFaults)
+        {
+            Validate(row, arguments);
+        }
+
         return new ImportRow(row.Line, key, arguments, StringAt(row, map.Origin), row.Text);
     }
 
@@ -55,6 +64,25 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
         {
             Fault(row, column, error.Message);
             return "?";
+        }
+    }
+
+    private void Validate(SourceRow row, byte[] arguments)
+    {
+        ColumnMap map = row.Columns;
+        foreach ((string place, string message) in Rules?.Check(arguments) ?? [])
+        {
+            // Where the columns are the members of the only parameter, a place begins with that parameter.
+            string name = place.Split('.', '[').ElementAtOrDefault(map.Owner == target.Arguments ? 0 : 1) ?? "";
+            int member = Array.FindIndex(target.Json.MembersOf(map.Owner), one => one.Name == name);
+            if (member >= 0 && map.OfMembers[member] is >= 0 and int column)
+            {
+                Fault(row, column, place.EndsWith(name, StringComparison.Ordinal) ? message : $"{place}: {message}");
+            }
+            else
+            {
+                faults.Add(row.Line, null, $"{place}: {message}");
+            }
         }
     }
 

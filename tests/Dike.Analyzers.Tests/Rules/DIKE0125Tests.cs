@@ -1,4 +1,6 @@
 using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Emit;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -44,9 +46,9 @@ public sealed class DIKE0125Tests
             static void Map(string[] app, string name, Action<DikeApiBuilder> shared)
             {
                 app.MapDike<M>("", api => api.Expose("Balance", nameof(M.Set)).ExposePages());
-                app.MapDike<M>("", api => api.Expose("Balance", "Who")); // DIKE0125 of Owner see Login._pin
+                app.MapDike<M>("", api => api.Expose("Balance", "Who")); // DIKE0125 of Who see Login._pin
                 app.MapDike<M>("", api => api.Expose(nameof(M.Renew))); // DIKE0125 of Renew
-                app.MapDike<M>("", api => api.ExposePages("Owner")); // DIKE0125 of Owner
+                app.MapDike<M>("", api => api.ExposePages("Owner")); // DIKE0125 of Who
                 app.MapDike<M>("", api => api.ExposeEvents()); // DIKE0125 of the events
                 app.MapDike<M>("", api => api.Expose(name)); // DIKE0125 _pin
                 app.MapDike<M>("", shared); // DIKE0125 _pin
@@ -57,11 +59,16 @@ public sealed class DIKE0125Tests
     [Fact]
     public Task Member_IsReportedWhereARouteShowsIt() => MarkedLines.AssertAsync(Verify.WithUsings(Types + Routes + Api));
 
-    [Theory]
-    [InlineData(SeenAs.Source)]
-    [InlineData(SeenAs.Assembly)]
-    public Task Member_OfAnotherProject_IsReportedToo(SeenAs seenAs) =>
-        MarkedLines.AssertAsync(Verify.WithUsings(Routes + Api), SharedProject.ReferenceTo(Types, seenAs));
+    [Fact]
+    public Task Member_OfAReferenceAssembly_IsReportedToo()
+    {
+        using var image = new MemoryStream();
+        EmitResult emitted = AnalyzerRun.Generate(AnalyzerRun.Compile(Verify.WithUsings(Types)).WithAssemblyName("Library"))
+            .Emit(image, options: new(metadataOnly: true, includePrivateMembers: false), cancellationToken: TestContext.Current.CancellationToken);
+
+        Assert.True(emitted.Success);
+        return MarkedLines.AssertAsync(Verify.WithUsings(Routes + Api), MetadataReference.CreateFromImage(image.ToArray()));
+    }
 
     [Fact]
     public async Task Page_ItsExamples_AreTrue()

@@ -103,6 +103,7 @@ public sealed class MiddlewareTests
 
         Assert.Equal(204, await PostAsync("/plain/a", Encoding.Latin1.GetBytes(Json), "iso-8859-1"));
         Assert.Equal(204, await PostAsync("/plain/b", [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes(Json)], "\"utf-16\""));
+        Assert.Equal(204, await PostAsync("/plain/b", Encoding.UTF8.GetBytes(Json), coding: "utf-8"));
         Assert.Equal(204, await PostAsync("/zip/c", Zip(Json), coding: "gzip"));
         Assert.Equal(400, await PostAsync("/plain/d", Encoding.Latin1.GetBytes(Json), "us-ascii"));
         Assert.Equal(400, await PostAsync("/plain/d", Encoding.Latin1.GetBytes(Json)));

@@ -1,0 +1,20 @@
+using System.ComponentModel.DataAnnotations;
+
+namespace Dike.Testing.Tests.Import;
+
+public sealed record DonorCard([EmailAddress] string Email, [property: Compare("Email")] string? Again = null, [Required] string? City = null);
+
+[StateMachine]
+public sealed partial class Donor
+{
+    private int _total;
+
+    [Command]
+    public void Give([Range(1, 100)] int amount) => _total += amount;
+
+    [Command]
+    public void Register(DonorCard card) => _total = card.Email.Length;
+
+    [Query]
+    public int Total() => _total;
+}
