@@ -29,7 +29,7 @@ internal sealed class ApiMachine
         Contract = contract;
         Json = new(contract);
         MaxBodyBytes = api.MaxBodyBytes;
-        MaxBodyValues = api.MaxBodyValues;
+        MaxBodyTokens = api.MaxBodyTokens;
         Errors = services.GetRequiredService<DikeExceptionHandler>();
         Logger = services.GetRequiredService<ILogger<DikeApiBuilder>>();
         Options = services.GetRequiredService<IOptions<DikeHttpOptions>>().Value;
@@ -45,7 +45,7 @@ internal sealed class ApiMachine
 
     public int MaxBodyBytes { get; }
 
-    public int MaxBodyValues { get; }
+    public int MaxBodyTokens { get; }
 
     public DikeExceptionHandler Errors { get; }
 

@@ -17,6 +17,8 @@ internal static class BodyArguments
 
     public static readonly JsonDocumentOptions Strict = new() { MaxDepth = 64, AllowDuplicateProperties = false };
 
+    private const int MaxPooledBytes = 256 << 10;
+
     /// <param name="http">The request.</param>
     /// <param name="machine">Has the limits of the body.</param>
     /// <param name="method">The command.</param>
@@ -41,8 +43,11 @@ internal static class BodyArguments
         {
             ReadOnlyMemory<byte> json = ToUtf8(body, request.ContentType);
             json = json.Span.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
-            LimitValues(json.Span, machine.MaxBodyValues);
-            using var document = JsonDocument.Parse(json, Strict);
+            LimitTokens(json.Span, machine.MaxBodyTokens, maxBytes);
+            var document = JsonDocument.Parse(json, Strict);
+
+            // Disposing would leave a large buffer in the shared pool, where a node in this process counts it as live data.
+            using JsonDocument? pooled = json.Length <= MaxPooledBytes ? document : null;
             return document.RootElement.ValueKind == JsonValueKind.Object
                 ? method.Write(http, document.RootElement.EnumerateObject().Select(one => (one.Name, one.Value)), maxBytes)
                 : throw new FormatException("expected an object with a member for each parameter.");
@@ -54,16 +59,22 @@ internal static class BodyArguments
         request.Headers.ContentEncoding.ToString() is { Length: > 0 } coding && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase)
         && body.TrimStart("\uFEFF \t\r\n"u8) is [not (byte)'{', ..];
 
-    /// <summary>A parsed value takes up to 24 bytes however short its JSON is, so they are counted first.</summary>
-    private static void LimitValues(ReadOnlySpan<byte> json, int maxValues)
+    /// <summary>A parsed token takes 12 bytes however short it is, and a long one several times its length. So they are measured first.</summary>
+    private static void LimitTokens(ReadOnlySpan<byte> json, int maxTokens, int maxBytes)
     {
         var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Strict.MaxDepth });
-        int values = 0;
-        while (json.Length > maxValues && reader.Read())
+        int tokens = 0;
+        while (json.Length > maxTokens && reader.Read())
         {
-            if (reader.TokenType is not (JsonTokenType.PropertyName or JsonTokenType.EndArray or JsonTokenType.EndObject) && ++values > maxValues)
+            if (++tokens > maxTokens)
             {
-                throw new InvalidRequestException(Place, $"The body has over {maxValues} values. Send less per request.", Status413PayloadTooLarge);
+                throw new InvalidRequestException(Place, $"The body has over {maxTokens} values, names and brackets.", Status413PayloadTooLarge);
+            }
+
+            // An escape has up to 6 characters for one byte, and Base64 has 4 for 3.
+            if (reader.ValueSpan.Length > maxBytes && (reader.ValueSpan.Length - (5L * reader.ValueSpan.Count((byte)'\\'))) / 4 * 3 > maxBytes)
+            {
+                throw new ArgumentsTooLargeException(maxBytes);
             }
         }
     }

@@ -19,8 +19,8 @@ public sealed class DikeApiBuilder
     /// <summary>The ring, timeouts, consistency and idempotency retention of all calls. It must have no command id and no idempotency key.</summary>
     public DikeCallOptions? CallOptions { get; set; }
 
-    /// <summary>The most numbers, strings, arrays and other JSON values in a body. One with more gets status 413. Default: 1,000,000.</summary>
-    public int MaxBodyValues { get; set; } = 1_000_000;
+    /// <summary>The most JSON values, names and brackets in a body. One with more gets status 413. Default: 1,000,000.</summary>
+    public int MaxBodyTokens { get; set; } = 1_000_000;
 
     /// <summary>The key of a keyed <see cref="IDikeClient"/>, or null for the default client.</summary>
     public string? ClientName { get; set; }
@@ -99,7 +99,7 @@ public sealed class DikeApiBuilder
         ApiRoute[] routes = [.. _routes.SelectMany(make => make(machine))];
         machine.Require(routes.Length > 0, "nothing is exposed. Call Expose with the names of methods");
         machine.Require(MaxBodyBytes is >= 2 and <= 16 << 20, "MaxBodyBytes must be from 2 bytes to 16 MiB");
-        machine.Require(MaxBodyValues > 0, "MaxBodyValues must be 1 or more");
+        machine.Require(MaxBodyTokens > 0, "MaxBodyTokens must be 1 or more");
         foreach ((string name, RequestTemplate template) in machine.Arguments)
         {
             machine.Require(

@@ -41,13 +41,18 @@ internal sealed class ArgumentBuffer
         return [.. buffer._bytes];
     }
 
-    public void Write(params ReadOnlySpan<byte> bytes)
+    /// <summary>Refuses a value that takes at least this many bytes, before it is copied.</summary>
+    public void RequireRoom(int bytes)
     {
-        if (bytes.Length > _maxBytes - Length)
+        if (bytes > _maxBytes - Length)
         {
             throw new ArgumentsTooLargeException(_maxBytes);
         }
+    }
 
+    public void Write(params ReadOnlySpan<byte> bytes)
+    {
+        RequireRoom(bytes.Length);
         _bytes.AddRange(bytes);
     }
 

@@ -10,6 +10,8 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
 {
     public const string NoDefault = "is missing, and the node publishes no default for it.";
 
+    private const int MaxQuotedKeyLength = 65_536;
+
     private static readonly Comparer<byte[]> ByBytes = Comparer<byte[]>.Create((left, right) => left.AsSpan().SequenceCompareTo(right));
 
     /// <summary>Whether the writer refuses a repeated item or key, instead of leaving that to the node.</summary>
@@ -178,7 +180,7 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
         if (key is not null)
         {
             output.Path.EnterKey(key);
-            WritePart(type, 0, Quoted(key), output);
+            WriteKey(type, key, output);
             WritePart(type, 1, value, output);
         }
         else if (type.Parts.Length == 1)
@@ -193,6 +195,26 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
         }
 
         output.Path.Leave();
+    }
+
+    /// <summary>Quoting a key takes many times its memory, so a long one must do without.</summary>
+    private void WriteKey(Layout type, string key, ArgumentBuffer output)
+    {
+        Layout declared = type.Parts[0];
+        if ((declared.IsWrapper ? declared.Members[0].Layout : declared).Kind == "String")
+        {
+            output.RequireRoom(key.Length);
+            WriteHeader(declared, 1, output);
+            output.Write(ScalarWriter.Encode("String", key));
+        }
+        else if (key.Length <= MaxQuotedKeyLength)
+        {
+            WritePart(type, 0, Quoted(key), output);
+        }
+        else
+        {
+            throw new FormatException($"expected a key of at most {MaxQuotedKeyLength} characters.");
+        }
     }
 
     private byte[] Scalar(string scalar, string text, ValuePath path)

@@ -1,6 +1,8 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using Dike.Migration;
 
 namespace Dike.Json;
@@ -59,7 +61,12 @@ internal sealed partial class WebArgumentWriter(MachineSchema schema, WebJson js
                 base.Write(type, value, output);
                 break;
             case ({ Kind: "JsonElement" }, _):
-                base.Write(type, Writable(value), output);
+                output.RequireRoom(JsonMarshal.GetRawUtf8Value(value).Length);
+                RefuseLoneSurrogates(JsonMarshal.GetRawUtf8Value(value));
+                WriteRaw(JsonMarshal.GetRawUtf8Value(value), output);
+                break;
+            case ({ Kind: "String" }, JsonValueKind.String):
+                WriteRaw(Unescape(JsonMarshal.GetRawUtf8Value(value)), output);
                 break;
             case ({ Form: LayoutForm.Enum }, _):
                 output.Write(Enum(type, KnownNames(type, TextOf(value))));
@@ -92,12 +99,42 @@ internal sealed partial class WebArgumentWriter(MachineSchema schema, WebJson js
     [GeneratedRegex(@"(?<=\.[0-9]{7})[0-9]+")]
     private static partial Regex BelowTicks();
 
-    /// <summary>Throws for a lone surrogate, which could be stored but never shown again.</summary>
-    private static JsonElement Writable(JsonElement value)
+    /// <summary>They could be stored, but never shown again.</summary>
+    private static void RefuseLoneSurrogates(ReadOnlySpan<byte> json)
     {
-        using var writer = new Utf8JsonWriter(Stream.Null);
-        value.WriteTo(writer);
-        return value;
+        var reader = new Utf8JsonReader(json);
+        while (reader.Read())
+        {
+            if (reader.ValueIsEscaped)
+            {
+                _ = reader.GetString();
+            }
+        }
+    }
+
+    private static ReadOnlySpan<byte> Unescape(ReadOnlySpan<byte> quoted)
+    {
+        var reader = new Utf8JsonReader(quoted);
+        reader.Read();
+        if (!reader.ValueIsEscaped)
+        {
+            return reader.ValueSpan;
+        }
+
+        byte[] text = new byte[reader.ValueSpan.Length];
+        return text.AsSpan(0, reader.CopyString(text));
+    }
+
+    /// <summary>Writes a string from its UTF-8, without the copies that decoding it would take.</summary>
+    private static void WriteRaw(ReadOnlySpan<byte> text, ArgumentBuffer output)
+    {
+        if (!Utf8.IsValid(text))
+        {
+            throw new FormatException("it is not valid UTF-8.");
+        }
+
+        output.WriteCount(text.Length);
+        output.Write(text);
     }
 
     private static bool Fits(string scalar, JsonValueKind kind) => kind switch

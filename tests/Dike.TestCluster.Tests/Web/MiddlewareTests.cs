@@ -130,14 +130,15 @@ public sealed class MiddlewareTests
             web =>
             {
                 web.MapDike<Jar>("/jars", api => api.Expose("Count").MaxBodyBytes = 16 << 20).AllowAnonymous();
-                web.MapDike<Jar>("/few", api => api.Expose("Count").MaxBodyValues = 5).AllowAnonymous();
+                web.MapDike<Jar>("/few", api => api.Expose("Count").MaxBodyTokens = 8).AllowAnonymous();
             },
             configure: options => options.Configure(node => node.Limits.MaxCommandBytes = 64 << 10));
 
         Assert.Matches("^413 .*NotApplied", await app.SendAsync("/jars/a/count", Coins(5_000)));
         Assert.Matches("^413 .*65536 bytes.*NotApplied", await app.SendAsync("/jars/a/count", Coins(5_000)));
         Assert.Matches("^413 .*1000000 values", await app.SendAsync("/jars/a/count", Coins(1_000_000)));
-        Assert.Matches("^413 .*5 values", await app.SendAsync("/few/a/count", Coins(4)));
+        Assert.Matches("^413 .*65536 bytes", await app.SendAsync("/jars/a/count", $"{{'{new string('x', 2 << 20)}':1}}"));
+        Assert.Matches("^413 .*8 values", await app.SendAsync("/few/a/count", Coins(4)));
         Assert.Equal("200 3", await app.SendAsync("/few/a/count", Coins(3)));
         Assert.Equal("200 4000", await app.SendAsync("/jars/a/count", Coins(4_000)));
 
