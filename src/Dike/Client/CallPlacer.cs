@@ -133,7 +133,8 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine, call.RetryId, call.OutcomeIfNotNow));
         }
 
-        if (request.Aim?.Partition >= ring.Partitions.Length || request.Layout?.Any(IsReplaced) == true)
+        if (request.Aim?.Partition >= ring.Partitions.Length || request.Aim?.Ring?.HasLayoutOf(ring) == false
+            || request.Layout?.Any(IsReplaced) == true)
         {
             return new Placement(PlacementKind.Fail, Error: Fail.RingReplaced(call));
         }

@@ -93,7 +93,11 @@ internal sealed record TransactionPlan(
 /// <param name="Scan">Null for the query's plain value.</param>
 /// <param name="Partition">Null for that of the key.</param>
 /// <param name="Node">The member that is asked first; the only one for <see cref="ScanKind.Replica"/>.</param>
-internal sealed record Aim(Scan? Scan, int? Partition, string? Node);
+internal sealed record Aim(Scan? Scan, int? Partition, string? Node)
+{
+    /// <summary>The ring whose partitions a scan counts. In a ring that has replaced it, the same number would mean other keys.</summary>
+    public RingRoute? Ring { get; init; }
+}
 
 /// <summary>The routing table, once the client knows a ring of a machine.</summary>
 internal sealed record RingRequest(string Ring, string Machine, CommandId? TransactionId = null, bool IsForKey = false) : CallRequest

@@ -40,6 +40,9 @@ internal sealed class ClientCore
     /// <summary>A ring as the newest routing table has it, or null.</summary>
     public RingRoute? Ring(string name) => _routes.Ring(name);
 
+    /// <summary>The same, but null while no node is connected.</summary>
+    public RingRoute? ReachableRing(string name) => _links.HasReady ? _routes.Ring(name) : null;
+
     /// <inheritdoc cref="LinkTable.Cluster"/>
     public (Guid Id, NodeLimits Limits) Cluster => _links.Cluster;
 

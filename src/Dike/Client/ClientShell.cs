@@ -125,6 +125,15 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="ClientCore.ReachableRing"/>
+    public RingRoute? ReachableRing(string name)
+    {
+        lock (_lock)
+        {
+            return _core.ReachableRing(name);
+        }
+    }
+
     /// <inheritdoc cref="ClientCore.Contract"/>
     public Migration.MachineSchema? Contract(string machine)
     {

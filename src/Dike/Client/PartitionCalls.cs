@@ -11,6 +11,26 @@ internal class PartitionCalls(ClientShell shell)
 
     protected ClientShell Shell => shell;
 
+    /// <summary>
+    /// Reads by the routes that the client has, which saves a round trip. If the ring has been replaced meanwhile, it reads again by a node's routes.
+    /// </summary>
+    public async Task<T> ReadRingAsync<T>(KeyedRequest request, Func<RingRoute, Task<T>> read, CancellationToken cancellationToken)
+    {
+        if (shell.ReachableRing(request.Ring) is { } known && known.Machine == request.Machine)
+        {
+            try
+            {
+                return await read(known).ConfigureAwait(false);
+            }
+            catch (PartitionsFailedException) when (!known.HasLayoutOf(shell.Ring(request.Ring)))
+            {
+                // Nothing of this attempt has reached the caller.
+            }
+        }
+
+        return await read(await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
     /// <summary>Asks all partitions, the leaders or as few nodes as will do, and gives their answers in order.</summary>
     public async IAsyncEnumerable<PartitionResult<T>> AskAllAsync<T>(
         KeyedRequest request, RingRoute ring, Scan? scan, Func<ReadOnlyMemory<byte>, T> read,
@@ -23,7 +43,7 @@ internal class PartitionCalls(ClientShell shell)
         {
             for (; next < nodes.Length && asked.Count < window; next++)
             {
-                asked.Enqueue(AskPartitionAsync(request, new Aim(scan, next, nodes[next]), read, cancellationToken));
+                asked.Enqueue(AskPartitionAsync(request, new Aim(scan, next, nodes[next]) { Ring = ring }, read, cancellationToken));
             }
 
             yield return await asked.Dequeue().ConfigureAwait(false);
@@ -35,7 +55,7 @@ internal class PartitionCalls(ClientShell shell)
     {
         try
         {
-            CallResult answer = await AskAsync(request, aim, cancellationToken).ConfigureAwait(false);
+            var answer = (CallResult)await shell.CallAsync(request with { Aim = aim }, cancellationToken).ConfigureAwait(false);
             return new PartitionResult<T>(aim.Partition!.Value, read(answer.Value));
         }
         catch (DikeException error)

@@ -74,7 +74,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
         List(
             RequestOf(method, arguments, encode),
             channel.SkipsRejectedKeys ? new Scan(ScanKind.Values).Limited(Scan.MostKeys, skipsRejected: true) : new Scan(ScanKind.Values),
-            (key, value) => (key, KeyChannel.DecodeValue(method, value, decode)),
+            (key, value) => (key, KeyChannel.DecodeValue(method, value, decode, channel.Machine.HasPackables)),
             cancellationToken);
 
     public IAsyncEnumerable<string> KeysAsync(string prefix = "", CancellationToken cancellationToken = default)
@@ -137,14 +137,14 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
         async (range, pageToken) =>
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, pageToken);
-            return await ReadRangeAsync(request, scan.Kind, range, itemOf, either.Token).ConfigureAwait(false);
+            return await ReadRingAsync(request, ring => ReadRangeAsync(request, ring, scan.Kind, range, itemOf, either.Token), either.Token)
+                .ConfigureAwait(false);
         });
 
     /// <summary>One failed partition fails all of it, because a cursor would pass that partition's keys for good.</summary>
     private async Task<PageMerge<T>> ReadRangeAsync<T>(
-        KeyedRequest request, ScanKind kind, KeyRange range, Func<string, byte[], T> itemOf, CancellationToken cancellationToken)
+        KeyedRequest request, RingRoute ring, ScanKind kind, KeyRange range, Func<string, byte[], T> itemOf, CancellationToken cancellationToken)
     {
-        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
         var merge = new PageMerge<T>(range.Count, ring.Partitions.Length);
         Scan scan = new Scan(kind, range.Prefix, range.After).Limited(merge.Share, skipsRejected: true);
         await foreach (PartitionResult<ScanPage<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
@@ -154,7 +154,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
 
         while (merge.Advance() is var (partition, after))
         {
-            var aim = new Aim((scan with { After = after }).Limited(merge.Missing, skipsRejected: true), partition, null);
+            var aim = new Aim((scan with { After = after }).Limited(merge.Missing, skipsRejected: true), partition, null) { Ring = ring };
             Add(await AskPartitionAsync(request, aim, ReadPage, cancellationToken).ConfigureAwait(false));
         }
 
@@ -184,7 +184,8 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
                     break;
                 }
 
-                page = await AskPartitionAsync(request, new Aim(scan with { After = last }, page.Partition, null), ReadPage, cancellationToken).ConfigureAwait(false);
+                var aim = new Aim(scan with { After = last }, page.Partition, null) { Ring = ring };
+                page = await AskPartitionAsync(request, aim, ReadPage, cancellationToken).ConfigureAwait(false);
             }
         }
 

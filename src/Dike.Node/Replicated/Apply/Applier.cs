@@ -187,9 +187,12 @@ internal sealed class Applier
     }
 
     /// <summary>Runs a query on the applied state.</summary>
-    public StoredResult Query(Call call, long utcTicks = 0)
+    public StoredResult Query(Call call, long utcTicks = 0) => Query(call, call.Key, utcTicks);
+
+    /// <summary>Runs the query of a scan on one of its keys.</summary>
+    public StoredResult Query(Call call, string key, long utcTicks)
     {
-        StoredResult result = _runner.Query(call, Applied, Math.Max(LogTime, utcTicks), IsGone(call.Key, utcTicks));
+        StoredResult result = _runner.Query(call, key, Applied, Math.Max(LogTime, utcTicks), IsGone(key, utcTicks));
         _evictor.Trim();
         return result;
     }

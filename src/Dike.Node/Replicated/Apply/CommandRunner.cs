@@ -142,14 +142,14 @@ internal sealed class CommandRunner
     /// and the caller gets the failure as its answer. Halting here would let one caller's argument (the length of an array to allocate, say) take down one
     /// replica after another, as the client asks them in turn.
     /// </remarks>
-    public StoredResult Query(Call call, Slot applied, long utcTicks, bool isExpired = false)
+    public StoredResult Query(Call call, string key, Slot applied, long utcTicks, bool isExpired = false)
     {
         _scratch.Prepare(null);
-        _scratch.Query = (call.Key, _description.Partition, utcTicks);
-        _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, call.Key, applied));
+        _scratch.Query = (key, _description.Partition, utcTicks);
+        _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, key, applied));
         try
         {
-            object? machine = isExpired ? null : _states.Find(call.Key, caches: call.Scan is null);
+            object? machine = isExpired ? null : _states.Find(key, caches: call.Scan is null);
             if (machine is null && _type.Contract.NeedsKey(call.Method))
             {
                 return StoredResult.NotFound(applied);

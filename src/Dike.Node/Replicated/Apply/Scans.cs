@@ -71,7 +71,7 @@ internal static class Scans
                 continue;
             }
 
-            StoredResult? result = scan.NamesMethod ? applier.Query(call with { Key = key }, utcTicks) : null;
+            StoredResult? result = scan.NamesMethod ? applier.Query(call, key, utcTicks) : null;
             (seen, skipped) = (seen + 1, result?.Status == CallStatus.Rejected && scan.SkipsRejected ? key : null);
             if (result is null or { Status: CallStatus.Done })
             {

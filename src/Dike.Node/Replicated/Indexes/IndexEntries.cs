@@ -33,9 +33,17 @@ internal sealed class IndexEntries(LayerLease? top)
     public IEnumerable<ReadOnlyMemory<byte>> Scan(byte[] first, byte[] end, bool isDescending = false)
     {
         IEnumerable<PackedRecord> records = isDescending
-            ? top?.Layer.ScanBack(first, end) ?? _memory.Before(end).TakeWhile(record => record.Key.Span.SequenceCompareTo(first) >= 0)
-            : top?.Layer.Scan(first, end) ?? _memory.From(first).TakeWhile(record => record.Key.Span.SequenceCompareTo(end) < 0);
-        return records.Select(record => record.Key);
+            ? top?.Layer.ScanBack(first, end) ?? _memory.Before(end)
+            : top?.Layer.Scan(first, end) ?? _memory.From(first);
+        foreach (PackedRecord record in records)
+        {
+            if (isDescending ? record.Key.Span.SequenceCompareTo(first) < 0 : record.Key.Span.SequenceCompareTo(end) >= 0)
+            {
+                yield break;
+            }
+
+            yield return record.Key;
+        }
     }
 
     /// <summary>Adds or removes an entry, unless it is empty.</summary>

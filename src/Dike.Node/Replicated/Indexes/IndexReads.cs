@@ -9,6 +9,9 @@ internal static class IndexReads
     /// <summary>A count continues with another call after so many entries, because commands wait meanwhile.</summary>
     private const int CountedEntries = 16 * Scans.PageKeys;
 
+    /// <summary>A page may have far fewer entries than its limit.</summary>
+    private const int MostReservedBytes = 4 << 10;
+
     /// <summary>Why this build can never answer the scan, or null.</summary>
     public static string? FindMismatch(Scan scan, MachineContract contract) =>
         scan.Kind == ScanKind.CheckIndexes ? null : contract.Indexes.ElementAtOrDefault(PositionOf(scan, contract)) switch
@@ -98,10 +101,11 @@ internal static class IndexReads
         long importLimit = applier.States.ImportedBytes + Scans.ImportBytes;
         int listed = 0;
         ReadOnlyMemory<byte> last = default;
-        foreach ((int seen, ReadOnlyMemory<byte> entry) in entries.Index())
+        int seen = 0;
+        foreach (ReadOnlyMemory<byte> entry in entries)
         {
             bool isGone = IsGone(entry, applier, utcTicks);
-            StoredResult? result = scan.NamesMethod && !isGone ? applier.Query(call with { Key = IndexEncoding.KeyOf(entry.Span) }, utcTicks) : null;
+            StoredResult? result = scan.NamesMethod && !isGone ? applier.Query(call, IndexEncoding.KeyOf(entry.Span), utcTicks) : null;
             if (!isGone && result is null or { Status: CallStatus.Done })
             {
                 listed++;
@@ -111,13 +115,20 @@ internal static class IndexReads
                 {
                     writer.Bytes(result.Value.Span);
                 }
+
+                if (listed == 2)
+                {
+                    // Growing step by step would allocate the page twice over.
+                    output.GetSpan((int)Math.Min((long)scan.Limit * output.WrittenCount / listed, MostReservedBytes));
+                }
             }
             else if (result is not null && (result.Status != CallStatus.Rejected || !scan.SkipsRejected))
             {
                 return Scans.OfKey(IndexEncoding.KeyOf(entry.Span), result);
             }
 
-            if (listed >= scan.Limit || seen >= Scans.PageKeys || output.WrittenCount >= Scans.PageBytes
+            seen++;
+            if (listed >= scan.Limit || seen > Scans.PageKeys || output.WrittenCount >= Scans.PageBytes
                 || applier.States.ImportedBytes >= importLimit)
             {
                 last = entry;

@@ -28,8 +28,14 @@ internal sealed record IndexQuery
         }
 
         _index = index;
-        _next = index.Members.ElementAtOrDefault(equal.Count);
-        _equal = [.. index.Members.Zip(equal, IndexValues.Encode).SelectMany(bytes => bytes)];
+        _next = equal.Count < index.Members.Length ? index.Members[equal.Count] : null;
+        _equal = [];
+        for (int position = 0; position < equal.Count; position++)
+        {
+            byte[] value = IndexValues.Encode(index.Members[position], equal[position]);
+            _equal = position == 0 ? value : [.. _equal, .. value];
+        }
+
         Range = new IndexRange(index.Name, index.Text, _equal, IndexEncoding.After(_equal), IsDescending: false);
     }
 

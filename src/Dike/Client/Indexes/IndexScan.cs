@@ -5,13 +5,16 @@ namespace Dike.Client;
 
 /// <summary>A look-up that has not begun. It merges the partitions' entries, so one partition that fails makes all of it fail.</summary>
 internal sealed class IndexScan<T>(
-    ClientShell shell, KeyedRequest request, ScanKind kind, IndexQuery query, Func<string, byte[], T> itemOf, CancellationToken scanToken)
-    : IAsyncEnumerable<T>
+    ClientShell shell, KeyedRequest request, ScanKind kind, IndexQuery query, Func<string, ReadOnlySpan<byte>, T> itemOf,
+    CancellationToken scanToken) : IAsyncEnumerable<T>
 {
     /// <summary>The pages of an enumeration grow, so that a caller who takes only the first keys pays little.</summary>
     private const int FirstPageKeys = 32;
 
     private const int MostPageKeys = 4_096;
+
+    /// <summary>An estimate from below, with which a short answer gets a short list.</summary>
+    private const int LeastItemBytes = 16;
 
     private readonly PartitionCalls _calls = new(shell);
 
@@ -23,8 +26,14 @@ internal sealed class IndexScan<T>(
     {
         // One more than the page tells whether it is the last.
         PageMerge<Match> found = await ReadAsync(query.RangeAfter(cursor), limit + 1, skipsRejected: true, token).ConfigureAwait(false);
-        List<Match> page = found.Missing > 0 ? found.Items : found.Items[..^1];
-        return new(page.ConvertAll(match => match.Item), found.Missing > 0 ? null : query.CursorOf(page[^1].Entry));
+        List<Match> page = found.Items;
+        if (found.Missing > 0)
+        {
+            return new(page.ConvertAll(match => match.Item), null);
+        }
+
+        page.RemoveAt(page.Count - 1);
+        return new(page.ConvertAll(match => match.Item), query.CursorOf(page[^1].Entry.Span));
     }
 
     public async IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default)
@@ -33,7 +42,7 @@ internal sealed class IndexScan<T>(
         for (IndexRange? left = query.Range; left is not null; count = Math.Min(4 * count, MostPageKeys))
         {
             PageMerge<Match> found = await ReadAsync(left, count, SkipsRejected, cancellationToken).ConfigureAwait(false);
-            left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry);
+            left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry.ToArray());
             foreach (Match match in found.Items)
             {
                 yield return match.Item;
@@ -41,9 +50,10 @@ internal sealed class IndexScan<T>(
         }
     }
 
-    public async Task<long> CountAsync()
+    public Task<long> CountAsync() => _calls.ReadRingAsync(request, CountAsync, scanToken);
+
+    private async Task<long> CountAsync(RingRoute ring)
     {
-        RingRoute ring = await RingChannel.RingAsync(shell, request, scanToken).ConfigureAwait(false);
         var scan = new Scan(ScanKind.IndexCount) { Index = query.Range };
         long total = 0;
         await foreach (PartitionResult<Counted> first in _calls.AskAllAsync(request, ring, scan, ReadCount, scanToken).ConfigureAwait(false))
@@ -51,7 +61,7 @@ internal sealed class IndexScan<T>(
             Counted part = ValueOf(first, ring);
             for (total += part.Count; part.Last.Length > 0; total += part.Count)
             {
-                var aim = new Aim(scan with { Index = query.Range.Past(part.Last) }, first.Partition, null);
+                var aim = new Aim(scan with { Index = query.Range.Past(part.Last) }, first.Partition, null) { Ring = ring };
                 part = ValueOf(await _calls.AskPartitionAsync(request, aim, ReadCount, scanToken).ConfigureAwait(false), ring);
             }
         }
@@ -65,48 +75,86 @@ internal sealed class IndexScan<T>(
     private static TValue ValueOf<TValue>(PartitionResult<TValue> result, RingRoute ring) =>
         result.Error is null ? result.Value : throw Fail.ScanFailed(ring, new() { [result.Partition] = result.Error });
 
-    private async Task<PageMerge<Match>> ReadAsync(IndexRange range, int count, bool skipsRejected, CancellationToken token)
+    private Task<PageMerge<Match>> ReadAsync(IndexRange range, int count, bool skipsRejected, CancellationToken token)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(scanToken, token);
-        RingRoute ring = await RingChannel.RingAsync(shell, request, either.Token).ConfigureAwait(false);
+        if (token.CanBeCanceled && scanToken.CanBeCanceled && token != scanToken)
+        {
+            return ReadUntilEitherAsync();
+        }
+
+        return ReadUntilAsync(token.CanBeCanceled ? token : scanToken);
+
+        Task<PageMerge<Match>> ReadUntilAsync(CancellationToken end) =>
+            _calls.ReadRingAsync(request, ring => ReadAsync(ring, range, count, skipsRejected, end), end);
+
+        async Task<PageMerge<Match>> ReadUntilEitherAsync()
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(scanToken, token);
+            return await ReadUntilAsync(either.Token).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<PageMerge<Match>> ReadAsync(RingRoute ring, IndexRange range, int count, bool skipsRejected, CancellationToken token)
+    {
         var merge = new PageMerge<Match>(count, ring.Partitions.Length);
         Scan scan = new Scan(kind) { Index = range }.Limited(merge.Share, skipsRejected);
-        await foreach (PartitionResult<ScanPage<Match>> one in _calls.AskAllAsync(request, ring, scan, ReadPage, either.Token).ConfigureAwait(false))
+        Func<ReadOnlyMemory<byte>, ScanPage<Match>> read = bytes => ReadPage(bytes, merge);
+        if (merge.IsSorting)
         {
-            merge.Add(one.Partition, ValueOf(one, ring));
+            await foreach (PartitionResult<ScanPage<Match>> one in _calls.AskAllAsync(request, ring, scan, read, token).ConfigureAwait(false))
+            {
+                merge.Add(one.Partition, ValueOf(one, ring));
+            }
+        }
+        else
+        {
+            var only = new Aim(scan, 0, null) { Ring = ring };
+            merge.Add(0, ValueOf(await _calls.AskPartitionAsync(request, only, read, token).ConfigureAwait(false), ring));
         }
 
         while (merge.Advance() is var (partition, after))
         {
             Scan rest = scan with { Index = range.Past(InOrder(Encoding.Latin1.GetBytes(after))) };
-            var aim = new Aim(rest.Limited(merge.Missing, skipsRejected), partition, null);
-            merge.Add(partition, ValueOf(await _calls.AskPartitionAsync(request, aim, ReadPage, either.Token).ConfigureAwait(false), ring));
+            var aim = new Aim(rest.Limited(merge.Missing, skipsRejected), partition, null) { Ring = ring };
+            merge.Add(partition, ValueOf(await _calls.AskPartitionAsync(request, aim, read, token).ConfigureAwait(false), ring));
         }
 
         return merge;
     }
 
-    private ScanPage<Match> ReadPage(ReadOnlyMemory<byte> bytes)
+    private ScanPage<Match> ReadPage(ReadOnlyMemory<byte> bytes, PageMerge<Match> merge)
     {
         var reader = new WireReader(bytes.Span);
-        List<(string, Match)> items = [];
+        List<(string, Match)> items = new(Math.Min(merge.Share, bytes.Length / LeastItemBytes));
         while (reader.Bool())
         {
-            byte[] entry = reader.Bytes(IndexEncoding.MaxEntryBytes);
-            T item = itemOf(IndexEncoding.KeyOf(entry), kind == ScanKind.IndexValues ? reader.Bytes(int.MaxValue) : []);
-            items.Add((Encoding.Latin1.GetString(InOrder(entry)), new Match(entry, item)));
+            int length = reader.Span().Length;
+            ReadOnlyMemory<byte> entry = bytes.Slice(bytes.Length - reader.Remaining - length, length);
+            T item = itemOf(IndexEncoding.KeyOf(entry.Span), kind == ScanKind.IndexValues ? reader.Span() : []);
+            items.Add((merge.IsSorting ? PlaceOf(entry.Span) : "", new Match(entry, item)));
         }
 
-        return new(items, reader.Bytes(IndexEncoding.MaxEntryBytes) is { Length: > 0 } last ? Encoding.Latin1.GetString(InOrder(last)) : null)
-        {
-            Bytes = bytes.Length,
-        };
+        return new(items, reader.Span() is { Length: > 0 } last ? PlaceOf(last) : null) { Bytes = bytes.Length };
     }
 
-    /// <summary>The merge ascends. No entry begins another, so their complements have the opposite order.</summary>
-    private byte[] InOrder(byte[] entry) => query.Range.IsDescending ? Array.ConvertAll(entry, one => (byte)~one) : entry;
+    /// <summary>An entry as the merge orders it.</summary>
+    private string PlaceOf(ReadOnlySpan<byte> entry) => Encoding.Latin1.GetString(query.Range.IsDescending ? InOrder(entry.ToArray()) : entry);
 
-    private sealed record Match(byte[] Entry, T Item);
+    /// <summary>The merge ascends. No entry begins another, so their complements have the opposite order. It changes the array.</summary>
+    private byte[] InOrder(byte[] entry)
+    {
+        if (query.Range.IsDescending)
+        {
+            foreach (ref byte one in entry.AsSpan())
+            {
+                one = (byte)~one;
+            }
+        }
+
+        return entry;
+    }
+
+    private readonly record struct Match(ReadOnlyMemory<byte> Entry, T Item);
 
     private sealed record Counted(long Count, byte[] Last);
 }

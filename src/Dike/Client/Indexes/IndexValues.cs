@@ -9,10 +9,12 @@ namespace Dike.Client;
 /// <summary>Encodes what a caller compares a member with: a value of the member's type, its text, or null.</summary>
 internal static class IndexValues
 {
+    private const int UsualBytes = 32;
+
     /// <exception cref="ArgumentException">It is no value of the member.</exception>
     public static byte[] Encode(IndexMember member, object? value)
     {
-        var output = new ArrayBufferWriter<byte>();
+        var output = new ArrayBufferWriter<byte>(UsualBytes);
         if (value is null)
         {
             output.Write([IndexEncoding.Null]);
@@ -34,7 +36,13 @@ internal static class IndexValues
     {
         try
         {
-            return value is TimeSpan span ? ScalarWriter.Bytes(span.Ticks) : ScalarWriter.Encode(member.Scalar, TextOf(member, value));
+            return (value, member.Scalar) switch
+            {
+                (TimeSpan span, _) => ScalarWriter.Bytes(span.Ticks),
+                (long number, "Int64") => ScalarWriter.Bytes(number),
+                (int number, "Int32") => ScalarWriter.Bytes(number),
+                _ => ScalarWriter.Encode(member.Scalar, TextOf(member, value)),
+            };
         }
         catch (FormatException error)
         {

@@ -41,7 +41,14 @@ public static class DikePagingExtensions
             await ReadAsync(scan, static item => item.Key, prefix, cursor, limit, cancellationToken).ConfigureAwait(false);
 
         // Endpoints return pages, and JSON would write a tuple as an empty object.
-        return new([.. page.Items.Select(item => KeyValuePair.Create(item.Key, item.Result))], page.NextCursor);
+        var pairs = new KeyValuePair<string, TResult>[page.Items.Count];
+        for (int index = 0; index < pairs.Length; index++)
+        {
+            (string key, TResult result) = page.Items[index];
+            pairs[index] = new(key, result);
+        }
+
+        return new(pairs, page.NextCursor);
     }
 
     private static Task<DikeKeyPage<T>> ReadAsync<T>(

@@ -11,6 +11,9 @@ internal sealed class PageMerge<T>(int count, int partitions)
 
     public List<T> Items { get; } = [];
 
+    /// <summary>The items of a single partition are in order as they come, so their keys are not read.</summary>
+    public bool IsSorting => partitions > 1;
+
     /// <summary>What to ask of each partition at first. Keys hash evenly, so twice the mean seldom takes a second call.</summary>
     public int Share => Math.Min(count, (2 * count / partitions) + 4);
 
@@ -19,8 +22,26 @@ internal sealed class PageMerge<T>(int count, int partitions)
 
     public void Add(int partition, ScanPage<T> page)
     {
-        page.Items.ForEach(one => _next.Enqueue((one.Item, page.Bytes / page.Items.Count, null), one.Key));
-        if (page.GoesOnAfter is { } after)
+        if (!IsSorting)
+        {
+            Items.EnsureCapacity(Items.Count + page.Items.Count);
+        }
+
+        foreach ((string key, T item) in page.Items)
+        {
+            int bytes = page.Bytes / page.Items.Count;
+            if (IsSorting)
+            {
+                _next.Enqueue((item, bytes, null), key);
+            }
+            else if (Missing > 0)
+            {
+                Items.Add(item);
+                _bytes += bytes;
+            }
+        }
+
+        if (Missing > 0 && page.GoesOnAfter is { } after)
         {
             _next.Enqueue((default, 0, (partition, after)), after + '\0');
         }

@@ -90,7 +90,7 @@ internal static class IndexEncoding
     public static string KeyOf(ReadOnlySpan<byte> entry)
     {
         ReadOnlySpan<byte> bytes = entry[BinaryPrimitives.ReadUInt16BigEndian(entry[^2..])..^3];
-        Span<char> key = stackalloc char[KeyRing.MaxKeyBytes];
+        Span<char> key = stackalloc char[Math.Min(bytes.Length, KeyRing.MaxKeyBytes)];
         int length = 0;
         for (int at = 0; at < bytes.Length; at++)
         {
