@@ -22,15 +22,15 @@ internal static class CommandLine
     public static RootCommand Make()
     {
         var root = new RootCommand("Measures Dike on this machine, or kills it.") { Cluster(), JournalVerb.Make(), SpaceVerb.Make(), RestartVerb.Make(), PauseVerb.Make(), KillVerb.Make(), GeneratedVerbs.Generator(), GeneratedVerbs.Codec(), GeneratedVerbs.Analyzers() };
-        root.Add(Backup.BackupVerb.Make());
+        root.Add(RingSize.AddTo(Backup.BackupVerb.Make()));
         root.Add(Compare.CompareVerb.Make());
         root.Add(ScaleVerb.Make());
-        root.Add(ManyKeys.KeysVerb.Make());
-        root.Add(Indexes.IndexesVerb.Make());
-        root.Add(Imports.ImportVerb.Make());
-        root.Add(Outbox.OutboxVerb.Make());
+        root.Add(RingSize.AddTo(ManyKeys.KeysVerb.Make()));
+        root.Add(RingSize.AddTo(Indexes.IndexesVerb.Make()));
+        root.Add(RingSize.AddTo(Imports.ImportVerb.Make()));
+        root.Add(RingSize.AddTo(Outbox.OutboxVerb.Make()));
         root.Add(Workflows.WorkflowsVerb.Make());
-        root.Add(Watches.WatchesVerb.Make());
+        root.Add(RingSize.AddTo(Watches.WatchesVerb.Make()));
         root.Add(ManyKeys.SavingsHost.Make());
         root.Add(Deploys.DeployVerb.Make());
         root.Add(Deploys.WalletHost.Make());

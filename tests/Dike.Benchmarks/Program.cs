@@ -15,6 +15,7 @@ if (parsed.Errors.Count > 0)
     return ExitCode.WrongUsage;
 }
 
+RingSize.Apply(parsed);
 var invocation = new InvocationConfiguration
 {
     EnableDefaultExceptionHandler = false,

@@ -48,7 +48,7 @@ public sealed partial class BenchmarkTests
         string tables = await process.StandardOutput.ReadToEndAsync(token).WaitAsync(Bound, token);
 
         Assert.Matches(@"(?s)\| Dike, transactions \| [1-9].*\| `dike-16` / `skeleton` \| \d.*Failed calls: 0\.", tables);
-        Assert.Contains(XDocument.Load(chart).Descendants(), element => element.Value == "Dike, 16 groups");
+        Assert.Contains(XDocument.Load(chart).Descendants(), element => element.Value == "Dike, 16 partitions");
         Assert.Empty(Directory.EnumerateFileSystemEntries(directory.Path, "dike-benchmark-*"));
     }
 

@@ -16,7 +16,7 @@ internal sealed class BackupProof(string directory, Bank bank, CancellationToken
 
     public Task BackUpAsync(int callers, int warmUp) => WithClusterAsync(3, async (client, address, nodes) =>
     {
-        await client.Admin.CreateRingAsync(nameof(BankAccount), 16, 3, cancellationToken: token);
+        await client.Admin.CreateRingAsync(nameof(BankAccount), RingSize.Partitions, 3, cancellationToken: token);
         await bank.OpenAsync(client, token);
         await MeasureAsync("idle", nodes, RunToolAsync("idle", "create", "--node", address));
         File.Delete(_file);

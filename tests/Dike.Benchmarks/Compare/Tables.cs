@@ -9,9 +9,10 @@ internal static class Tables
 {
     private static readonly (string Of, string To)[] Pairs =
     [
+        ("dike-1", "orleans"), ("dike-1", "etcd"),
         ("dike-16", "orleans"), ("dike-16", "dotnext"), ("dike-16", "etcd"), ("dike-16", "skeleton"), ("dike-1", "skeleton"),
         ("dike-256", "dike-16"), ("dike-reads", "etcd-reads"), ("dike-transactions", "etcd-transactions"), ("shards-2", "shards-1"),
-        ("dike-16", "dike-1"), ("dike-fresh", "dike-16"),
+        ("dike-16", "dike-1"), ("dike-fresh", "dike-1"),
     ];
 
     /// <summary>The work for each call, which depends far less on the machine's speed than times do.</summary>

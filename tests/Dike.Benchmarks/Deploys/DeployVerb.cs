@@ -15,7 +15,7 @@ internal static class DeployVerb
 
     public static Command Make()
     {
-        Option<int> partitions = CommandLine.Number("--partitions", "The partitions of the ring", 1, 256, normal: 16);
+        Option<int> partitions = CommandLine.Number("--partitions", "The partitions of the ring", 1, 256, normal: 1);
         Option<int> state = CommandLine.Number("--state-mb", "The MB of all partitions together", 1, 2000, normal: 100);
         Option<int> value = CommandLine.Number("--value-bytes", "The bytes of a key's state", 10, 1 << 16, normal: 1000);
         Option<int> callers = CommandLine.Number("--callers", "How many callers, each with ten commands a second", 1, 1024, normal: 100);

@@ -37,7 +37,7 @@ internal static class ImportVerb
             await File.WriteAllLinesAsync(path, lines.Prepend("key,amount"), token);
             await Task.WhenAll(nodes.Select(SavingsHost.HeapBytesAsync));
             await using DikeClient client = await DikeClient.ConnectAsync(seeds, new DikeClientOptions { Timeout = KillRun.Patience }, token);
-            await client.Admin.CreateRingAsync(nameof(Unranked), RankedLoad.Partitions, seeds.Length, cancellationToken: token);
+            await client.Admin.CreateRingAsync(nameof(Unranked), RingSize.Partitions, seeds.Length, cancellationToken: token);
 
             // The first round creates the keys, and is for the JIT.
             await RoundAsync(client, path, options.Rows, 0, token);

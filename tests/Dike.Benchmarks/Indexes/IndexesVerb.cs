@@ -41,8 +41,8 @@ internal sealed class IndexesVerb(IndexesOptions options, IDikeClient client)
         {
             await Task.WhenAll(nodes.Select(SavingsHost.HeapBytesAsync));
             await using DikeClient client = await DikeClient.ConnectAsync(seeds, new DikeClientOptions { Timeout = KillRun.Patience }, token);
-            await client.Admin.CreateRingAsync(nameof(Ranked), Partitions, seeds.Length, cancellationToken: token);
-            await client.Admin.CreateRingAsync(nameof(Unranked), Partitions, seeds.Length, cancellationToken: token);
+            await client.Admin.CreateRingAsync(nameof(Ranked), RingSize.Partitions, seeds.Length, cancellationToken: token);
+            await client.Admin.CreateRingAsync(nameof(Unranked), RingSize.Partitions, seeds.Length, cancellationToken: token);
             await new IndexesVerb(options, client).MeasureAsync(report).WaitAsync(token);
             report.Close();
         }

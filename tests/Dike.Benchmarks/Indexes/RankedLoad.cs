@@ -3,7 +3,8 @@ namespace Dike.Benchmarks.Indexes;
 /// <summary>Opens and reads accounts whose balance starts as their number.</summary>
 internal static class RankedLoad
 {
-    public const int Partitions = 16;
+    /// <summary>Keys are opened in batches that fit a partition of a ring with this count, or with a divisor of it.</summary>
+    private const int Partitions = 16;
 
     public static string KeyOf(int number) => $"account-{number}";
 

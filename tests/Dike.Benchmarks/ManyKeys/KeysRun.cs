@@ -21,7 +21,7 @@ internal sealed class KeysRun(KeysOptions options, Report report, CancellationTo
         Start();
         await Task.WhenAll(_nodes.Select(SavingsHost.HeapBytesAsync));
         await using DikeClient client = _client = await DikeClient.ConnectAsync(_seeds, new() { Timeout = KillRun.Patience }, cancellationToken);
-        await client.Admin.CreateRingAsync(nameof(Savings), 16, options.Nodes, cancellationToken: cancellationToken);
+        await client.Admin.CreateRingAsync(nameof(Savings), RingSize.Partitions, options.Nodes, cancellationToken: cancellationToken);
 
         // The first is for the JIT.
         await RateAsync(FewKeys);

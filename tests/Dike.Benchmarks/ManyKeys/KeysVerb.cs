@@ -16,7 +16,7 @@ internal static class KeysVerb
         Option<int> idempotent = CommandLine.Number("--idempotency-keys", "How many calls with such a key come last", 0, 100_000_000, normal: 0);
         Option<int> seconds = CommandLine.Number("--seconds", "How long each rate is measured", 1, 600, normal: 30);
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
-        var command = new Command("keys", "Measures rate, memory and restart as a ring of 16 partitions fills.")
+        var command = new Command("keys", "Measures rate, memory and restart as a ring fills.")
         {
             nodes, rocksDb, keys, idempotent, seconds, json,
         };

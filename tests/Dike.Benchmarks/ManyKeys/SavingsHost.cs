@@ -51,6 +51,12 @@ internal static class SavingsHost
         options.StateMachines.Add<Savings>().Add<Outbox.Payer>();
         options.StateMachines.Add<Events.Publisher>().AddConsumer<Events.Publisher, Events.Projection>("projection");
         options.StateMachines.Add<Indexes.Ranked>().Add<Indexes.Unranked>();
+        if (!rocksDb)
+        {
+            // The benchmarks create their rings themselves, so these do not get the limit of AddRing.
+            options.Limits.MaxIdempotencyBytes = 1 << 30;
+        }
+
         options.StateMachines.Add<Workflows.FlowChain>().Add<Workflows.HandChain>().Add<Workflows.Sleeper>();
         await using DikeNode node = await DikeNode.StartAsync(rocksDb ? options.UseRocksDb() : options);
         while (await Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default) is not null)

@@ -45,7 +45,7 @@ internal sealed class OutboxVerb(OutboxOptions options, Report report, IDikeClie
         {
             await Task.WhenAll(nodes.Select(SavingsHost.HeapBytesAsync));
             await using DikeClient client = await DikeClient.ConnectAsync(seeds, new() { Timeout = KillRun.Patience }, cancellationToken);
-            await client.Admin.CreateRingAsync(nameof(Payer), 16, seeds.Length, cancellationToken: cancellationToken);
+            await client.Admin.CreateRingAsync(nameof(Payer), RingSize.Partitions, seeds.Length, cancellationToken: cancellationToken);
             await new OutboxVerb(options, report, client, cancellationToken).MeasureAsync();
             report.Close();
         }

@@ -46,7 +46,7 @@ internal sealed class WatchesVerb(WatchesOptions options, Process[] nodes, IDike
             await Task.WhenAll(nodes.Select(SavingsHost.HeapBytesAsync));
             var settings = new DikeClientOptions { Timeout = KillRun.Patience, MaxWatches = options.Watchers };
             await using DikeClient client = await DikeClient.ConnectAsync(seeds, settings, cancellationToken);
-            await client.Admin.CreateRingAsync(nameof(Payer), 16, seeds.Length, cancellationToken: cancellationToken);
+            await client.Admin.CreateRingAsync(nameof(Payer), RingSize.Partitions, seeds.Length, cancellationToken: cancellationToken);
             await new WatchesVerb(options, nodes, client, cancellationToken).MeasureAsync(report);
             report.Close();
         }
@@ -91,7 +91,7 @@ internal sealed class WatchesVerb(WatchesOptions options, Process[] nodes, IDike
 
     private async Task MeasureConsumerAsync(Report report)
     {
-        await client.Admin.CreateRingAsync(nameof(Publisher), 16, nodes.Length, cancellationToken: cancellationToken);
+        await client.Admin.CreateRingAsync(nameof(Publisher), RingSize.Partitions, nodes.Length, cancellationToken: cancellationToken);
         var load = new ConsumerLoad(client, Keys, options.Callers, Math.Min(options.Seconds, 5));
         var runs = new RunSet("consumer", options.Callers);
 
