@@ -13,7 +13,7 @@ internal sealed class ExportCommand : ICliVerb
     private readonly Argument<string> _ring = new("RING") { Description = "The ring, which by default has its machine's name." };
     private readonly Argument<string[]> _query = new("QUERY") { Description = "A query and its values. Without it, the states are exported." };
     private readonly Option<string> _output = new("--output", "-o") { HelpName = "FILE", Description = "A new file. Default: standard output." };
-    private readonly Option<string> _format = new("--format") { Description = "Default: csv for a .csv file, otherwise jsonl. postgres is for COPY." };
+    private readonly Option<string> _format = new("--format") { Description = "Default: csv for a .csv file, otherwise jsonl." };
     private readonly Option<string> _key = new("--key") { HelpName = "COLUMN", Description = "With postgres, the column of the keys. Default: key." };
     private readonly Option<string> _columns = new("--columns") { HelpName = "A,B", Description = "With postgres, the table's columns in order." };
     private readonly Option<string> _decimal = new("--decimal") { Description = "With comma, CSV has decimal commas, and semicolons between cells." };

@@ -8,6 +8,8 @@ internal sealed class CsvCellReader
     private static readonly Cell Null = new(null, JsonElement.Parse("null"));
 
     private readonly CsvHeader _header;
+    private readonly int _key;
+    private readonly HashSet<int> _used;
     private readonly bool _isProtected;
     private readonly bool _isPadded;
     private readonly bool _mayHaveEscapes;
@@ -17,6 +19,8 @@ internal sealed class CsvCellReader
     public CsvCellReader(CsvHeader header, ColumnMap columns, DikeImportFormat format, string? nullText)
     {
         _header = header;
+        _key = columns.Key;
+        _used = [_key, .. columns.OfMembers];
         _isProtected = header.IsProtected;
         IsFromDatabase = format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText;
         QuotesAll = !IsFromDatabase && header.Cells[columns.Key].Contains('"', StringComparison.Ordinal);
@@ -39,7 +43,7 @@ internal sealed class CsvCellReader
     public bool QuotesAll { get; }
 
     /// <exception cref="FormatException">The cell is damaged, or has two meanings.</exception>
-    public Cell Read(string raw, bool isKey)
+    public Cell Read(string raw, int column)
     {
         if (raw.Contains(SourceText.Undecodable, StringComparison.Ordinal))
         {
@@ -69,7 +73,11 @@ internal sealed class CsvCellReader
             return Null;
         }
 
-        RefuseAmbiguous(text, isKey);
+        if (_used.Contains(column))
+        {
+            RefuseAmbiguous(text, isKey: column == _key);
+        }
+
         return text.Length == 0 ? Empty() : Unprotected(text);
     }
 
@@ -93,7 +101,8 @@ internal sealed class CsvCellReader
     {
         if (_mayHaveEscapes && (PostgresText.HasEscapes(text) || (text == PostgresText.Null && _isNullUnknown)))
         {
-            throw new FormatException("it looks like PostgreSQL's text format. Give --format postgres-text, or --format csv to keep backslashes (Format).");
+            throw new FormatException(
+                "it looks like PostgreSQL's text format. Give --format postgres-text, or --format csv to keep backslashes (Format).");
         }
 
         if (_isNullUnknown && text is "NULL" or PostgresText.Null)
@@ -113,7 +122,8 @@ internal sealed class CsvCellReader
 
         if (CellText.IsRounded(text))
         {
-            throw new FormatException($"the key '{text}' looks like a number that a spreadsheet has rounded. Restore its digits, or put it in quotes.");
+            throw new FormatException(
+                $"the key '{text}' looks like a number that a spreadsheet has rounded. Restore its digits, or put it in quotes.");
         }
     }
 }

@@ -51,7 +51,11 @@ internal sealed class CsvHeader
     }
 
     /// <summary>Whether a line above the header cannot be data. A sort or a join of two files can put rows there.</summary>
-    public bool IsTitle(string line, ColumnMatcher matcher, ColumnMap columns)
+    /// <param name="line">Is not empty.</param>
+    /// <param name="isSetApart">Whether an empty line lies between it and the header, which no sort leaves there.</param>
+    /// <param name="matcher">Knows the command.</param>
+    /// <param name="columns">This header's.</param>
+    public bool IsTitle(string line, bool isSetApart, ColumnMatcher matcher, ColumnMap columns)
     {
         if (line is ['s', 'e', 'p', '=', _])
         {
@@ -74,6 +78,11 @@ internal sealed class CsvHeader
         if (matcher.KeyOf(cells) >= 0)
         {
             return false;
+        }
+
+        if (isSetApart && Cells.Length > 1)
+        {
+            return true;
         }
 
         if (cells.Length < Cells.Length)

@@ -30,7 +30,7 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
 
     public static string NameOf(string cell)
     {
-        string name = CsvHeader.NameOf(cell);
+        string name = CsvHeader.NameOf(cell).Replace("\"\"", "\"", StringComparison.Ordinal);
         name = name.StartsWith('\'') ? name[1..] : name;
         return name.StartsWith(KeyMark, StringComparison.Ordinal) ? name[KeyMark.Length..] : name;
     }
@@ -61,7 +61,7 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
 
     public string Row(string text, string origin, string error)
     {
-        IEnumerable<Cell> cells = Own(header.Syntax.Split(text).Take(header.Names.Length)).Select(raw => reader.Read(raw, isKey: false));
+        IEnumerable<Cell> cells = Own(header.Syntax.Split(text).Take(header.Names.Length).Select(reader.Read));
         string[] written = [.. cells.Select(cell => cell.Text is null ? "" : Write(cell.Text))];
         IEnumerable<Rune> others = written.SelectMany(cell => cell.EnumerateRunes()).Where(one => !one.IsAscii && !Rune.IsControl(one));
         string characters = string.Concat(others.Distinct().Take(MostCheckedCharacters));
@@ -75,7 +75,7 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
     [GeneratedRegex(@"^(0|-?[1-9][0-9]{0,9})\z")]
     private static partial Regex SmallInteger();
 
-    private IEnumerable<string> Own(IEnumerable<string> cells) => cells.Where((_, index) => !columns.IsAdded(index));
+    private IEnumerable<T> Own<T>(IEnumerable<T> cells) => cells.Where((_, index) => !columns.IsAdded(index));
 
     private string Line(IEnumerable<string> cells) => string.Join(Separator, cells) + "\r\n";
 

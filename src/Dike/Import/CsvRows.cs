@@ -89,13 +89,15 @@ internal sealed class CsvRows : IRowSource
 
     private void SkipTitle(ColumnMatcher matcher, bool isHeaderGiven)
     {
-        foreach ((int index, string line) in _source.Lines().Take(_header.Line - 1).Index())
+        IEnumerable<(int Index, string Line)> above = _source.Lines().Take(_header.Line - 1).Index();
+        int lastEmpty = above.Where(one => IsEmpty(one.Line)).Select(one => one.Index).LastOrDefault();
+        foreach ((int index, string line) in above)
         {
-            if (line.All(one => one == Separator || one == '"' || char.IsWhiteSpace(one)))
+            if (IsEmpty(line))
             {
                 _skipped.AddEmpty(index + 1);
             }
-            else if (isHeaderGiven || _header.IsTitle(line, matcher, _columns))
+            else if (isHeaderGiven || _header.IsTitle(line, isSetApart: index < lastEmpty, matcher, _columns))
             {
                 _skipped.AddTitle(index + 1, line);
             }
@@ -105,6 +107,8 @@ internal sealed class CsvRows : IRowSource
                     + $"or into a file of its own. To skip all lines above the header, give --header-line {_header.Line} (HeaderLine).");
             }
         }
+
+        bool IsEmpty(string line) => line.All(one => one == Separator || one == '"' || char.IsWhiteSpace(one));
     }
 
     /// <summary>A reader after the header, or null if a quote in the header would swallow rows.</summary>
@@ -150,7 +154,7 @@ internal sealed class CsvRows : IRowSource
 
             try
             {
-                cells[index] = _cells.Read(raw[index], index == _columns.Key);
+                cells[index] = _cells.Read(raw[index], index);
             }
             catch (FormatException error)
             {

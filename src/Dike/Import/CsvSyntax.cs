@@ -2,7 +2,7 @@ using nietras.SeparatedValues;
 
 namespace Dike.Import;
 
-/// <summary>How a row splits into cells. Cells keep their quotes, which tell an empty string from null, and show a quote that swallowed rows.</summary>
+/// <summary>How a row splits into cells. Cells keep their quotes, which tell an empty string from null, and show a stray quote.</summary>
 internal sealed record CsvSyntax(char Separator, bool HasQuotes = true)
 {
     public const string Separators = ",;\t|";

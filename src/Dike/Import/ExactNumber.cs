@@ -14,7 +14,8 @@ internal static class ExactNumber
     {
         bool isChanged = scalar switch
         {
-            "Decimal" => decimal.TryParse(text, NumberStyles.Float, Invariant, out decimal exact) && Digits(text) != Digits(exact.ToString(Invariant)),
+            "Decimal" => decimal.TryParse(text, NumberStyles.Float, Invariant, out decimal exact)
+                && Digits(text) != Digits(exact.ToString(Invariant)),
             "Double" => double.TryParse(text, Invariant, out double wide) && wide == 0 && ScalarWriter.HasNonZeroDigit(text),
             "Single" => float.TryParse(text, Invariant, out float narrow) && narrow == 0 && ScalarWriter.HasNonZeroDigit(text),
             "Half" => Half.TryParse(text, Invariant, out Half half) && half == Half.Zero && ScalarWriter.HasNonZeroDigit(text),

@@ -115,7 +115,8 @@ internal static partial class PostgresText
             return text + ":00";
         }
 
-        bool isTime = DateTime.TryParseExact(match.Groups["time"].Value, "yyyy-MM-dd HH:mm:ss.FFFFFFF", Culture, DateTimeStyles.None, out DateTime time);
+        const string Form = "yyyy-MM-dd HH:mm:ss.FFFFFFF";
+        bool isTime = DateTime.TryParseExact(match.Groups["time"].Value, Form, Culture, DateTimeStyles.None, out DateTime time);
         return isTime ? (time - TimeSpan.Parse(match.Groups["offset"].Value.TrimStart('+'), Culture)).ToString("O", Culture) + "Z" : text;
     }
 

@@ -87,7 +87,8 @@ internal sealed record RowLimits(int Characters, int Values)
     {
         if (count > Values)
         {
-            throw new FormatException(Invariant($"it has more than {Values:N0} values, which is the limit. Split it, or give the import more memory."));
+            throw new FormatException(
+                Invariant($"it has more than {Values:N0} values, which is the limit. Split it, or give the import more memory."));
         }
     }
 

@@ -7,6 +7,8 @@ namespace Dike.Testing.Tests.Import;
 
 public sealed class CsvRejectsTests : ImportTest
 {
+    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+
     private static readonly PatronCard[] Fragile =
     [
         new("=1+1", "+4930", 1234567890123456789, 1.50m, new(2025, 1, 2), IsActive: true, Tags: ["a,b"]),
@@ -44,8 +46,8 @@ public sealed class CsvRejectsTests : ImportTest
             IFormattable[] numbers = [card.Number, card.Credit];
             string?[] cells =
             [
-                key, card.Name, card.Note, .. numbers.Select(one => one.ToString(null, CultureInfo.InvariantCulture)),
-                card.Born?.ToString("O", CultureInfo.InvariantCulture), $"{card.IsActive}", tags,
+                key, card.Name, card.Note, .. numbers.Select(one => one.ToString(null, Invariant)),
+                card.Born?.ToString("O", Invariant), $"{card.IsActive}", tags,
             ];
             return string.Join(',', cells.Select(cell => cell is null ? "NULL" : CsvSyntax.Quote(cell))) + "\n";
         }
@@ -110,8 +112,8 @@ public sealed class CsvRejectsTests : ImportTest
             string text = raw.StartsWith('"') ? raw[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal) : raw;
             text = text switch
             {
-                _ when double.TryParse(text, CultureInfo.InvariantCulture, out double number) => number.ToString("G11", CultureInfo.InvariantCulture),
-                _ when DateTime.TryParse(text, CultureInfo.InvariantCulture, out DateTime date) => date.ToString("M/d/yy", CultureInfo.InvariantCulture),
+                _ when double.TryParse(text, Invariant, out double number) => number.ToString("G11", Invariant),
+                _ when DateTime.TryParse(text, Invariant, out DateTime date) => date.ToString("M/d/yy", Invariant),
                 ['=' or '+' or '-' or '@', ..] => "#NAME?",
                 _ => string.Concat(text.Where(one => !char.IsControl(one))),
             };

@@ -100,7 +100,7 @@ public sealed class ImportFileTests : ImportTest
         options.Columns["full name"] = "name";
         options.Columns["remark"] = null;
 
-        await ImportAsync("ID;Full Name;Remark;credit;seen\na;'t Hooft;x;1.234;01/02/2025 9:30", options);
+        await ImportAsync("ID;Full Name;Remark;credit;seen\na;'t Hooft;NULL;1.234;01/02/2025 9:30", options);
 
         Assert.Equal(new PatronCard("'t Hooft", Credit: 1234, Seen: new(2025, 2, 1, 9, 30, 0, TimeSpan.Zero)), await CardAsync("a"));
     }

@@ -13,16 +13,16 @@ public sealed class ImportFuzzTests : ImportTest
 
     private static readonly string[] Values =
     [
-        "", "t", "-1", "1.234,50", "1e-30", "-$1,234.50", "99999999999999999999999999999", "2025-01-31", "25 Mar 1990 9:30 PM", "01/31/25", "23:59:59",
+        "", "t", "-1", "1.234,50", "1e-30", "-$1,234.50", "99999999999999999999999999999", "2025-01-31", "25 Mar 1990 9:30 PM", "01/31/25",
         "2025-01-31 09:30:00+00", "0001-01-01 00:00:00+00:53:28", "9999-12-31 23:59", "-1 days +02:30:00.5", "free_trial", @"\x6869", "aGk=", @"\N",
         "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11", "{red,\"dark \\\"blue\",NULL}", "{{1.5,2},{3,4}}", "{t,f}", "[1,null]", "{\"value\":[{}]}", "null",
-        "{\"{}\"}", "$escaped:a\\r\\x01", "x00000000(ë)", "total",
+        "{\"{}\"}", "$escaped:a\\r\\x01", "x00000000(ë)", "23:59:59", "total",
     ];
 
     private static readonly string[] Pieces =
     [
-        "\"", ",", ";", "\t", "|", "\n", "\r", "\r\n", "\\", "{", "}", "[", "]", ":", " ", "'", "0", "9", "-", ".", "e", "\0", "\ufeff", "\uffff", "😀",
-        "\\ud800", "key", "$key", "$key:", "$row", "$error", "$check", "NULL", "{},", "\"\",",
+        "\"", ",", ";", "\t", "|", "\n", "\r", "\r\n", "\\", "{", "}", "[", "]", ":", " ", "'", "0", "9", "-", ".", "e", "\0", "\ufeff", "\uffff",
+        "😀", "\\ud800", "key", "$key", "$key:", "$row", "$error", "$check", "NULL", "{},", "\"\",",
     ];
 
     private static readonly string[] Columns = [.. typeof(SubscriberRow).GetProperties().Select(one => one.Name), "$row", "$error", "$check"];

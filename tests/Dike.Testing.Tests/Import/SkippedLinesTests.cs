@@ -60,6 +60,15 @@ public sealed class SkippedLinesTests : ImportTest
     }
 
     [Fact]
+    public async Task TitleOfASpreadsheet_IsSetApartByAnEmptyRow()
+    {
+        DikeImportResult result = await ImportAsync("Patrons,,\n,,\nkey,name,note\ncy,z,x", Cards);
+
+        Assert.Equal((1, 2), (result.Applied, result.SkippedLines));
+        await RefusesAsync("Line 1: it looks like a row", "ann,x,\n,,\nkey,name,note\nbob,z,x", Cards);
+    }
+
+    [Fact]
     public async Task ManyGaps_AreCounted()
     {
         List<string> named = [];
