@@ -13,12 +13,13 @@ public sealed class GrowthAdviceTests
     [InlineData(1000, 0, 8192, false, "8 GiB on disk")]
     [InlineData(1000, 0, 2047, true, null)]
     [InlineData(1000, 0, 2048, true, "some nodes hold nothing")]
-    [InlineData(1000, Most / 4, 0, true, "some nodes hold nothing")]
+    [InlineData(1000, 15, 0, true, null)]
+    [InlineData(1000, 16, 0, true, "some nodes hold nothing")]
     [InlineData(3, Most, 0, false, null)]
     [InlineData(-1, Most, 0, false, null)]
     public void Advice_ComesAtTheThresholds_AndOnlyWhereASplitHelps(int keys, long memoryMiB, long diskMiB, bool hasSpareNode, string? reason)
     {
-        string? advice = GrowthAdvice.Of("Account", 4, new(keys, memoryMiB << 20, diskMiB << 20, IsBottleneck: false, hasSpareNode), 8L << 30);
+        string? advice = GrowthAdvice.Of("Account", 4, new(keys, memoryMiB << 20, diskMiB << 20, IsBottleneck: false, hasSpareNode), 512 << 20);
 
         Assert.Equal(reason is null, advice is null);
         Assert.Matches(reason is null ? "^$" : $"{reason}.*--partitions Account=16", advice ?? "");

@@ -14,8 +14,8 @@ internal readonly record struct PartitionLoad(int Keys, long MemoryBytes, long D
 /// <summary>Decides when a ring should have more partitions. The first split costs most of a ring's speed, so the advice comes late. Pure.</summary>
 internal static class GrowthAdvice
 {
-    /// <summary>A deploy pauses a partition while it copies the states in memory.</summary>
-    public const long MostMemoryBytes = 128 << 20;
+    /// <summary>A deploy pauses a partition while it copies the states in memory. On slow cores, this much takes about two seconds.</summary>
+    public const long MostMemoryBytes = 32 << 20;
 
     /// <summary>A move or a repair copies a partition as a whole.</summary>
     public const long MostDiskBytes = 8L << 30;
@@ -37,8 +37,8 @@ internal static class GrowthAdvice
             return null;
         }
 
-        return Invariant($"Ring '{ring}' should have more partitions: {reason}. Back it up, start an empty cluster with Dike:Cluster:WaitForRestore, ")
-            + Invariant($"and run 'dike backup restore FILE --partitions {ring}={wanted}'.");
+        return Invariant($"Ring '{ring}' should have more partitions: {reason}. To get them, back up, start an empty cluster with ")
+            + Invariant($"Dike:Cluster:WaitForRestore, and run 'dike backup restore FILE --partitions {ring}={wanted}'.");
     }
 
     private static string? FindReason(PartitionLoad load, long heapBytes)
@@ -46,7 +46,8 @@ internal static class GrowthAdvice
         long mostMemory = Math.Min(MostMemoryBytes, heapBytes / HeapDivisor);
         if (load.MemoryBytes >= mostMemory)
         {
-            return Invariant($"a partition has {load.MemoryBytes >> 20} MiB of state in memory, and a deploy pauses it while it copies all of that");
+            return Invariant($"a partition has {load.MemoryBytes >> 20} MiB of state in memory, and a deploy pauses it while it copies all of that. ")
+                + "UseRocksDb avoids that pause without more partitions";
         }
 
         if (load.DiskBytes >= MostDiskBytes)
@@ -59,7 +60,7 @@ internal static class GrowthAdvice
             return "its handlers keep one thread busy while another idles, which more partitions fix unless a few keys take most calls";
         }
 
-        if (load.HasSpareNode && (load.MemoryBytes >= mostMemory / Factor || load.DiskBytes >= MostDiskBytes / Factor))
+        if (load.HasSpareNode && (load.MemoryBytes >= heapBytes / HeapDivisor / Factor || load.DiskBytes >= MostDiskBytes / Factor))
         {
             return Invariant($"a partition has {Math.Max(load.MemoryBytes, load.DiskBytes) >> 20} MiB, and some nodes hold nothing of the ring");
         }
