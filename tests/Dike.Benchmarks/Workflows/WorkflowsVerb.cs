@@ -7,13 +7,12 @@ using Dike.Workflows;
 
 namespace Dike.Benchmarks.Workflows;
 
-internal sealed record WorkflowsOptions(int[] Lengths, int Steps, int Rounds, int Sleepers, int SleepSeconds);
+internal sealed record WorkflowsOptions(int[] Lengths, int Steps, int Rounds, int Sleepers, int SleepSeconds, int Partitions);
 
 /// <summary>Measures workflows against the same steps by hand, or sleeping instances, on three node processes with default settings.</summary>
 internal sealed class WorkflowsVerb(WorkflowsOptions options, Process[] nodes, IDikeClient client, CancellationToken cancellationToken)
 {
     private const int Callers = 256;
-    private const int Partitions = 16;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
@@ -26,13 +25,20 @@ internal sealed class WorkflowsVerb(WorkflowsOptions options, Process[] nodes, I
         Option<int> rounds = CommandLine.Number("--rounds", "How often the two machines take turns", 1, 100, normal: 3);
         Option<int> sleepers = CommandLine.Number("--sleepers", "Measures so many sleeping instances instead", 0, 10_000_000, normal: 0);
         Option<int> sleep = CommandLine.Number("--sleep-seconds", "When all sleepers wake, from the first start", 1, 3600, normal: 180);
+        Option<int> partitions = CommandLine.Number("--partitions", "The partitions of each ring", 1, 4096, normal: 1);
         Option<bool> json = new("--json") { Description = "The figures as one JSON document." };
         var command = new Command("workflows", "Measures workflows against the same steps by hand, or sleeping instances.")
         {
-            lengths, steps, rounds, sleepers, sleep, json,
+            lengths, steps, rounds, sleepers, sleep, partitions, json,
         };
         command.SetAction((parsed, token) => RunAsync(
-            new(parsed.GetRequiredValue(lengths), parsed.GetValue(steps), parsed.GetValue(rounds), parsed.GetValue(sleepers), parsed.GetValue(sleep)),
+            new(
+                parsed.GetRequiredValue(lengths),
+                parsed.GetValue(steps),
+                parsed.GetValue(rounds),
+                parsed.GetValue(sleepers),
+                parsed.GetValue(sleep),
+                parsed.GetValue(partitions)),
             parsed.GetValue(json),
             token));
         return command;
@@ -69,8 +75,8 @@ internal sealed class WorkflowsVerb(WorkflowsOptions options, Process[] nodes, I
 
     private async Task MeasureChainsAsync(Report report)
     {
-        await client.Admin.CreateRingAsync(nameof(HandChain), Partitions, nodes.Length, cancellationToken: cancellationToken);
-        await client.Admin.CreateRingAsync(nameof(FlowChain), Partitions, nodes.Length, cancellationToken: cancellationToken);
+        await client.Admin.CreateRingAsync(nameof(HandChain), options.Partitions, nodes.Length, cancellationToken: cancellationToken);
+        await client.Admin.CreateRingAsync(nameof(FlowChain), options.Partitions, nodes.Length, cancellationToken: cancellationToken);
 
         // The first series is for the JIT.
         await CompareAsync(options.Lengths.Min());
@@ -126,7 +132,7 @@ internal sealed class WorkflowsVerb(WorkflowsOptions options, Process[] nodes, I
 
     private async Task MeasureSleepersAsync(Report report)
     {
-        await client.Admin.CreateRingAsync(nameof(Sleeper), Partitions, nodes.Length, cancellationToken: cancellationToken);
+        await client.Admin.CreateRingAsync(nameof(Sleeper), options.Partitions, nodes.Length, cancellationToken: cancellationToken);
         long empty = await SavingsHost.HeapBytesAsync(nodes[0]);
         DateTimeOffset due = TimeProvider.System.GetUtcNow().AddSeconds(options.SleepSeconds);
         double starts = await KeysRun.CallAsync(
