@@ -28,6 +28,9 @@ internal sealed class UndoKinds(TypeClassifier types, Compilation compilation)
             : changing.Select(kinds.Of).Append(UndoKind.Fields).Min();
     }
 
+    /// <summary>Whether writing a value of this type runs no code of the user's, such as a getter, a converter or an enumerator.</summary>
+    public bool IsPlain(ITypeSymbol type) => Of(type) != UndoKind.Export;
+
     /// <summary>Whether a look at the member itself tells that it can be written, so that the dispatch table can spare commands an export: the kind of a time, the comparer of a collection. A sorted set may be a view.</summary>
     public static bool IsCheckedInPlace(StateMember member, TypeClassifier types) => types.Classify(member.Field.Type) is var shape
         && ((shape.Form == TypeForm.Nullable ? types.Classify(shape.Arguments[0]) : shape) is { Form: TypeForm.Scalar, Scalar: "DateTime" }

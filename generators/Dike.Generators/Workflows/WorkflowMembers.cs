@@ -158,8 +158,9 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
             .. Inputs.Select(input => $"    [{Text(input.Name)}] = {ValuesOf("input " + input.Name, input.Type)},"),
             "},",
             "[",
-            .. workflow.Signals.Select(signal => StepType("signal " + signal.Name, 0, false, signal.Type)),
-            .. steps.Select(step => StepType(step.Name, step.Shape, step.IsCompensation, step.Value)),
+            .. workflow.Signals.Select(signal => StepType("signal " + signal.Name, 0, false, signal.Type) + ","),
+            .. steps.Select(step => StepType(step.Name, step.Shape, step.IsCompensation, step.Value)
+                + (step.HasPlainArguments ? " { HasPlainArguments = true }," : ",")),
             "]),",
             $"new({calls}.WorkflowTimer, {calls}.WorkflowFailed, {calls}.WorkflowNotify,",
             $"    static (to, outcome, value) => {calls}.{WorkflowShape.CommandOf(AsStep)}(to, {answer})),",
@@ -179,7 +180,7 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
 
     private string StepType(string name, uint shape, bool isCompensation, ITypeSymbol? value) =>
         $"    new({Text(name)}, {Text(WorkflowShape.CommandOf(name))}, {Number(shape)}, "
-        + $"{DefaultValues.Literal(isCompensation)}, {ValuesOf(name, value)}),";
+        + $"{DefaultValues.Literal(isCompensation)}, {ValuesOf(name, value)})";
 
     private string MethodOf(IMethodSymbol method)
     {

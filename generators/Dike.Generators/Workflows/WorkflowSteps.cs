@@ -26,6 +26,8 @@ internal sealed record StepShape(
     public bool IsCompensation { get; init; }
 
     public uint Shape { get; init; }
+
+    public bool HasPlainArguments { get; init; }
 }
 
 /// <summary>Finds the steps of a workflow. Its calls cannot be bound before they are generated, so names decide, and too many do no harm.</summary>
@@ -36,6 +38,7 @@ internal static class WorkflowSteps
         SyntaxNode[] nodes = [.. workflow.Machine.DeclaringSyntaxReferences.SelectMany(part => part.GetSyntax().DescendantNodes())];
         HashSet<string> used = [.. nodes.OfType<SimpleNameSyntax>().Select(name => name.Identifier.ValueText)];
         HashSet<string> compensation = new Compensation(workflow.Machine).FindNames();
+        var kinds = new UndoKinds(new TypeClassifier(compilation, workflow.Machine), compilation);
         IEnumerable<INamedTypeSymbol> targets = nodes.OfType<GenericNameSyntax>().Where(name => name.Identifier.ValueText == "Ask")
             .Select(name => compilation.GetSemanticModel(name.SyntaxTree).GetTypeInfo(name.TypeArgumentList.Arguments[0]).Type)
             .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
@@ -48,6 +51,7 @@ internal static class WorkflowSteps
                     IsUsed = used.Contains(step.Alias),
                     IsCompensation = compensation.Contains(step.Alias),
                     Shape = ShapeOf(step, new TypeClassifier(compilation, workflow.Machine)),
+                    HasPlainArguments = step.Parameters.All(parameter => kinds.IsPlain(parameter.Type)),
                 }),
         ];
     }

@@ -68,6 +68,8 @@ internal ref struct WireReader(ReadOnlySpan<byte> input)
     /// <summary>Bytes or a string, without a copy.</summary>
     public ReadOnlySpan<byte> Span() => Take(Length(int.MaxValue));
 
+    public void Skip(int bytes) => Take(bytes);
+
     /// <summary>A count of items that take at least <paramref name="minItemBytes"/> each.</summary>
     public int Count(int minItemBytes)
     {

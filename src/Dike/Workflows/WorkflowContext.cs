@@ -3,25 +3,20 @@ namespace Dike.Workflows;
 /// <summary>What a workflow may know and wait for. Every member gives the same again when the method is replayed.</summary>
 public class WorkflowContext
 {
-    private readonly CommandContext _chance;
-
     internal WorkflowContext(WorkflowReplay replay, string key)
     {
         Replay = replay;
-        _chance = new CommandContext("", 0, key, (long)(replay.History.Seed >> 64), 1, default, (ulong)replay.History.Seed, default)
-        {
-            Secret = replay.History.Secret,
-        };
+        Key = key;
     }
 
     /// <summary>The key of this instance.</summary>
-    public string Key => _chance.Key;
+    public string Key { get; }
 
     /// <summary>The log time at which the workflow started, or last resumed.</summary>
     public DateTimeOffset Time => new(Replay.Time, TimeSpan.Zero);
 
     /// <summary>Random numbers. They are not for secrets.</summary>
-    public DeterministicRandom Random => _chance.Random;
+    public DeterministicRandom Random => Chance.Random;
 
     /// <summary>A text of your choice, which callers see in the status.</summary>
     public string? Progress { get; set; }
@@ -43,9 +38,14 @@ public class WorkflowContext
 
     internal WorkflowReplay Replay { get; }
 
+    private CommandContext Chance => field ??= new("", 0, Key, (long)(Replay.History.Seed >> 64), 1, default, (ulong)Replay.History.Seed, default)
+    {
+        Secret = Replay.History.Secret,
+    };
+
     /// <summary>A new GUID, which no other instance or round gets. It cannot be computed from other ids, so it may go into a link.</summary>
     /// <returns>122 bits of a keyed hash, whose key only this round's history holds.</returns>
-    public Guid NewGuid() => _chance.NewGuid();
+    public Guid NewGuid() => Chance.NewGuid();
 
     /// <summary>Sleeps.</summary>
     /// <param name="delay">0 to <see cref="CommandContext.LongestDelay"/>.</param>

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Dike.Paxos;
 using Dike.Wire;
+using Dike.Workflows;
 
 namespace Dike.Node.Replicated;
 
@@ -48,6 +49,7 @@ internal sealed class CommandRunner
     private CommandId _commandId;
     private Occasion _at;
     private HeldCommand? _held;
+    private RunHandover? _handover;
 
     // A slot runs one command in place. The expiry of its key may have run on a copy before it.
     private Slot _lastRun;
@@ -91,6 +93,8 @@ internal sealed class CommandRunner
         UndoKind way = Begin(entry, at, held);
         try
         {
+            RunCache? runs = _states.Live.Runs;
+            _handover = runs is null ? null : HandOver(runs.Remove(entry.Key), entry.Method);
             ref KeptMachine existing = ref _states.At(entry.Key);
             CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry)
                 : _tracked is not null ? RunTracked(ref existing, entry, _tracked)
@@ -98,6 +102,11 @@ internal sealed class CommandRunner
             if (outcome.Result.KeepsChanges && !Unsafe.IsNullRef(ref existing) && !IsForgotten())
             {
                 _states.NoteChange(ref existing, entry.Arguments.Length);
+            }
+
+            if (_handover?.Left is { } run && outcome.Result.KeepsChanges && !IsForgotten())
+            {
+                runs!.Offer(entry.Key, run, at.LogTime);
             }
 
             return outcome.Result.KeepsChanges && _scratch.ContextIfUsed is not null ? outcome with { Output = TakeOutput() } : outcome;
@@ -108,6 +117,7 @@ internal sealed class CommandRunner
         }
         finally
         {
+            _handover = null;
             _tracked?.Log.Clear();
             End();
         }
@@ -259,7 +269,11 @@ internal sealed class CommandRunner
         Level = Level(),
         Secret = _at.Header.Secret,
         HeldOrigin = _held?.OriginOfRun(),
+        Handover = _handover,
     };
+
+    private RunHandover? HandOver(SuspendedRun? run, uint method) =>
+        _type.AdvancesWorkflow(method) ? new RunHandover(run, _type.Cache.LeastRunSteps) : null;
 
     private CommandOutcome RunOnNew(in LogEntry entry)
     {
@@ -456,9 +470,13 @@ internal sealed class CommandRunner
         try
         {
             object machine = _type.Import(kept.Point!.Export.WrittenSpan);
+
+            // The commands since the point were quick because they continued a workflow's run, so they must do that again.
+            RunHandover? handover = null;
             foreach (PastCommand command in commands)
             {
-                RunAgain(machine, command);
+                handover = HandOver(handover?.Left, command.Entry.Method);
+                RunAgain(machine, command, handover);
             }
 
             if (!_undo.Undone(ref kept, machine))
@@ -477,9 +495,9 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Only what it does to the machine counts: its reply, timers and answers to tickets were taken the first time.</summary>
-    private void RunAgain(object machine, PastCommand command)
+    private void RunAgain(object machine, PastCommand command, RunHandover? handover)
     {
-        _scratch.Prepare(() => MakeContextAgain(command));
+        _scratch.Prepare(() => MakeContextAgain(command, handover));
         var call = new MachineCall(command.Entry.Method, command.Entry.Arguments.Span, _scratch);
         DeferralScope.Enter(command.Slot.Value, command.Entry.CommandId);
         InvokeAgain(machine, ref call, command.Slot);
@@ -509,7 +527,7 @@ internal sealed class CommandRunner
         }
     }
 
-    private CommandContext MakeContextAgain(PastCommand command) => new(
+    private CommandContext MakeContextAgain(PastCommand command, RunHandover? handover) => new(
         _type.Contract.Name,
         _description.Partition,
         command.Entry.Key,
@@ -528,6 +546,7 @@ internal sealed class CommandRunner
         Sender = (command.Held as OutboxItem)?.Sender,
         Secret = command.Stretch.Secret,
         HeldOrigin = command.Held?.OriginOfRun(),
+        Handover = handover,
     };
 
     private CommandOutput TakeOutput() => CommandOutput.Of(_scratch.ContextIfUsed, _type.Contract.Scope, _at);

@@ -19,6 +19,12 @@ internal sealed class CacheLimits
 
     public long BytesPerGroup { get; private set; } = long.MaxValue;
 
+    /// <summary>What the suspended runs of a group's workflows may take besides.</summary>
+    public long RunBytesPerGroup => BytesPerGroup / 2;
+
+    /// <summary>A shorter run costs the garbage collector more than its replays would. Tests that evict keep runs of any length.</summary>
+    public int LeastRunSteps => EvictsNow is null ? 24 : 0;
+
     /// <summary>In tests, asked after each entry and query whether to evict all that can be.</summary>
     public Func<bool>? EvictsNow { get; set; }
 

@@ -32,7 +32,10 @@ internal sealed class MachineCache(CacheLimits limits) : IKnownStrings
     /// <summary>The keys that became live since the <see cref="Evictor"/> last ran.</summary>
     public Stack<string> Arrivals { get; } = new();
 
-    /// <summary>An estimate of their memory.</summary>
+    /// <summary>Null without a workflow. A run goes with its machine, so an erased key leaves no data there.</summary>
+    public RunCache? Runs { get; init; }
+
+    /// <summary>An estimate of the machines' memory.</summary>
     public long Bytes => ((long)Count * BytesPerMachine) + (_sizes * BytesPerExportedByte);
 
     public bool IsOverfull => Count > CacheLimits.LeastKeys && (Count > limits.KeysPerGroup || Bytes > limits.BytesPerGroup);
@@ -65,6 +68,7 @@ internal sealed class MachineCache(CacheLimits limits) : IKnownStrings
         }
 
         _sizes -= kept.Size;
+        Runs?.Remove(key);
     }
 
     public void Resize(ref KeptMachine kept, long size)

@@ -95,6 +95,9 @@ internal abstract class MachineType
     /// <summary>Whether a command has written nothing when it rejects.</summary>
     public bool IsGuarded(uint tag) => GuardedCommands.Contains(tag);
 
+    /// <summary>Whether a command may continue and leave a suspended run. The user's own may change the values that a run has read.</summary>
+    public virtual bool AdvancesWorkflow(uint tag) => false;
+
     /// <summary>How a command is undone; false if this build has none of that number.</summary>
     public bool TryFindCommand(uint tag, out UndoKind way) => (_commands ??= WaysOfCommands()).TryGetValue(tag, out way);
 
@@ -201,6 +204,7 @@ internal sealed class MachineType<T> : MachineType
 {
     // Generated code of 0.4 gives access to its engine in no other way.
     private readonly WorkflowEngine<T>? _workflow = T.FindRefusal?.Target as WorkflowEngine<T>;
+    private FrozenSet<uint>? _advancing;
 
     public MachineType() => Guards = T.VersionGuards;
 
@@ -228,6 +232,9 @@ internal sealed class MachineType<T> : MachineType
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
 
     protected override uint[] GuardedCommands { get; } = T.GuardedCommands;
+
+    public override bool AdvancesWorkflow(uint tag) => _workflow is not null
+        && (_advancing ??= Contract.Methods.Where(_workflow.Catalog.Advances).Select(command => command.Tag).ToFrozenSet()).Contains(tag);
 
     public override void RequireCode(string key, ReadOnlySpan<byte> state)
     {

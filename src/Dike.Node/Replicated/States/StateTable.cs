@@ -15,7 +15,7 @@ internal sealed class StateTable(MachineType type)
 {
     // It has every key. The bytes of a live machine count only while that is packed.
     private readonly PackedStates _packed = new();
-    private readonly MachineCache _live = new(type.Cache);
+    private readonly MachineCache _live = new(type.Cache) { Runs = type.HasWorkflow ? new(type.Cache) : null };
     private readonly ArrayBufferWriter<byte> _export = new();
 
     public int Count => _packed.Count;
@@ -165,6 +165,7 @@ internal sealed class StateTable(MachineType type)
         else
         {
             _packed.NoteOutdated(Place(key));
+            _live.Runs?.Remove(Place(key));
             kept = new KeptMachine(machine) { Size = kept.Size };
             NoteChange(ref kept, 0);
             _packed.Indexes?.NoteChanged(key);

@@ -1,5 +1,6 @@
 using Dike.Node;
 using Dike.Node.Replicated;
+using Dike.Testing.Virtual;
 using Dike.Workflows;
 
 namespace Dike.Testing.Workloads;
@@ -41,6 +42,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     {
         DikeTestClusterOptions options = base.DrawOptions(nodes);
         options.ConfigureNode += _deployer is null ? null : _deployer.Install;
+        options.ConfigureNode += KeepRunsOnSecondNode;
         return Seed % 5 == 0 ? options.Configure(node => node.Limits.MaxOutboxBytes = 4 << 10) : options;
     }
 
@@ -99,6 +101,15 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 
         static bool IsIdle(Node.Groups.GroupCore replica) =>
             replica.Members.Role != Paxos.ReplicaRole.Voter || replica.Applier is { Outbox.HasWork: false, Timers.Count: 0 };
+    }
+
+    /// <summary>That node continues suspended runs wherever it can. The others lose theirs at random and replay, and all must agree.</summary>
+    private static void KeepRunsOnSecondNode(VirtualNode node, DikeNodeOptions options)
+    {
+        if (node.Name == "node-2")
+        {
+            options.EvictsNow = () => false;
+        }
     }
 
     private static MachineType[] MakeBuilds() => [new MachineType<Trip>(), new MachineType<InsuredTrip>()];

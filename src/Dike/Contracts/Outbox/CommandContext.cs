@@ -126,7 +126,7 @@ public sealed partial class CommandContext
         var request = new CommandRequest(kind, machine, method, bytes, arguments is ValueTuple ? null : arguments)
         {
             To = (RingOf(machine, to.Ring), to.Key ?? ""),
-            Id = kind == RequestKind.Effect ? NextEffectId(method, bytes) : default,
+            Id = kind == RequestKind.Effect && !IsScratch ? NextEffectId(method, bytes) : default,
         };
         if (kind == RequestKind.Cancellation)
         {

@@ -1,3 +1,5 @@
+using Dike.Workflows;
+
 namespace Dike;
 
 // What a workflow needs to write a request at one point of a replay, and to make it only if the replay holds.
@@ -6,10 +8,16 @@ public sealed partial class CommandContext
     /// <summary>Whether this command has started a step of its key's workflow, whose outcome needs that key.</summary>
     internal bool HasStartedWorkflowStep { get; set; }
 
+    /// <summary>Null unless the replica keeps suspended runs for this command.</summary>
+    internal RunHandover? Handover { get; init; }
+
+    /// <summary>Whether it only serves <see cref="Capture"/>. Its effects need no ids, because the engine gives them those of their steps.</summary>
+    private bool IsScratch { get; init; }
+
     /// <summary>The one request that an action makes. It has no effect until it is passed to <see cref="Leave"/>.</summary>
     internal static CommandRequest Capture(Action<CommandContext> action)
     {
-        var scratch = new CommandContext("", 0, "", 1, 1, default, 0, default);
+        var scratch = new CommandContext("", 0, "", 1, 1, default, 0, default) { IsScratch = true };
         action(scratch);
         return scratch.Requests[0];
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Dike.Wire;
 
 namespace Dike.Workflows;
@@ -20,10 +21,42 @@ internal static class HistoryCodec
 
     public static ImmutableArray<byte> Write(WorkflowHistory history)
     {
-        ArrayBufferWriter<byte> buffer = s_buffer ?? new();
-        buffer.ResetWrittenCount();
+        ArrayBufferWriter<byte> buffer = TakeBuffer();
         var writer = new WireWriter(buffer);
         bool hasRules = NeedsRules(history);
+        WriteHead(writer, history, hasRules);
+        foreach (StoredStep step in history.Steps)
+        {
+            WriteStep(writer, step, hasRules);
+        }
+
+        foreach (StoredEvent one in history.Events)
+        {
+            WriteEvent(writer, one);
+        }
+
+        return ReturnBuffer(buffer);
+    }
+
+    public static ArrayBufferWriter<byte> TakeBuffer()
+    {
+        ArrayBufferWriter<byte> buffer = s_buffer ?? new();
+        buffer.ResetWrittenCount();
+        return buffer;
+    }
+
+    /// <returns>A new array with what the buffer holds.</returns>
+    public static ImmutableArray<byte> ReturnBuffer(ArrayBufferWriter<byte> buffer)
+    {
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(buffer.WrittenCount);
+        buffer.WrittenSpan.CopyTo(bytes);
+        s_buffer = buffer.Capacity <= MaxKeptBytes ? buffer : null;
+        return ImmutableCollectionsMarshal.AsImmutableArray(bytes);
+    }
+
+    /// <summary>All that comes before the first step.</summary>
+    public static void WriteHead(WireWriter writer, WorkflowHistory history, bool hasRules)
+    {
         writer.Byte(hasRules ? FormatWithRules : Format);
         if (hasRules)
         {
@@ -50,36 +83,39 @@ internal static class HistoryCodec
         }
 
         writer.Int32(history.Steps.Count);
-        foreach (StoredStep step in history.Steps)
-        {
-            Write(writer, step);
-            if (hasRules)
-            {
-                writer.Byte((byte)step.StoppedBy);
-                writer.Bool(step.HadNoEffect);
-                writer.Bool(step.IsDismissed);
-                Write(writer, step.IsWait ? step.Error : null);
-            }
-        }
+    }
 
-        foreach (StoredEvent one in history.Events)
+    public static void WriteStep(WireWriter writer, StoredStep step, bool hasRules)
+    {
+        Write(writer, step);
+        if (hasRules)
         {
-            writer.Int64(one.Time);
-            writer.Int32(one.Step);
-            writer.String(one.Signal);
-            writer.Int32(one.Value);
-            writer.Bool(one.IsUnread);
+            writer.Byte((byte)step.StoppedBy);
+            writer.Bool(step.HadNoEffect);
+            writer.Bool(step.IsDismissed);
+            Write(writer, step.IsWait ? step.Error : null);
         }
+    }
 
-        s_buffer = buffer.Capacity <= MaxKeptBytes ? buffer : null;
-        return ImmutableArray.Create(buffer.WrittenSpan);
+    public static void WriteEvent(WireWriter writer, StoredEvent one)
+    {
+        writer.Int64(one.Time);
+        writer.Int32(one.Step);
+        writer.String(one.Signal);
+        writer.Int32(one.Value);
+        writer.Bool(one.IsUnread);
     }
 
     /// <summary>The feature level from which nodes can read these bytes.</summary>
     public static int LevelOf(ImmutableArray<byte> bytes) => bytes is [FormatWithRules, ..] ? FeatureLevels.KeyedIds : FeatureLevels.Initial;
 
     /// <exception cref="InvalidFrameException">The bytes are no history.</exception>
-    public static WorkflowHistory Read(ImmutableArray<byte> bytes)
+    public static WorkflowHistory Read(ImmutableArray<byte> bytes) => Read(bytes, isWhole: true);
+
+    /// <summary>Decodes only the steps that are awaited, because a caller that waits for the result reads the status after every step.</summary>
+    public static WorkflowStatus ReadStatus(ImmutableArray<byte> bytes) => Read(bytes, isWhole: false).ToStatus();
+
+    private static WorkflowHistory Read(ImmutableArray<byte> bytes, bool isWhole)
     {
         if (bytes.IsEmpty)
         {
@@ -111,10 +147,39 @@ internal static class HistoryCodec
             IsCancelPending = reader.Bool(),
             Parent = reader.Bool() ? new(Text(ref reader), new(Text(ref reader), Text(ref reader)), reader.Guid(), reader.Bool()) : null,
         };
-        for (int left = reader.Count(sizeof(long)); left > 0; left--)
+        if (isWhole || history.Phase == WorkflowPhase.Running)
         {
-            StoredStep step = ReadStep(ref reader, history.Steps is [.., var last] ? last.Name : "");
-            history.Steps.Add(step);
+            ReadSteps(ref reader, history.Steps, hasRules, isWhole);
+        }
+
+        if (isWhole)
+        {
+            // The command may end each step.
+            history.Events.Capacity = history.Steps.Count;
+            while (reader.Remaining > 0)
+            {
+                history.Events.Add(new StoredEvent(reader.Int64(), reader.Int32(), Text(ref reader), reader.Int32(), reader.Bool()));
+            }
+        }
+
+        return history;
+    }
+
+    private static void ReadSteps(ref WireReader reader, List<StoredStep> steps, bool hasRules, bool isWhole)
+    {
+        int count = reader.Count(sizeof(long));
+        steps.Capacity = isWhole ? count + 1 : 0;
+        for (int left = count; left > 0; left--)
+        {
+            WireReader ahead = reader;
+            if (!isWhole && !SkipStep(ref ahead, hasRules))
+            {
+                reader = ahead;
+                continue;
+            }
+
+            StoredStep step = ReadStep(ref reader, steps is [.., var last] ? last.Name : "");
+            steps.Add(step);
             if (hasRules)
             {
                 step.StoppedBy = (StopCause)reader.Byte();
@@ -123,13 +188,44 @@ internal static class HistoryCodec
                 step.Error = Optional(ref reader) ?? step.Error;
             }
         }
+    }
 
-        while (reader.Remaining > 0)
+    /// <returns>Whether the step is awaited.</returns>
+    private static bool SkipStep(ref WireReader reader, bool hasRules)
+    {
+        const int TimesAndOutcome = (2 * sizeof(long)) + 1, IdAndArguments = 16 + sizeof(uint) + sizeof(ulong), StopAndFlags = 3;
+        var kind = (StepKind)reader.Span()[0];
+        reader.Skip(TimesAndOutcome);
+        bool isAwaited = reader.Bool();
+        if (kind is StepKind.Delay or StepKind.Signal)
         {
-            history.Events.Add(new StoredEvent(reader.Int64(), reader.Int32(), Text(ref reader), reader.Int32(), reader.Bool()));
+            reader.Skip(sizeof(long));
+        }
+        else
+        {
+            reader.Span();
+            SkipOptional(ref reader);
+            reader.Skip(IdAndArguments);
+            SkipOptional(ref reader);
+            SkipOptional(ref reader);
+            reader.Skip(sizeof(bool));
         }
 
-        return history;
+        if (hasRules)
+        {
+            reader.Skip(StopAndFlags);
+            SkipOptional(ref reader);
+        }
+
+        return isAwaited;
+    }
+
+    private static void SkipOptional(ref WireReader reader)
+    {
+        if (reader.Bool())
+        {
+            reader.Span();
+        }
     }
 
     /// <summary>Only commands of level 7 set any of this, so the earlier ones write the bytes that 0.4 does.</summary>

@@ -54,7 +54,7 @@ internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistor
 
         if (step.Task.Scope.IsCompensation)
         {
-            actions.DismissFailedChildren();
+            actions.DismissFailedChildren(replay);
         }
 
         actions.Start(step);

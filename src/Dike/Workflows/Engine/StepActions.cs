@@ -98,7 +98,24 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
     }
 
     /// <summary>Once a parent has compensated or ended, a retry of its failed child could charge for what was released.</summary>
-    public void DismissFailedChildren()
+    public void DismissFailedChildren() => DismissOnce(history.Steps);
+
+    /// <inheritdoc cref="DismissFailedChildren()"/>
+    public void DismissFailedChildren(WorkflowReplay replay) => DismissOnce(replay.Open.Select(step => step.Stored));
+
+    /// <summary>A parent that has caught a child's failure goes another way, so the child must not be retried either.</summary>
+    public void DismissHandledChildren(WorkflowReplay replay)
+    {
+        foreach (LiveStep step in replay.Open)
+        {
+            if (step.Stored.IsCaught && IsFailedChild(step.Stored))
+            {
+                Dismiss(step.Stored);
+            }
+        }
+    }
+
+    private void DismissOnce(IEnumerable<StoredStep> steps)
     {
         if (_hasDismissed)
         {
@@ -106,15 +123,14 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
         }
 
         _hasDismissed = true;
-        history.Steps.FindAll(IsFailedChild).ForEach(Dismiss);
+        foreach (StoredStep child in steps.Where(IsFailedChild))
+        {
+            Dismiss(child);
+        }
     }
 
-    /// <summary>A parent that has caught a child's failure goes another way, so the child must not be retried either.</summary>
-    public void DismissHandledChildren() => history.Steps.FindAll(step => step.IsCaught && IsFailedChild(step)).ForEach(Dismiss);
-
-    /// <summary>A child with a code has not failed: it was cancelled, forgotten or never started. A message could create its key again.</summary>
-    private bool IsFailedChild(StoredStep step) => step is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0 }
-        && (!hasScopes || step is { IsDismissed: false, Code: null });
+    private bool IsFailedChild(StoredStep step) =>
+        hasScopes ? step.NeedsDismissal : step is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0 };
 
     private void Dismiss(StoredStep child)
     {

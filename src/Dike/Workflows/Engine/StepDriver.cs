@@ -18,7 +18,7 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
             return;
         }
 
-        foreach (LiveStep step in replay.Steps)
+        foreach (LiveStep step in replay.Open)
         {
             step.Stored.IsAwaited = step.IsAwaited;
             if (step is { Stored.Outcome: WorkflowStepOutcome.Pending, Task.HasEnded: true })
@@ -31,7 +31,7 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
             }
         }
 
-        for (int index = 0; index < history.Events.Count; index++)
+        foreach (int index in replay.OpenSignals)
         {
             history.Events[index] = history.Events[index] with { IsUnread = replay.Unread.BinarySearch(index) >= 0 };
         }
@@ -40,7 +40,7 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
     /// <returns>Whether a step has ended.</returns>
     private bool EndSteps(WorkflowReplay replay)
     {
-        List<LiveStep> open = replay.Steps.FindAll(step => step is { Stored.Outcome: WorkflowStepOutcome.Pending, Task.HasEnded: false });
+        List<LiveStep> open = replay.Open.FindAll(step => step is { Stored.Outcome: WorkflowStepOutcome.Pending, Task.HasEnded: false });
         if (open.Find(step => step is { Stored: { IsWait: false, StartedAt: 0 }, Request: null }) is { } invalid)
         {
             actions.Refuse(invalid.Index, "It did not run, because an argument is null against its type, cannot be serialized, or exceeds 4 MiB.");

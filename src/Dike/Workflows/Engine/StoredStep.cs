@@ -82,6 +82,14 @@ internal sealed class StoredStep(string name)
     /// <summary>Whether the workflow's code has caught its failure in this replay. It is not stored.</summary>
     public bool IsCaught { get; set; }
 
+    /// <summary>Whether this replay has taken it out of <see cref="WorkflowReplay.Open"/>. It is not stored.</summary>
+    public bool IsSettled { get; set; }
+
+    /// <summary>Whether it is a failed child that has yet to be told to end.</summary>
+    /// <remarks>A child with a code has not failed: it was cancelled, forgotten or never started. A message could create its key again.</remarks>
+    public bool NeedsDismissal =>
+        this is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0, IsDismissed: false, Code: null };
+
     public static StepKind KindOf(string name) => (StepKind)name[0];
 
     public static string Describe(string name, string key) => key.Length == 0 ? name : $"{name} '{key}'";

@@ -37,6 +37,11 @@ public sealed class WorkflowCatalog(
     internal static bool IsRetentionOrder(MethodContract method, ReadOnlySpan<byte> arguments) =>
         method.Name == Marker && arguments.Length == sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(arguments) == RetentionStep;
 
+    /// <summary>Whether a command is a generated one that can run the method. It changes the stored values only through the engine.</summary>
+    internal bool Advances(MethodContract command) =>
+        command.Name is Marker or "WorkflowStart" or "WorkflowRun" or "WorkflowCancel"
+        || Array.Exists(steps, step => step.Command == command.Name || SignalCommandOf(step) == command.Name);
+
     internal ref ImmutableArray<byte> HistoryOf(object machine) => ref history(machine);
 
     internal WorkflowStepType SignalOf(Type type) =>
@@ -76,4 +81,7 @@ public sealed class WorkflowCatalog(
 
         return [.. kept.Select(one => one.Signal with { Value = Steps[one.Signal.Signal].Values!.Add(machine, one.Value) })];
     }
+
+    private static string? SignalCommandOf(WorkflowStepType step) =>
+        StoredStep.KindOf(step.Name) == StepKind.Signal ? "WorkflowSignal" + step.Name["signal ".Length..] : null;
 }

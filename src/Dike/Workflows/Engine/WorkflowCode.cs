@@ -15,8 +15,16 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
 
     public WorkflowReplay Replay(WorkflowMethod<T> method, T machine, string key, WorkflowHistory history, bool comparesArguments = false)
     {
-        var replay = new WorkflowReplay(history, catalog, CopyIfMutable(machine), comparesArguments);
+        var replay = new WorkflowReplay(history, catalog, CopyIfMutable(machine, out long bytes), comparesArguments) { CopiedBytes = bytes };
         replay.Run(method.Run, key);
+        return replay;
+    }
+
+    /// <summary>Gives what <see cref="Replay"/> would, from a suspended replay of the same method and history.</summary>
+    public static WorkflowReplay Continue(WorkflowReplay replay, T machine)
+    {
+        replay.Continue(CopyIfMutable(machine, out long bytes));
+        replay.CopiedBytes = bytes;
         return replay;
     }
 
@@ -83,8 +91,9 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
     }
 
     /// <summary>The method may change the objects that it is given, and the next replay must get them as they were.</summary>
-    private static T CopyIfMutable(T machine)
+    private static T CopyIfMutable(T machine, out long memoryBytes)
     {
+        memoryBytes = 0;
         if (T.Contract.Undo == UndoKind.Fields)
         {
             return machine;
@@ -93,8 +102,10 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
         byte[] state = EncodedArguments.Of(machine, static (ref writer, value) => T.ExportUntracked(value, ref writer), T.Contract.HasPackables);
         using MemoryPackReaderOptionalState options = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
         var reader = new MemoryPackReader(state, options);
+        long allocated = GC.GetAllocatedBytesForCurrentThread();
         T copy = T.Create();
         T.ImportUntracked(copy, machine, ref reader);
+        memoryBytes = GC.GetAllocatedBytesForCurrentThread() - allocated;
         return copy;
     }
 }

@@ -107,13 +107,14 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     /// <summary>Stores a signal, also before the start.</summary>
     public Reply Signal(T machine, CommandContext context, string name, object signal)
     {
-        WorkflowInstance<T> instance = Open(machine, context);
+        WorkflowInstance<T> instance = OpenSuspended(machine, context);
         if (instance.History.HasEnded)
         {
             return Reply.Reject("ended", "The workflow has ended, and takes no more signals.");
         }
 
-        if (instance.History.Events.Count(one => one.IsUnread && one.Signal == name) >= WorkflowReplay.MaxSteps)
+        if (instance.History.Events.Count >= WorkflowReplay.MaxSteps
+            && instance.History.Events.Count(one => one.IsUnread && one.Signal == name) >= WorkflowReplay.MaxSteps)
         {
             return Reply.Reject("too-many-signals", "The workflow has 1,000 unread signals of this type. Wait until it has read some.");
         }
@@ -130,11 +131,11 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
 
     /// <summary>Takes the outcome of a command or a child workflow. Code that 0.4 has generated passes that of an effect too.</summary>
     public Reply Receive(T machine, CommandContext context, Guid id, string? code, string? error, object? value) =>
-        Receive(Open(machine, context), context, new CallOutcome(id, code, error, value, HadNoEffect: false));
+        Receive(OpenSuspended(machine, context), context, new CallOutcome(id, code, error, value, HadNoEffect: false));
 
     /// <summary>Takes the outcome of an effect.</summary>
     public Reply ReceiveEffect(T machine, CommandContext context, Guid id, string? error, bool mayHaveHappened, object? value) =>
-        Receive(Open(machine, context), context, new CallOutcome(id, null, error, value, HasScopes(context) && !mayHaveHappened));
+        Receive(OpenSuspended(machine, context), context, new CallOutcome(id, null, error, value, HasScopes(context) && !mayHaveHappened));
 
     /// <summary>Fails a step whose call or outcome an operator has discarded, if it is still under way.</summary>
     public Reply FailDiscarded(T machine, CommandContext context, Guid id) =>
@@ -145,7 +146,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     /// <summary>Takes a timer: that of a step, of the next round, or of the expiry.</summary>
     public Reply Wake(T machine, CommandContext context, int step)
     {
-        WorkflowInstance<T> instance = Open(machine, context);
+        WorkflowInstance<T> instance = OpenSuspended(machine, context);
         if (step < WorkflowInstance<T>.NextRound && instance.HasScopes)
         {
             return WorkflowLifetime<T>.Tidy(this, instance, machine, context, step);
@@ -237,13 +238,13 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     /// <summary>The status. The message of an exception is not stored, so a replay finds it.</summary>
     public WorkflowStatus StatusOf(T machine, string key)
     {
-        WorkflowHistory history = Code.Read(machine);
-        WorkflowStatus status = history.ToStatus();
+        WorkflowStatus status = HistoryCodec.ReadStatus(Catalog.HistoryOf(machine));
         if (status.Phase != WorkflowPhase.Failed)
         {
             return status;
         }
 
+        WorkflowHistory history = Code.Read(machine);
         string? error = status.Error;
         WorkflowReplay replay = Code.Replay(Code.Claiming(history.Pin).LastOrDefault(Code.Current), machine, key, history);
         if (replay.Runner.Methods.Select(method => method.Failure).FirstOrDefault(one => one?.GetType().Name == error) is { } failure)
@@ -293,6 +294,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             if (index >= 0)
             {
                 history.Reopen(index);
+                instance.Suspended = null;
             }
         }
 
@@ -339,4 +341,15 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     private WorkflowRecovery<T> RecoveryOf(T machine, CommandContext context) => new(this, machine, context.Key, HasScopes(context));
 
     private WorkflowInstance<T> Open(T machine, CommandContext context) => new(this, machine, context, Code.Read(machine));
+
+    /// <summary>For a command that brings an event. It continues the run that the last command has left, if this replica has that.</summary>
+    private WorkflowInstance<T> OpenSuspended(T machine, CommandContext context)
+    {
+        if (HasScopes(context) && context.Handover?.Take(Catalog.HistoryOf(machine)) is { } run)
+        {
+            return new(this, machine, context, run.Replay.History) { Suspended = run };
+        }
+
+        return Open(machine, context);
+    }
 }

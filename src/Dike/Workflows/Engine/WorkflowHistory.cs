@@ -7,7 +7,7 @@ namespace Dike.Workflows;
 /// <param name="IsWaiting">Whether it is still owed the outcome.</param>
 internal sealed record WorkflowParent(string Machine, DikeSender Address, Guid Step, bool IsWaiting);
 
-/// <summary>All that an instance has recorded, except for the user's values. Each command reads a copy, so a rollback has nothing to undo.</summary>
+/// <summary>All that an instance has recorded, except for the user's values. It is a decoded copy, so a rollback has nothing to undo.</summary>
 internal sealed class WorkflowHistory
 {
     public WorkflowPhase Phase { get; set; }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using Dike.Wire;
 
 namespace Dike.Workflows;
@@ -10,7 +11,13 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>The arguments of the timers that belong to no step.</summary>
     public const int NextRound = -1, Expiry = WorkflowCatalog.ExpiryStep;
 
+    /// <summary>The replay after which the instance waits for a step, and its method.</summary>
+    private (WorkflowReplay Replay, WorkflowMethod<T> Method)? _waiting;
+
     public WorkflowHistory History => history;
+
+    /// <summary>The run whose history this is, as long as that has only gained events. Otherwise null.</summary>
+    public SuspendedRun? Suspended { get; set; }
 
     /// <summary>False while the command must do what release 0.4 does.</summary>
     public bool HasScopes => engine.HasScopes(context);
@@ -165,8 +172,22 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
 
         history.ChangedAt = Now;
-        engine.Catalog.HistoryOf(machine) = HistoryCodec.Write(history);
+        engine.Catalog.HistoryOf(machine) = Suspend() ?? HistoryCodec.Write(history);
         return Reply.Done;
+    }
+
+    /// <summary>Leaves the replay to the replica, for the next command.</summary>
+    /// <returns>The bytes of the history, or null if the replay is dropped.</returns>
+    private ImmutableArray<byte>? Suspend()
+    {
+        if (context.Handover is not { } handover || history.Steps.Count < handover.LeastSteps
+            || _waiting is not var (replay, method) || !SuspendedRun.CanSuspend(replay))
+        {
+            return null;
+        }
+
+        handover.Left = Suspended?.Replay == replay ? Suspended : new SuspendedRun(replay, method);
+        return handover.Left.Suspend();
     }
 
     /// <summary>A round's secret follows from the round before, so a restored instance repeats its later rounds under the same ids too.</summary>
@@ -195,7 +216,9 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Run(WorkflowMethod<T> method)
     {
-        WorkflowReplay replay = engine.Code.Replay(method, machine, context.Key, history);
+        WorkflowReplay replay = Suspended?.Method == method
+            ? WorkflowCode<T>.Continue(Suspended.Replay, machine)
+            : engine.Code.Replay(method, machine, context.Key, history);
         if (replay.Runner.HasCancelled && !HasScopes)
         {
             replay.Fault = "Within and Cancel need feature level 7. Retry it once 'dike status' shows that level";
@@ -213,7 +236,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.Progress = replay.Context.Progress;
         if (HasScopes)
         {
-            Judge(replay);
+            Judge(replay, method);
         }
         else
         {
@@ -221,13 +244,14 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
     }
 
-    private void Judge(WorkflowReplay replay)
+    private void Judge(WorkflowReplay replay, WorkflowMethod<T> method)
     {
         history.IsCancelPending = history.Cancel is not null && replay.Root.Scope.ThrownCancel is null;
-        Actions.DismissHandledChildren();
-        bool isBusy = replay.Steps.Exists(step => step.IsAwaited || step.Stored is { IsUnderWay: true, StoppedBy: not StopCause.None });
+        Actions.DismissHandledChildren(replay);
+        bool isBusy = replay.Open.Exists(step => step.IsAwaited || step.Stored is { IsUnderWay: true, StoppedBy: not StopCause.None });
         if (isBusy && !replay.HasFailed)
         {
+            _waiting = (replay, method);
             return;
         }
 

@@ -12,4 +12,13 @@ internal static class WorkflowInvariant
             throw new InvalidOperationException(step is null ? $"Invariant broken: {fault}." : $"Invariant broken: the step {step} {fault}.");
         }
     }
+
+    /// <summary>For a <see cref="SuspendedRun"/>, which other replicas may lack. So this exception halts the replica.</summary>
+    public static void RequireOfRun([DoesNotReturnIf(false)] bool holds, string fault)
+    {
+        if (!holds)
+        {
+            throw new InvalidProgramException($"Invariant broken: a workflow's suspended run {fault}.");
+        }
+    }
 }

@@ -4,8 +4,8 @@ using static System.FormattableString;
 namespace Dike.Workflows;
 
 /// <summary>
-/// Runs a workflow's method from its start against a history, and appends the steps that are new. It starts none, and it is dropped with its
-/// pending awaits, so no <c>finally</c> runs early.
+/// Runs a workflow's method from its start against a history, and appends the steps that are new. It starts none. In the end it is suspended,
+/// or dropped with its pending awaits, so no <c>finally</c> runs early.
 /// </summary>
 /// <param name="history">The history.</param>
 /// <param name="catalog">The machine's steps.</param>
@@ -22,6 +22,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     private const int MaxNesting = 64, InitialMaxNesting = 1_024;
 
     private readonly List<LiveStep> _listeners = [];
+    private object? _machine = machine;
+    private List<LiveStep>? _open;
     private int _delivered;
     private (int First, int End)? _overLimit;
     private int _firstOfEvent;
@@ -32,17 +34,29 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     public WorkflowCatalog Catalog => catalog;
 
-    public object Machine => machine;
+    public object Machine => _machine!;
 
-    public TaskRunner Runner { get; } = new(history.Rules >= WorkflowRules.Scopes ? MaxNesting : InitialMaxNesting);
+    /// <summary>The memory of the last copy of the machine, whose values the method may hold. 0 if it got the machine itself.</summary>
+    public long CopiedBytes { get; set; }
 
-    /// <summary>How many steps the history had before.</summary>
-    public int Recorded { get; } = history.Steps.Count;
+    public TaskRunner Runner { get; } = new(history.Rules >= WorkflowRules.Scopes ? MaxNesting : InitialMaxNesting)
+    {
+        IgnoresLateAwaiters = history.Rules >= WorkflowRules.Scopes,
+    };
+
+    /// <summary>How many steps the history had before this command.</summary>
+    public int Recorded { get; private set; } = history.Steps.Count;
 
     public List<LiveStep> Steps { get; } = new(history.Steps.Count + 1);
 
+    /// <summary>The steps that a command may still change, in their order: all but those that had settled when the replay was suspended.</summary>
+    public List<LiveStep> Open => _open ?? Steps;
+
     /// <summary>The indexes of the events that are unread signals.</summary>
     public List<int> Unread { get; } = [];
+
+    /// <summary>The indexes of all signals, except those that were read before the replay was suspended.</summary>
+    public List<int> OpenSignals { get; } = [];
 
     public long Time { get; private set; } = history.StartedAt;
 
@@ -74,6 +88,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     private bool HasScopes => history.Rules >= WorkflowRules.Scopes;
 
+    private StepIds Ids => field ??= new(this);
+
     /// <summary>The cancels that follow from the code and the events alone. The history does not say when a caller's cancel came.</summary>
     private CancelRules OwnRules => new(CancelsInstance: false, HasScopes && Runner.Methods is [{ Scope.HasEnded: true }, ..], HasScopes);
 
@@ -88,6 +104,13 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     public void Run<T>(Func<WorkflowContext<T>, WorkflowTask> method, string key)
         where T : class
     {
+        // The history may come from a suspended run that cannot continue.
+        foreach (StoredStep step in history.Steps)
+        {
+            step.IsCaught = false;
+            step.IsSettled = false;
+        }
+
         var context = new WorkflowContext<T>(this, key);
         Context = context;
         Runner.Run(this, replay => replay.Root = method(context));
@@ -97,6 +120,40 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         {
             ReportMissingStep();
         }
+    }
+
+    /// <summary>Ends a command after which the instance waits. Later commands skip what has settled, so their cost does not grow.</summary>
+    public void Suspend()
+    {
+        WorkflowInvariant.RequireOfRun(
+            Fault is null && Steps.Count == history.Steps.Count && _delivered == history.Events.Count, "stands before the end of its history");
+        _open ??= [.. Steps];
+        foreach (LiveStep step in _open)
+        {
+            step.Request = null;
+            if (step is { Task.HasEnded: true, Stored: { Outcome: not WorkflowStepOutcome.Pending, NeedsDismissal: false } })
+            {
+                step.Stored.IsSettled = true;
+                Ids.NoteSettled(step.Stored);
+            }
+        }
+
+        _open.RemoveAll(step => step.Stored.IsSettled);
+        _listeners.RemoveAll(step => step.Stored.IsSettled);
+        OpenSignals.Clear();
+        OpenSignals.AddRange(Unread);
+        Recorded = Steps.Count;
+        _machine = null;
+    }
+
+    /// <summary>Takes a suspended replay through the events of a later command.</summary>
+    /// <param name="values">The machine as that command has it.</param>
+    public void Continue(object values)
+    {
+        WorkflowInvariant.RequireOfRun(
+            _machine is null && Steps.Count == history.Steps.Count && _delivered <= history.Events.Count, "does not fit its history");
+        _machine = values;
+        Deliver();
     }
 
     /// <summary>Hands over the events that the method has not seen.</summary>
@@ -139,9 +196,13 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         if (stored is { StartedAt: 0, Outcome: WorkflowStepOutcome.Pending })
         {
             Prepare(step, call);
+            return task;
         }
-        else if (comparesArguments && stored.StartedAt > 0 && stored.Arguments.Shape == step.Type.Shape
-            && stored.Arguments.Hash != HashOf(Capture(call, stored.Id), step.Type))
+
+        // Writing arguments can run the method's own code, such as a lazy sequence. A replay must run what a suspended run has run.
+        bool compares = comparesArguments && stored.StartedAt > 0 && stored.Arguments.Shape == step.Type.Shape;
+        CommandRequest? request = compares || (HasScopes && !step.Type.HasPlainArguments) ? Capture(call, stored.Id) : null;
+        if (compares && stored.Arguments.Hash != HashOf(request, step.Type))
         {
             Fault = Invariant($"step {Steps.Count}, {stored}, had other arguments");
         }
@@ -160,7 +221,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         }
         catch (Exception exception) when (!ProcessFailure.Is(exception))
         {
-            // Later replays do not write the arguments, so the method must learn of this through the history.
+            // A replay may not write the arguments again, so the method must learn of this through the history.
             return null;
         }
     }
@@ -178,6 +239,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         else
         {
             Unread.Add(_delivered);
+            OpenSignals.Add(_delivered);
             _listeners.Find(step => step.IsAwaited && step.Type.Name == next.Signal && !IsStopped(step))?.Task.Poll!();
         }
     }
@@ -200,19 +262,19 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         StoredStep stored = step.Stored;
         if (stored.Kind == StepKind.Workflow && stored.Id == Guid.Empty)
         {
-            stored.Id = StepIds.IdOf(step, history);
+            stored.Id = Ids.IdOf(step);
         }
 
         step.Request = Capture(call, stored.Id);
         stored.Arguments = (step.Type.Shape, HashOf(step.Request, step.Type));
         if (stored.Kind == StepKind.Effect && stored.Id == Guid.Empty)
         {
-            stored.Id = StepIds.IdOf(step, history);
+            stored.Id = Ids.IdOf(step);
         }
 
         if (HasScopes && stored.Kind != StepKind.Effect && step.Request is { } request)
         {
-            step.Request = request with { Origin = StepIds.OriginOf(step, history) };
+            step.Request = request with { Origin = Ids.OriginOf(step) };
         }
     }
 
@@ -247,6 +309,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         }
 
         Steps.Add(new LiveStep(Steps.Count, stored, type, task));
+        _open?.Add(Steps[^1]);
         return Steps[^1];
     }
 
@@ -339,7 +402,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     private void Succeed(LiveStep step, StoredEvent outcome)
     {
         object? value = null;
-        if (step.Type.Values?.TryGet(machine, outcome.Value, out value) == false)
+        if (step.Type.Values?.TryGet(Machine, outcome.Value, out value) == false)
         {
             Fault = Invariant($"the value of step {step.Index + 1}, {step.Stored}, is not stored");
             return;

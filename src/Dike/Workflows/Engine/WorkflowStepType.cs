@@ -11,6 +11,9 @@ namespace Dike.Workflows;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WorkflowStepType(string name, string command, uint shape, bool isCompensation, WorkflowValues? values)
 {
+    /// <summary>Whether its arguments are written without running the user's code, so that a replay need not write them again.</summary>
+    public bool HasPlainArguments { get; init; }
+
     internal static WorkflowStepType Delay { get; } = new("delay", "", 0, false, null);
 
     internal string Name => name;

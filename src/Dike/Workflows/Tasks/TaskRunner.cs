@@ -15,8 +15,8 @@ internal sealed class TaskRunner(int maxNesting)
     private static TaskRunner? s_current;
 
     private readonly Stack<Action> _awaiters = [];
-    private readonly Queue<Action> _deferred = [];
     private readonly List<TaskScope> _made = [];
+    private Queue<Action>? _deferred;
     private int _nesting;
 
     /// <summary>Null outside a replay.</summary>
@@ -34,6 +34,12 @@ internal sealed class TaskRunner(int maxNesting)
     /// <summary>Whether the code has cancelled a task.</summary>
     public bool HasCancelled { get; set; }
 
+    /// <summary>Whether an ended task drops an awaiter that code registers by hand, so that a settled step never counts as awaited.</summary>
+    public bool IgnoresLateAwaiters { get; init; }
+
+    /// <summary>All that the methods have allocated. It differs between processes, so no result may depend on it.</summary>
+    public long AllocatedBytes { get; private set; }
+
     public bool HasRoomToNest => _nesting < maxNesting;
 
     /// <summary>Runs an action, and then all methods that can continue.</summary>
@@ -41,10 +47,11 @@ internal sealed class TaskRunner(int maxNesting)
     {
         TaskRunner? outer = s_current;
         s_current = this;
+        long allocated = GC.GetAllocatedBytesForCurrentThread();
         try
         {
             action(state);
-            while (_awaiters.TryPop(out Action? next) || _deferred.TryDequeue(out next))
+            while (_awaiters.TryPop(out Action? next) || (_deferred is not null && _deferred.TryDequeue(out next)))
             {
                 next();
             }
@@ -52,6 +59,7 @@ internal sealed class TaskRunner(int maxNesting)
         finally
         {
             s_current = outer;
+            AllocatedBytes += GC.GetAllocatedBytesForCurrentThread() - allocated;
         }
     }
 
@@ -70,7 +78,7 @@ internal sealed class TaskRunner(int maxNesting)
         }
     }
 
-    public void Defer(Action start) => _deferred.Enqueue(start);
+    public void Defer(Action start) => (_deferred ??= []).Enqueue(start);
 
     public TaskScope NewScope()
     {

@@ -21,5 +21,5 @@ public readonly struct WorkflowAwaiter(WorkflowTask task) : INotifyCompletion, I
 
     public void GetResult() => task.Unwrap();
 
-    public void OnCompleted(Action continuation) => task.Continuations += continuation;
+    public void OnCompleted(Action continuation) => task.AddAwaiter(continuation);
 }

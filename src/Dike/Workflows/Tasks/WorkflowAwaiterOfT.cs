@@ -15,5 +15,5 @@ public readonly struct WorkflowAwaiter<T>(WorkflowTask<T> task) : INotifyComplet
 
     public T GetResult() => (T)task.Unwrap()!;
 
-    public void OnCompleted(Action continuation) => task.Continuations += continuation;
+    public void OnCompleted(Action continuation) => task.AddAwaiter(continuation);
 }

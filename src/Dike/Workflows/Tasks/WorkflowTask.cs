@@ -71,6 +71,14 @@ public class WorkflowTask
     [EditorBrowsable(EditorBrowsableState.Never)]
     public WorkflowAwaiter GetAwaiter() => new(this);
 
+    internal void AddAwaiter(Action continuation)
+    {
+        if (!HasEnded || TaskRunner.Current is not { IgnoresLateAwaiters: true })
+        {
+            Continuations += continuation;
+        }
+    }
+
     internal void End(object? value, Exception? failure = null)
     {
         if (HasEnded)
