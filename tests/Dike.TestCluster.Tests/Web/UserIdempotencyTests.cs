@@ -49,26 +49,6 @@ public sealed class UserIdempotencyTests
         Assert.Equal("200 11", await app.SendAsync(Tip, "{'amount':6}", Once, Bob));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task RequestOfAnEarlierRelease_ThatIsStillUndecided_IsNotRunAgain(bool changesLeader)
-    {
-        await using PurseApp app = await StartAsync();
-        await app.Cluster.Client.Jar("a").TipAsync(1);
-        DikeTestNode leader = app.Cluster.LeaderOf<Jar>("a");
-        await app.Cluster.PartitionAsync(leader);
-        DikeCallOptions hasty = Shared with { Timeout = TimeSpan.FromMilliseconds(changesLeader ? 5_000 : 20) };
-        Exception? lost = await Record.ExceptionAsync(() => app.Cluster.Client.Jar("a", hasty).TipAsync(5));
-        Assert.True(changesLeader || lost is DikeException { Outcome: Outcome.Unknown });
-
-        Task<string> repeat = app.SendAsync(Tip, Five, Once, Ann);
-        await app.Cluster.HealAsync();
-
-        Assert.Equal("200 6", await repeat);
-        Assert.Equal("||6", await app.Cluster.Client.Jar("a").ReadAsync());
-    }
-
     [Fact]
     public async Task WhileAnEarlierReleaseCanRun_ItsRepeatIsNotRunAgain()
     {

@@ -73,18 +73,8 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
     public bool HasOther(Call call) => _byId.TryGetValue(call.CommandId, out PendingCommand? pending) && !CommandPrint.AreEqual(pending.Call, call);
 
     /// <summary>Whether the same command waits with this idempotency key, under any id.</summary>
-    public bool HasRepeat(Call call, UInt128 key)
-    {
-        foreach (PendingCommand pending in _byId.Values)
-        {
-            if (pending.Stamp?.Id == key && CommandPrint.AreEqual(pending.Call, call))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    public bool HasRepeat(Call call, UInt128 key) =>
+        _byId.Values.Any(pending => pending.Stamp?.Id == key && CommandPrint.AreEqual(pending.Call, call));
 
     /// <summary>Lets a retry join the command that already waits under its id.</summary>
     public bool TryJoin(CallTicket ticket, Call call, long deadlineMs)
