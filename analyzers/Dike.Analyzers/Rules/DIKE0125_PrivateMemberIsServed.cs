@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Compatibility;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -83,7 +84,7 @@ internal static class DIKE0125_PrivateMemberIsServed
         }
     }
 
-    private static IEnumerable<IOperation> ItemsOf(IOperation argument) => argument switch
+    private static ImmutableArray<IOperation> ItemsOf(IOperation argument) => argument switch
     {
         IArrayCreationOperation { Initializer: { } items } => items.ElementValues,
         ICollectionExpressionOperation items => items.Elements,

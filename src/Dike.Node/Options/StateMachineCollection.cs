@@ -150,7 +150,7 @@ public sealed class StateMachineCollection
         ? Math.Min(configured ?? int.MaxValue, Dike.Wire.FeatureLevels.WorkflowScopes - 1)
         : configured;
 
-    /// <summary>Whether <see cref="AddRing"/> declares the machine's ring. Programs without that call may create the unique ring themselves.</summary>
+    /// <summary>Whether <see cref="AddRing"/> declares the machine's ring. Programs without it may create the unique ring themselves.</summary>
     internal bool IsAddedRing(string name) =>
         _addedRings.Contains(name) || (_addedRings.Count > 0 && Find(name) is MachineType<Uniqueness.UniqueMachine>);
 

@@ -102,7 +102,9 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         _payloadBytes = Math.Clamp(_builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
         RestoreCheck.RequireReadable(manifest, _builds);
         CallResult[] checks = await calls.Tools.ForEachAsync(nodes, CheckMethodsAsync).ConfigureAwait(false);
-        _unsized = [.. checks.Select(check => Payloads.Decode(check.Value, UnsizedRing.ReadAfterBuild).AsEnumerable()).Aggregate(Enumerable.Intersect)];
+        IEnumerable<IEnumerable<UnsizedRing>> declared =
+            checks.Select(check => Payloads.Decode(check.Value, UnsizedRing.ReadAfterBuild).AsEnumerable());
+        _unsized = [.. declared.Aggregate(Enumerable.Intersect)];
         ulong[] ids = [.. _builds.DistinctBy(build => build.Contracts).Select(build => RestoreCheck.IdFor(manifest, build)).Distinct()];
         calls = ids is [ulong id] ? calls with { Id = id } : throw new ContractMismatchException(
             "The backup must be migrated, but the nodes differ in their builds or in DropMembers. Nothing was restored. Finish the deploy first.",

@@ -279,22 +279,7 @@ internal static class Fail
             : call.WaitsForRoutes ? $"no node knows its ring yet: {nodes}"
             : members.Count == 0 ? $"no node could serve it: {nodes}"
             : $"no member of its group could: {Join(members.Select(DescribeMember))}";
-        string advice = call.Request switch
-        {
-            SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
-            SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
-            _ when endpoints.Length == 0 && BuildTimeHost.IsCurrent =>
-                "No node runs while a build generates OpenAPI documents. See docs/guides/hosting.md#openapi-at-build-time.",
-            _ when endpoints.Length == 0 => "Call from a hosted service, or after the host's StartAsync.",
-            KeyedRequest keyed when call.WaitsForRoutes && LostRing.Find(keyed.Machine, routes.Table, links) is { } obstacle => obstacle,
-            KeyedRequest when call.WaitsForRoutes && links.HasReady && routes.Table.Version > 0 =>
-                $"The nodes have not created that ring yet, and 'dike status' says why. {AfterRestore}",
-            _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",
-            _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
-            _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>
-                "Most members are connected to this client: remove the cause that they name, of which 'dike status' says more, then call again.",
-            _ => "Bring up nodes until a majority of the members is reachable, then call again.",
-        };
+        string advice = AdviceIfUnavailable(call, members, links, routes);
         return new DikeUnavailableException(
             $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {Fate(call.RetryId, call.OutcomeIfNotNow)} {advice}",
             call.RetryId,
@@ -322,6 +307,24 @@ internal static class Fail
         commandId,
         outcome,
         cause);
+
+    private static string AdviceIfUnavailable(PendingCall call, IReadOnlyList<string> members, LinkTable links, RouteCache routes) =>
+        call.Request switch
+        {
+            SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
+            SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
+            _ when links.Endpoints.IsEmpty && BuildTimeHost.IsCurrent =>
+                "No node runs while a build generates OpenAPI documents. See docs/guides/hosting.md#openapi-at-build-time.",
+            _ when links.Endpoints.IsEmpty => "Call from a hosted service, or after the host's StartAsync.",
+            KeyedRequest keyed when call.WaitsForRoutes && LostRing.Find(keyed.Machine, routes.Table, links) is { } obstacle => obstacle,
+            KeyedRequest when call.WaitsForRoutes && links.HasReady && routes.Table.Version > 0 =>
+                $"The nodes have not created that ring yet, and 'dike status' says why. {AfterRestore}",
+            _ when links.AreAllRefused => "Every node refuses this client: correct its endpoints, or create a new client.",
+            _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
+            _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>
+                "Most members are connected to this client: remove the cause that they name, of which 'dike status' says more, then call again.",
+            _ => "Bring up nodes until a majority of the members is reachable, then call again.",
+        };
 
     /// <summary>Nodes give these causes one status, so only their text tells them apart.</summary>
     private static string AdviceOnMismatch(string message) =>

@@ -57,7 +57,8 @@ internal sealed class PostgresCluster : IAsyncDisposable
         string source = _delay == TimeSpan.Zero ? _port : $"{new DelayRelay($"127.0.0.1:{_port}", _delay).Port}";
         foreach (string standby in (string[])["standby1", "standby2"])
         {
-            await _programs.RunAsync("pg_basebackup", ["-p", source, "--checkpoint=fast", "--write-recovery-conf", "--no-sync", "-D", standby], token);
+            string[] copy = ["-p", source, "--checkpoint=fast", "--write-recovery-conf", "--no-sync", "-D", standby];
+            await _programs.RunAsync("pg_basebackup", copy, token);
             await StartServerAsync(standby, token);
         }
 

@@ -25,7 +25,8 @@ internal static class RankedLoad
     /// <summary>The one account with this balance.</summary>
     public static async Task FindAsync(IDikeClient client, int balance)
     {
-        DikeKeyPage<KeyValuePair<string, long>> page = await client.RankedPartitions().ByBalance(balance).BalanceAsync().ToKeyPageAsync(Ranked.PageKeys);
+        DikeKeyPage<KeyValuePair<string, long>> page =
+            await client.RankedPartitions().ByBalance(balance).BalanceAsync().ToKeyPageAsync(Ranked.PageKeys);
         if (page.Items is not [var found] || found.Value != balance)
         {
             throw new BenchmarkException($"The look-up of the balance {balance} has not found exactly its account.");

@@ -17,7 +17,7 @@ internal static class ShopVerb
         Option<int> seconds = CommandLine.Number("--seconds", "The length of a run", 1, 60, normal: 5);
         Option<int> runs = CommandLine.Number("--runs", "Runs on each layout", 1, 20, normal: 3);
         Option<int> warmUp = CommandLine.Number("--warm-up", "The warm-up of each layout, in seconds", 1, 600, normal: 60);
-        var command = new Command("shop", "Places orders in the Shop sample through HTTP, and prints a Markdown table.") { app, seconds, runs, warmUp };
+        var command = new Command("shop", "Places orders in the Shop sample through HTTP.") { app, seconds, runs, warmUp };
         command.SetAction(async (parsed, token) =>
         {
             await Console.Out.WriteAsync(BuildWarning + Compilation.Apply(parsed));
@@ -61,7 +61,8 @@ internal static class ShopVerb
     {
         var waiting = new Queue<Shopper>(shoppers);
         TimeSpan before = cluster.CpuTime();
-        LoadResult result = await new ClosedLoop<HttpRequestException>().RunAsync(new(Callers, seconds, IsRead: false), _ => waiting.Dequeue().OrderAsync);
+        var load = new Load(Callers, seconds, IsRead: false);
+        LoadResult result = await new ClosedLoop<HttpRequestException>().RunAsync(load, _ => waiting.Dequeue().OrderAsync);
         if (result.Operations == 0)
         {
             throw new BenchmarkException($"No order succeeded; the first error: {result.FirstError}");

@@ -95,7 +95,8 @@ public sealed class AddRingTests
     public async Task Restore_ChoosesTheCount_KeepsTheDeclaredReplicas_AndPausesNewRings(int? raised, string expected)
     {
         using MemoryStream backup = await BackUpOneNodeAsync();
-        await using var cluster = await DikeTestCluster.StartAsync(Options(node => node.Cluster.WaitForRestore = true).AddRing<Page>().AddRing<Bell>());
+        await using var cluster = await DikeTestCluster.StartAsync(
+            Options(node => node.Cluster.WaitForRestore = true).AddRing<Page>().AddRing<Bell>());
         DikeException early = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Page("k0").AppendAsync("early"));
         Assert.Matches("WaitForRestore.*dike backup restore", early.Message);
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
@@ -166,7 +167,8 @@ public sealed class AddRingTests
 
         await FillAsync(70, 70);
 
-        Assert.Matches(@"'Page' should have more partitions: a partition has 1\d MiB.*--partitions Page=4", Assert.Single(await cluster.WarningsAsync()));
+        string warning = Assert.Single(await cluster.WarningsAsync());
+        Assert.Matches(@"'Page' should have more partitions: a partition has 1\d MiB.*--partitions Page=4", warning);
         Assert.Empty((await cluster.Client.Admin.GetStatusAsync())[0].Findings);
 
         async Task FillAsync(int first, int count)

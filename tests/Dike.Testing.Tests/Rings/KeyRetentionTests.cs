@@ -57,7 +57,8 @@ public sealed class KeyRetentionTests
     {
         await using var cluster = await DikeTestCluster.StartAsync(Options().AddRing<Bell>());
 
-        var error = await Assert.ThrowsAsync<DikeConfigurationException>(() => cluster.Client.Bell("a", Keyed("k", TimeSpan.FromDays(2))).StrikeAsync());
+        var error = await Assert.ThrowsAsync<DikeConfigurationException>(
+            () => cluster.Client.Bell("a", Keyed("k", TimeSpan.FromDays(2))).StrikeAsync());
 
         Assert.Matches("2.00:00:00.*at most 1.00:00:00.*Dike:Limits:IdempotencyRetention", error.Message);
         Assert.Throws<ArgumentOutOfRangeException>(() => cluster.Client.Bell("a", Keyed("k", TimeSpan.FromSeconds(59))));
@@ -70,7 +71,8 @@ public sealed class KeyRetentionTests
     [InlineData(30, null)]
     public async Task Status_ForecastsAFullTable_UnlessTheKeysExpireInTime(int? minutes, string? expected)
     {
-        await using var cluster = await DikeTestCluster.StartAsync(Options(node => node.Limits.MaxIdempotencyBytes = 900_000, nodes: 1).AddRing<Bell>());
+        await using var cluster = await DikeTestCluster.StartAsync(
+            Options(node => node.Limits.MaxIdempotencyBytes = 900_000, nodes: 1).AddRing<Bell>());
         for (int second = 0; second < 60; second++)
         {
             await cluster.Client.Bell("a", Keyed($"{second}", minutes * TimeSpan.FromMinutes(1))).StrikeAsync();

@@ -87,7 +87,7 @@ internal sealed partial class Hoarder
     private static Task<Sack> Fill(int count) => Task.FromResult(new Sack { Items = { count } });
 
     [Effect]
-    private static Task Label(IEnumerable<Guid> labels) => Task.FromResult(labels.Count());
+    private static Task Label(IEnumerable<Guid> labels) => labels.Any() ? Task.CompletedTask : Task.FromCanceled(new(canceled: true));
 }
 
 /// <summary>Takes one step for each signal. Its list makes a rollback run the earlier commands again.</summary>

@@ -9,11 +9,14 @@ internal sealed class DiskAllowance
     /// <summary>The keys of a node may take this fraction of the space that would be free without them.</summary>
     private const int DiskDivisor = 4;
 
-    /// <summary>A refusal reads the records that exceed the limit to tell when there will be room, so a limit stays this close to a full table.</summary>
+    /// <summary>A refusal reads the records beyond the limit to tell when there will be room, so the limit stays this close to them.</summary>
     private const long MostExcess = 1 << 20;
 
+    // An int, which two threads can share without a lock.
+    private int _kibibytes = (int)(MostBytes >> 10);
+
     /// <summary>Generous until the disk is measured, so that a restart refuses no key.</summary>
-    public long Bytes { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = MostBytes;
+    public long Bytes { get => (long)_kibibytes << 10; set => _kibibytes = int.CreateSaturating(value >> 10); }
 
     /// <summary>The limit of one table. All tables of a node share the room that is left.</summary>
     /// <param name="own">The bytes of this table.</param>

@@ -1,6 +1,5 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
-using Dike.Node.Replicated;
 using Dike.Storage;
 using static System.FormattableString;
 

@@ -14,7 +14,7 @@ internal readonly record struct PartitionLoad(int Keys, long MemoryBytes, long D
 /// <summary>Decides when a ring should have more partitions. The first split costs most of a ring's speed, so the advice comes late. Pure.</summary>
 internal static class GrowthAdvice
 {
-    /// <summary>A deploy pauses a partition while it copies the states in memory. On slow cores, this much takes about two seconds.</summary>
+    /// <summary>A deploy pauses a partition while it copies the states in memory. On slow cores, this much takes seconds.</summary>
     public const long MostMemoryBytes = 32 << 20;
 
     /// <summary>A move or a repair copies a partition as a whole.</summary>

@@ -1,6 +1,6 @@
 namespace Dike.Node.Shards;
 
-/// <summary>Watches the rings from <c>AddRing</c> that a node leads, and warns of those that have outgrown their partitions. Owned by the shard.</summary>
+/// <summary>Warns of the rings from <c>AddRing</c> that a node leads, and that have outgrown their partitions. Owned by the shard.</summary>
 internal sealed class GrowthMonitor(ShardSetup setup, GroupTable groups, NodeControl control)
 {
     private const int BusyPercent = 70;

@@ -83,7 +83,7 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
         }
     }
 
-    private (RingOutbox, FeedSample?, string?[]) Sample(GroupHost host, long utcTicks) => (
+    private static (RingOutbox, FeedSample?, string?[]) Sample(GroupHost host, long utcTicks) => (
         TotalsOf(host.Core, host.Options, utcTicks),
         host.Summary.UsesEvents ? FeedSample.Of(host.Core, host.Options, utcTicks) : null,
         host.Core.FindWarnings(utcTicks));
