@@ -155,5 +155,5 @@ internal sealed class ApiMachine
         }
     }
 
-    private string CodeNameOf(MethodContract method) => Json.DeclarationOf(method.Name)?.Split('(')[0].Split('.')[^1] ?? method.Name;
+    public string CodeNameOf(MethodContract method) => Json.DeclarationOf(method.Name)?.Split('(')[0].Split('.')[^1] ?? method.Name;
 }

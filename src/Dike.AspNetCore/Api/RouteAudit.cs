@@ -40,6 +40,12 @@ internal sealed class RouteAudit(ApiMachine machine, IReadOnlySet<string> suppre
             }
         }
 
+        string? method = route.Method is { } called ? machine.CodeNameOf(called.Contract) : null;
+        if (DeclaredPolicies.FindUnmet(machine.Type, method, endpoint.Metadata) is { } guarded)
+        {
+            Warn("Authorize", $"the route {name} ignores [Authorize] on {guarded.Name}. Call RequireAuthorization on MapDike with the same policy");
+        }
+
         bool IsKeyOfPage(string parameter) => route is PageRoute && RequestTemplate.IsKey(parameter);
     }
 

@@ -15,6 +15,7 @@ internal sealed class IdempotencyWorkload(int seed) : Workload(seed)
     {
         LogbookCall call = History.Draw(run, CallKind.Transaction, CallKind.AppendLater, CallKind.Append, CallKind.Append, CallKind.Count);
         call = call with { IdempotencyKey = $"entry-{call.Entry}", Retention = IsRetentionOfCalls ? Retention : null };
+        call = call with { Owner = Seed % 3 == 0 ? (UInt128)call.Entry : null };
         return History.CallAsync(run, call, call.Kind == CallKind.Count ? null : () => RaceAsync(run, call));
     }
 
@@ -25,6 +26,7 @@ internal sealed class IdempotencyWorkload(int seed) : Workload(seed)
         if (isLast && History.Writes is [var (call, _, places), ..])
         {
             await RefuseReuseAsync(run, call).ConfigureAwait(true);
+            await KeepOwnersApartAsync(run, call with { Kind = CallKind.Append, IdempotencyKey = "of-two-users" }).ConfigureAwait(true);
 
             // Clocks may run slow.
             run.Cluster.Loop.Skip(1.2 * Retention);
@@ -48,6 +50,14 @@ internal sealed class IdempotencyWorkload(int seed) : Workload(seed)
     {
         int[] again = await SendAsync(run, call).ConfigureAwait(true);
         run.Require(again.SequenceEqual(places), $"Entry {call.Entry} got place {places[0]}, and its repeat {again[0]}.");
+    }
+
+    private static async Task KeepOwnersApartAsync(SimulationContext run, LogbookCall call)
+    {
+        int[] first = await SendAsync(run, call with { Owner = 1 }).ConfigureAwait(true);
+        int[] second = await SendAsync(run, call with { Owner = 2 }).ConfigureAwait(true);
+        run.Require(second[0] > first[0], "Two users have sent the same idempotency key, and only one command has run.");
+        await RepeatAsync(run, call with { Owner = 1 }, first).ConfigureAwait(true);
     }
 
     private static async Task RefuseReuseAsync(SimulationContext run, LogbookCall call)

@@ -16,6 +16,9 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
 
     public TimeSpan? Retention { get; init; }
 
+    /// <summary>The user to whom the key of a plain command belongs.</summary>
+    public UInt128? Owner { get; init; }
+
     /// <summary>A further ring that its transaction writes to.</summary>
     public string? OtherRing { get; init; }
 
@@ -26,7 +29,7 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
     public async Task<int[]> SendAsync(IDikeClient client, TimeSpan? timeout = null)
     {
         var options = new DikeCallOptions { IdempotencyKey = IdempotencyKey, IdempotencyRetention = Retention, Timeout = timeout };
-        ILogbook book = client.Logbook(Keys[0], options);
+        ILogbook book = client.Logbook(Keys[0], options with { IdempotencyOwner = Owner });
         int[] results = Kind switch
         {
             CallKind.Transaction => await TransactAsync(client, options).ConfigureAwait(true),

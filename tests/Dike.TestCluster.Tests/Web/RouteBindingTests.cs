@@ -116,6 +116,25 @@ public sealed class RouteBindingTests
             atStart, line => Assert.Matches("^3013 .*ignores .tenantId.", line), line => Assert.Matches("^3013 .*Even of Split.ways", line));
     }
 
+    [Fact]
+    public async Task AuthorizeOnAMethod_IsReported_UnlessTheRouteRequiresThatPolicy()
+    {
+        using var log = new WarningLog();
+        await using PurseApp app = await JarApp.StartAsync(
+            web =>
+            {
+                web.MapDike<Strongbox>("/a", api => api.Expose("Empty", "Read")).RequireAuthorization();
+                web.MapDike<Strongbox>("/b", api => api.Expose("Empty")).RequireAuthorization("staff");
+                web.MapDike<Strongbox>("/c", api => api.Expose("Empty")).RequireAuthorization("staff").AllowAnonymous();
+            },
+            services => services.AddSingleton<ILoggerProvider>(log));
+
+        Assert.Collection(
+            log.Lines,
+            line => Assert.Matches("^3013 .*POST /a/.* ignores .Authorize. on Empty", line),
+            line => Assert.Matches("^3013 .*POST /c/", line));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
