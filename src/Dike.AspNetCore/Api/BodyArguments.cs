@@ -32,6 +32,12 @@ internal static class BodyArguments
             throw new InvalidRequestException(HeaderNames.ContentEncoding, "Send the body without compression.", Status415UnsupportedMediaType);
         }
 
+        // Compressed data that is cut off after its header reads as nothing, which would run the command with its defaults.
+        if (body.Length == 0 && request.ContentLength > 0)
+        {
+            throw new InvalidRequestException(Place, "The body cannot be decompressed.");
+        }
+
         // A page of another site can make a browser post its cookies, but needs the app's consent for this content type.
         bool isForeign = request.Headers.Origin.Count > 0 && request.Headers["Sec-Fetch-Site"] != "same-origin";
         if ((body.Length > 0 || isForeign) && request.ContentType != "application/json" && !request.HasJsonContentType())

@@ -47,6 +47,8 @@ public static class DikeApiExtensions
                 : RoutePatternFactory.Parse(route.Pattern, null, new RouteValueDictionary { [RouteKey.Name] = new RouteKey() });
             RequestDelegate serve = route.ServeAsync;
             IEndpointConventionBuilder endpoint = group.Map(pattern, serve).WithMetadata(route, new HttpMethodMetadata([route.Verb]));
+            endpoint.Add(built => HeldResponse.AddTo(built, route));
+            endpoint.Finally(built => ExactCacheKey.AddTo(built, route));
             endpoint.Finally(ApiStartup.RequirePolicy);
             endpoint.Finally(built => audit.Check(route, built));
             if (services.GetService<ApiRoute.Described>() is not null)

@@ -9,6 +9,7 @@ namespace Dike.AspNetCore.Api;
 internal sealed class RequestTemplate
 {
     private const string UserId = "user:id";
+    private const string UserIssuer = "user:issuer";
     private const string UserName = "user:name";
     private const string ClaimPrefix = "claim:";
 
@@ -25,7 +26,8 @@ internal sealed class RequestTemplate
         string rebuilt = string.Concat(_parts.Select((part, index) => index % 2 == 1 ? $"{{{part}}}" : part));
         machine.Require(
             text.Length > 0 && rebuilt == text && Sources.All(IsKnown),
-            $"the template '{text}' is malformed. Its placeholders can be route parameters, {{user:id}}, {{user:name}} and {{claim:TYPE}}");
+            $"the template '{text}' is malformed. "
+            + "Its placeholders can be route parameters, {user:id}, {user:issuer}, {user:name} and {claim:TYPE}");
         machine.Require(
             !text.Contains("}{", StringComparison.Ordinal),
             $"in the template '{text}', two requests could give the same string. Put a separator such as ':' between the placeholders");
@@ -48,10 +50,13 @@ internal sealed class RequestTemplate
     /// <exception cref="InvalidRequestException">The request lacks a value, or has one that would pass for another.</exception>
     public string Fill(HttpContext http) => Fill(http, _parts.Length);
 
+    /// <summary>The values that it takes from the user.</summary>
+    public IEnumerable<string> UserValues(HttpContext http) => Sources.Except(RouteParameters).Select(source => ValueOf(http, source));
+
     /// <summary>What precedes the key, if it <see cref="EndsWithKey"/>.</summary>
     public string FillPrefix(HttpContext http) => Fill(http, _parts.Length - 2);
 
-    private static bool IsKnown(string source) => source is UserId or UserName
+    private static bool IsKnown(string source) => source is UserId or UserIssuer or UserName
         || (source.StartsWith(ClaimPrefix, StringComparison.Ordinal) && source != ClaimPrefix)
         || (source.Length > 0 && !source.Contains(':', StringComparison.Ordinal));
 
@@ -82,6 +87,7 @@ internal sealed class RequestTemplate
     private string ValueOf(HttpContext http, string source) => source switch
     {
         UserId => SignedInUser.Single(http, SignedInUser.IdOf(http, _options) is { } id ? [id] : [], source),
+        UserIssuer => SignedInUser.IdOf(http, _options)?.Issuer ?? ValueOf(http, UserId),
         UserName => SignedInUser.Single(http, SignedInUser.ClaimsOf(http, null), source),
         _ when source.StartsWith(ClaimPrefix, StringComparison.Ordinal) =>
             SignedInUser.Single(http, SignedInUser.ClaimsOf(http, source[ClaimPrefix.Length..]), source),

@@ -43,6 +43,12 @@ internal sealed class DikeExceptionHandler(
     public ErrorResponse? Describe(HttpContext http, Exception exception)
     {
         var error = ErrorResponse.Of(exception, IsOfApi(http) ? _apiOptions : _options, environment.IsDevelopment(), HidesInternals);
+        if (exception is InvalidRequestException && MayBeRepeat(http))
+        {
+            // The first request with this key may have come before a deploy made the rules stricter.
+            error?.Problem.Extensions["outcome"] = nameof(Outcome.Unknown);
+        }
+
         if (error?.Problem.Status is int status)
         {
             Log(exception, status);
@@ -91,6 +97,9 @@ internal sealed class DikeExceptionHandler(
             next(environment.IsDevelopment() ? new InsideDeveloperPage(app, (http, rest) => CatchAsync(http, rest, IsRoutine)) : app);
         };
     }
+
+    private static bool MayBeRepeat(HttpContext http) =>
+        !HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.ContainsKey("Idempotency-Key");
 
     private static bool IsOfApi(HttpContext http) => http.GetEndpoint()?.Metadata.GetMetadata<ApiRoute>() is not null;
 

@@ -35,6 +35,59 @@ public sealed class MiddlewareTests
 
         Assert.Equal("200 '||0'", await app.SendAsync("/jars/a/read"));
         Assert.Equal("data: \"||5\"", await FirstDataAsync(after));
+        foreach ((string key, string other) in new[] { ("Ann", "ann"), ("a%2Fb", "a%252Fb") })
+        {
+            Assert.Equal("200 7", await app.SendAsync($"/jars/{key}/tip", "{'amount':7}"));
+            Assert.Equal(("200 '||7'", "200 '||0'"), (await app.SendAsync($"/jars/{key}/read"), await app.SendAsync($"/jars/{other}/read")));
+        }
+    }
+
+    [Fact]
+    public async Task EndpointFilter_ChangesOrReplacesTheAnswer()
+    {
+        await using PurseApp app = await JarApp.StartAsync(web => web.MapDike<Jar>("/jars", api => api.Expose("Tip", "Read")).AllowAnonymous()
+            .AddEndpointFilter(async (call, next) =>
+            {
+                object? result = await next(call);
+                call.HttpContext.Response.Headers["X-After"] = "1";
+                return call.HttpContext.Request.Path == "/jars/secret/read" ? Results.Text("hidden") : result;
+            }));
+
+        using HttpResponseMessage invalid = await app.OpenAsync("/jars/a/tip", "{'amount':-5}");
+
+        Assert.Equal((400, true), ((int)invalid.StatusCode, invalid.Headers.Contains("X-After")));
+        Assert.Equal("application/problem+json", invalid.Content.Headers.ContentType?.MediaType);
+        Assert.Equal("200 5", await app.SendAsync("/jars/a/tip", "{'amount':5}"));
+        Assert.Equal("200 hidden", await app.SendAsync("/jars/secret/read"));
+        using HttpResponseMessage stream = await app.OpenAsync("/jars/a/read", null, Stream);
+        Assert.Equal("data: \"||5\"", await FirstDataAsync(stream));
+    }
+
+    [Fact]
+    public async Task InvalidRequest_WithAnIdempotencyKey_MayHaveRunBefore()
+    {
+        await using PurseApp app = await JarApp.StartAsync(web => web.MapDike<Jar>("/jars", api => api.Expose("Tip")).AllowAnonymous());
+
+        Assert.Matches("^400 .*'outcome':'Unknown'", await app.SendAsync("/jars/a/tip", "{'amount':-5}", ("Idempotency-Key", "1")));
+        Assert.Matches("^400 .*'outcome':'NotApplied'", await app.SendAsync("/jars/a/tip", "{'amount':-5}"));
+    }
+
+    [Fact]
+    public async Task CompressedBody_ThatEndsAfterItsHeader_IsRefused()
+    {
+        await using PurseApp app = await JarApp.StartAsync(
+            web =>
+            {
+                web.UseRequestDecompression();
+                web.MapDike<Strongbox>("/boxes", api => api.Expose("Empty")).AllowAnonymous();
+            },
+            services => services.AddRequestDecompression(),
+            cluster => cluster.AddStateMachine<Strongbox>());
+        using var header = new ByteArrayContent([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 3]) { Headers = { ContentEncoding = { "gzip" } } };
+
+        using HttpResponseMessage response = await app.Http.PostAsync("/boxes/a/empty", header, TestContext.Current.CancellationToken);
+
+        Assert.Equal((400, 10), ((int)response.StatusCode, await app.Cluster.Client.Strongbox("a").ReadAsync()));
     }
 
     [Fact]
