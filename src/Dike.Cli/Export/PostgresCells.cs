@@ -32,6 +32,11 @@ internal sealed partial class PostgresCells(string keyColumn, string[] columns) 
     public string Row(string key, ExportedCell[] cells)
     {
         string?[] texts = Array.ConvertAll(_members, member => member < 0 ? key : TextOf(cells[member]));
+        if (_key >= 0 && texts[_key] is null)
+        {
+            throw new InvalidDataException($"The query returns null for the key '{key}', or for its member '{keyColumn}'. Make it return a row.");
+        }
+
         if (_key >= 0 && texts[_key] != key)
         {
             throw new InvalidDataException($"The key '{key}' differs from its member '{keyColumn}'. Give --key another column, or leave it out.");

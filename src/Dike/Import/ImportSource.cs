@@ -12,6 +12,11 @@ internal sealed class ImportSource
     /// <exception cref="InvalidDataException">The header has faults, or a row is too large.</exception>
     public ImportSource(Stream stream, ImportTarget target, DikeImportOptions options, RowLimits limits)
     {
+        if (options.Format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText && IsCutOff(stream))
+        {
+            throw ImportFaults.Refuse($"The file ends within a line, unlike PostgreSQL's. It may be cut off, so copy the table again.");
+        }
+
         _faults = new ImportFaults(options.OnFault);
         _skipped = new SkippedLines(options.OnSkip);
         var text = new SourceText(stream, options.Encoding, limits, _faults);
@@ -48,5 +53,20 @@ internal sealed class ImportSource
 
         _skipped.End();
         _faults.ThrowIfAny();
+    }
+
+    /// <summary>A shell may have turned the file into UTF-16, whose line end can have a zero as its last byte.</summary>
+    private static bool IsCutOff(Stream stream)
+    {
+        if (stream.Length == 0)
+        {
+            return false;
+        }
+
+        long position = stream.Position;
+        stream.Seek(-1, SeekOrigin.End);
+        int last = stream.ReadByte();
+        stream.Position = position;
+        return last is not ('\n' or 0);
     }
 }

@@ -78,8 +78,8 @@ public sealed class CsvRejectsTests : ImportTest
 
     [Theory]
     [InlineData("{\"id\":\"ann\",\"name\":\"Zoë\\n\"}", DikeImportFormat.Detect)]
-    [InlineData("id\tname\tnote\nann\tZoë\\n\t\\N", DikeImportFormat.PostgresText)]
-    [InlineData("id,name,note\nann,\"Zoë\n\",", DikeImportFormat.Postgres)]
+    [InlineData("id\tname\tnote\nann\tZoë\\n\t\\N\n", DikeImportFormat.PostgresText)]
+    [InlineData("id,name,note\nann,\"Zoë\n\",\n", DikeImportFormat.Postgres)]
     public async Task OtherFormat_IsReadWithTheSameOptions(string text, DikeImportFormat format)
     {
         DikeImportOptions options = Renewals with { Encoding = Encoding.Latin1, Format = format };

@@ -51,6 +51,9 @@ public sealed class PostgresFormatTests : ImportTest
     }
 
     [Fact]
+    public Task File_ThatEndsWithinALine_IsRefused() => RefusesAsync("may be cut off", "key,full_name\nann,Ann Lee\nbob,Bo", Copy);
+
+    [Fact]
     public async Task Export_NeedsTheColumnsOfTheTable()
     {
         using var cli = new RecordedCommandLine(_ => null);
@@ -91,7 +94,7 @@ public sealed class PostgresFormatTests : ImportTest
     [InlineData("key,code\na,x\n,\nb,y", "Line 3, column 1 .* empty")]
     [InlineData("a,x\nkey,code\nb,y", "needs a header")]
     [InlineData("key,code\na,x\nkey,code", "repeats the header")]
-    public async Task ValueThatWouldChange_IsRefused(string text, string pattern) => await RefusesAsync(pattern, text, Copy);
+    public async Task ValueThatWouldChange_IsRefused(string text, string pattern) => await RefusesAsync(pattern, text + "\n", Copy);
 
     private Task<SubscriberRow?> RowAsync(string key) => Cluster.Client.Subscriber(key).RowAsync(Token);
 }
