@@ -10,7 +10,7 @@ internal static class CallRetention
     {
         if (retention < CallExtras.LeastRetention || retention < timeout)
         {
-            return "DikeCallOptions.IdempotencyRetention must be at least one minute, and at least the call's timeout";
+            return $"DikeCallOptions.IdempotencyRetention must be at least one minute, and at least the call's Timeout or MaxWait ({timeout})";
         }
 
         return null;

@@ -28,7 +28,7 @@ public sealed class DeclaredRingTests
         (int? partitions, int? replicas) = (null, null);
         await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => Declare(options, partitions, replicas));
         var missing = await Assert.ThrowsAsync<DikeNotFoundException>(() => cluster.Client.Tally("k").AddAsync(1));
-        Assert.Contains("Dike:StateMachines:Tally:Partitions=16", missing.Message, StringComparison.Ordinal);
+        Assert.Contains("Dike:StateMachines:Tally:Partitions=1,", missing.Message, StringComparison.Ordinal);
         await cluster.Client.Admin.CreateRingAsync("Tally", 2, 1);
         await cluster.Client.Tally("k").AddAsync(1);
         await cluster.StopNodeAsync(0);

@@ -64,9 +64,10 @@ internal sealed record GroupOptions
     public long IdempotencyLimit => Math.Max(MaxIdempotencyBytes, IdempotencyOnDisk?.Bytes ?? 0);
 
     /// <summary>What gives this group's idempotency keys more room.</summary>
-    public string IdempotencyRemedy => "Shorten IdempotencyRetention, in DikeCallOptions or Dike:Limits, or " + (IdempotencyOnDisk is null
-        ? "raise Dike:Limits:MaxIdempotencyBytes. With RocksDB and without that setting, the limit follows the disk."
-        : "enlarge the disks.");
+    public string IdempotencyRemedy => (IdempotencyOnDisk is null
+            ? "Raise Dike:Limits:MaxIdempotencyBytes, or use RocksDB without that setting, so that the limit follows the disk."
+            : "Enlarge the disks.")
+        + " A shorter IdempotencyRetention, in DikeCallOptions or Dike:Limits, applies only to new keys, so it frees no room now.";
 
     /// <summary>The memory of pending work and dead letters at which a leader refuses clients' commands.</summary>
     public int MaxOutboxBytes { get; init; } = 64 << 20;

@@ -12,9 +12,10 @@ AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
 
 var builder = WebApplication.CreateBuilder(args);
 
-// Keys are spread over the partitions. Only a backup and restore can raise their number.
+// The ring holds all keys of the machine. `dike status` says when it should grow.
 builder.AddDike(dike => dike.AddRing<DikeNamespace.Counter>());
-builder.Services.AddDikeProblemDetails().Configure<DikeHttpOptions>(http =>
+builder.Services.AddDikeProblemDetails();
+builder.Services.Configure<DikeHttpOptions>(http =>
 {
     // Callers get no command ids, no error texts of workflows and no readable cursors.
     http.HideInternals = true;
