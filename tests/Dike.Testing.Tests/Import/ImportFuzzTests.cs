@@ -122,7 +122,7 @@ public sealed class ImportFuzzTests : ImportTest
         string[][] rows = [.. Enumerable.Range(0, random.Next(1, 3)).Select(_ => names.Select(_ => Mix(random, Any(random, Values))).ToArray())];
         if (format == DikeImportFormat.PostgresText)
         {
-            return string.Join('\n', rows.Prepend(names).Select(row => string.Join('\t', row.Select(PostgresText.Escape))));
+            return string.Concat(rows.Prepend(names).Select(row => string.Join('\t', row.Select(PostgresText.Escape)) + "\n"));
         }
 
         if (format == DikeImportFormat.Detect && random.Next(2) == 0)
@@ -131,7 +131,8 @@ public sealed class ImportFuzzTests : ImportTest
         }
 
         char separator = Any(random, [.. CsvSyntax.Separators]);
-        return string.Join("\r\n", rows.Prepend(names).Select(row => string.Join(separator, row.Select(SpreadsheetText.QuoteIfNeeded))));
+        string end = format == DikeImportFormat.Postgres ? "\r\n" : "";
+        return string.Join("\r\n", rows.Prepend(names).Select(row => string.Join(separator, row.Select(SpreadsheetText.QuoteIfNeeded)))) + end;
 
         string Member(string name, string value) =>
             $"\"{name}\":{(random.Next(3) == 0 ? value : System.Text.Json.JsonSerializer.Serialize(value))}";
