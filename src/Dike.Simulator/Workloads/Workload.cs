@@ -31,6 +31,9 @@ internal abstract class Workload
 
     public virtual int Acknowledged => History.Writes.Count(write => write.Outcome == Outcome.Applied);
 
+    /// <summary>Whether the first calls meet a cluster that is held at an earlier release's feature level.</summary>
+    protected bool BeganAtOldLevel { get; private set; }
+
     protected int Seed { get; }
 
     protected LogbookHistory History { get; } = new();
@@ -52,6 +55,7 @@ internal abstract class Workload
         DikeTestClusterOptions options = DrawOptions(((int[])[1, 3, 3, 3, 5])[_random.Next(5)]);
         options.ChangesMembership = ChangesMembership;
         (_isHeld, _isCalm) = (_isHeld && UpgradesDike, options.IsCalm);
+        BeganAtOldLevel = _isHeld;
         int checks = 0;
         Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, CheckAllAsync).ConfigureAwait(false));
 
