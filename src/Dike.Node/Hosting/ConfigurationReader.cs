@@ -42,6 +42,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["LeaseDriftPercent"] = Number(value => options.LeaseDriftPercent = value),
             ["MaxStopDelay"] = Time(value => options.MaxStopDelay = value),
             ["Rehearse"] = Switch(value => options.Rehearse = value),
+            ["Strict"] = Switch(value => options.Strict = value),
             ["Clients"] = static _ => { }, // AddDikeClient reads it.
             ["Shards"] = Number(value => options.Shards = value),
             ["Backups"] = backups => ReadBackups(backups, options.Backups),

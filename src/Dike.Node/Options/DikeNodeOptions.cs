@@ -97,6 +97,12 @@ public sealed class DikeNodeOptions
     /// </summary>
     public bool Rehearse { get; set; }
 
+    /// <summary>
+    /// Whether the node refuses what is likely to lose data or to stall, instead of logging a warning. Projects from the template set it.
+    /// Default: false.
+    /// </summary>
+    public bool Strict { get; set; }
+
     /// <summary>The part of the groups' settings that speaks of leases.</summary>
     internal PaxosOptions Leases => new() { LeaseMs = (int)Lease.TotalMilliseconds, LeaseDriftPercent = LeaseDriftPercent };
 
