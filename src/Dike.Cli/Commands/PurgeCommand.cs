@@ -7,17 +7,9 @@ internal sealed class PurgeCommand(Terminal terminal) : ICliVerb, IProgress<stri
 {
     private const int TimeoutSeconds = 30;
 
-    private string? _lastReason;
-
     public Command Command => field ??= Make();
 
-    public void Report(string value)
-    {
-        if (Interlocked.Exchange(ref _lastReason, value) != value)
-        {
-            terminal.Error.WriteLine($"Waiting. {PlainText.Escape(value)}");
-        }
-    }
+    public void Report(string value) => terminal.Error.WriteLine($"Waiting. {PlainText.Escape(value)}");
 
     private Command Make()
     {

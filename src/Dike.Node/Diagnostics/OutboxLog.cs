@@ -20,4 +20,8 @@ internal static partial class OutboxLog
 
     [LoggerMessage(2514, LogLevel.Warning, "Node {Node}: {Warning}")]
     public static partial void NeedsOperator(ILogger logger, string node, string warning);
+
+    /// <summary>Written for every such erasure, because the log is the only trace of what it has dropped.</summary>
+    [LoggerMessage(2515, LogLevel.Warning, "Node {Node}, ring '{Ring}': {Warning}")]
+    public static partial void ErasureDropsWork(ILogger logger, string node, string ring, string warning);
 }

@@ -57,6 +57,7 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
             BackupItemKind.Event => StoredEvent.Read(ref reader).Key,
             BackupItemKind.Outbox => KeyOfWork(ref reader),
             BackupItemKind.Idempotency or BackupItemKind.Layout or BackupItemKind.OutboxHead or BackupItemKind.FeedHead => null,
+            BackupItemKind.ErasureNote or BackupItemKind.ErasedKey => null,
             _ => throw new InvalidFrameException($"an item has the unknown kind {(byte)kind}"),
         };
     }

@@ -28,6 +28,9 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
     /// <summary>Whether the running command is another key's request.</summary>
     public bool IsAsked { get; set; }
 
+    /// <summary>Asked when a command has called <see cref="CommandContext.Erase"/> and is about to succeed.</summary>
+    public Func<bool>? RefusesErasure { get; init; }
+
     public bool IsUnknownMethod { get; set; }
 
     /// <summary>False while decoding: what is thrown until then is the caller's mistake, not the handler's.</summary>
@@ -69,6 +72,11 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
         if (_context is { LacksLevel: true } && tail?.Code is null)
         {
             throw new OutboxNotActiveException();
+        }
+
+        if (_context is { IsErased: true } && tail?.Code is null && RefusesErasure?.Invoke() == true)
+        {
+            throw new ErasureRefusedException();
         }
 
         if (IsAsked && tail is { IsDeferred: true })

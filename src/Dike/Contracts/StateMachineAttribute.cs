@@ -39,6 +39,7 @@ public sealed class StateMachineAttribute : Attribute
     public string[] Removed { get; set; } = [];
 
     /// <summary>Forgets a key after this much log time without a successful command, such as <c>30m</c> or <c>7d</c>. Default: never.</summary>
+    /// <remarks>A key does not expire while it has a pending effect, or waits for a reply.</remarks>
     public string? ExpireAfter { get; set; }
 
     /// <summary>A command without arguments that runs as the key expires. If it rejects or throws, the key stays for another period.</summary>

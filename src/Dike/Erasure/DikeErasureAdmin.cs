@@ -11,7 +11,7 @@ public static class DikeErasureAdmin
     /// </summary>
     /// <param name="admin">The cluster.</param>
     /// <param name="maxWait">When it gives up waiting. Default: one hour.</param>
-    /// <param name="progress">Told about once a second what it waits for.</param>
+    /// <param name="progress">Told what it waits for: each reason once, and at most one a second.</param>
     /// <param name="cancellationToken">Stops the purge.</param>
     /// <returns>A task that succeeds only if the purge is complete.</returns>
     /// <exception cref="DikeUnavailableException">A node is down, or the time is over. The message names the node or partition.</exception>

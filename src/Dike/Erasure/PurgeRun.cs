@@ -16,8 +16,8 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
     private const int DownPolls = 6;
 
     private readonly ToolChannel _tools = ToolChannel.Of(admin);
+    private readonly PurgeProgress _progress = new(progress);
     private long _start;
-    private long _reportedSecond;
 
     public async Task RunAsync()
     {
@@ -67,7 +67,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
                 return status;
             }
 
-            await PauseAsync(down.Length > 0 ? down.TrimEnd() : "Replicas are moving between nodes.", GroupPollMs).ConfigureAwait(false);
+            await PauseAsync("", down.Length > 0 ? down.TrimEnd() : "Replicas are moving between nodes.", GroupPollMs).ConfigureAwait(false);
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
                 return Payloads.Decode(answer.Value, PurgeOrder.Read);
             }
 
-            await PauseAsync($"{subject} {answer.Message}", GroupPollMs).ConfigureAwait(false);
+            await PauseAsync($"{subject} ", answer.Message, GroupPollMs).ConfigureAwait(false);
         }
     }
 
@@ -160,7 +160,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
                     return answer;
                 }
 
-                await PauseAsync($"{subject} {Encoding.UTF8.GetString(answer.Value.Span)}", NodePollMs).ConfigureAwait(false);
+                await PauseAsync($"{subject} ", Encoding.UTF8.GetString(answer.Value.Span), NodePollMs).ConfigureAwait(false);
             }
         });
     }
@@ -182,19 +182,15 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
             : throw new DikeConfigurationException($"{Incomplete} {subject} {answer.Message}", CommandId.None, Outcome.Unknown);
     }
 
-    private async Task PauseAsync(string reason, int milliseconds)
+    private async Task PauseAsync(string subject, string reason, int milliseconds)
     {
         TimeSpan elapsed = _tools.Time.GetElapsedTime(_start);
         if (elapsed > maxWait)
         {
-            throw Unavailable($"Its time is over. {reason}");
+            throw Unavailable($"Its time is over. {subject}{reason}");
         }
 
-        if (Interlocked.Exchange(ref _reportedSecond, (long)elapsed.TotalSeconds) < (long)elapsed.TotalSeconds)
-        {
-            progress?.Report(reason);
-        }
-
+        _progress.Report(subject, reason, elapsed);
         await Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _tools.Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }

@@ -71,5 +71,11 @@ internal static class FeatureLevels
     /// <summary>Leaders keep the idempotency keys of different owners apart.</summary>
     public const int KeyOwners = 7;
 
+    /// <summary>A group remembers its erased keys, a forgotten key can be erased, and backups keep what an erasure needs.</summary>
+    public const int ErasedKeys = 7;
+
+    /// <summary>A key does not expire while it waits for an effect or a reply.</summary>
+    public const int PatientExpiry = 7;
+
     public const int Newest = KeyedIds;
 }

@@ -29,4 +29,10 @@ internal enum BackupItemKind : byte
 
     /// <summary>Key, origin, and then the fields of a <see cref="Timer"/>. Needs backup format 5.</summary>
     TimerWithOrigin = 9,
+
+    /// <summary>An empty key, then the tag and the slot of an erasure that no purge has finished. Needs backup format 5.</summary>
+    ErasureNote = 10,
+
+    /// <summary>An empty key, then the time and the tag of an erased key. Needs backup format 5.</summary>
+    ErasedKey = 11,
 }

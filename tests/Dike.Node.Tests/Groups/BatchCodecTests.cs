@@ -9,7 +9,11 @@ public sealed class BatchCodecTests
 {
     private static readonly BatchHeader Header = new(3, 0x08DE48_0000000000, 0x1122334455667788, TimeSpan.FromHours(1).Ticks, 65_536);
 
-    private static readonly BatchHeader Keyed = Header with { Secret = new IdSecret(new UInt128(0xA1A2A3A4A5A6A7A8, 0xB1B2B3B4B5B6B7B8)) };
+    private static readonly BatchHeader Keyed = Header with
+    {
+        Secret = new IdSecret(new UInt128(0xA1A2A3A4A5A6A7A8, 0xB1B2B3B4B5B6B7B8)),
+        IsStrict = true,
+    };
 
     private static readonly LogEntry Command = new(
         LogEntryKind.Command, 0, new CommandId(0x08DE47_0000000000, 0xAABBCCDDEEFF0011, 9), 7, new Holder(0x0102030405060708, 2), 0xDEADBEEF, "schlüssel", new byte[] { 1, 2, 3 });

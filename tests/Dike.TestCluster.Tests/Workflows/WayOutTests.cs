@@ -101,6 +101,17 @@ public sealed class WayOutTests : JobCluster
     }
 
     [Fact]
+    public async Task ChildThatWasErasedBeforeItsStart_FailsItsStep_AndStaysGone()
+    {
+        await Child.EraseAsync();
+
+        await ThenWaitAsync(Job.StartRunAsync(Plot.Child));
+
+        Assert.Contains("was erased", await AdviceAsync(Job), StringComparison.Ordinal);
+        Assert.Equal(1, await Cluster.Client.JobPartitions().CountAsync());
+    }
+
+    [Fact]
     public async Task Restore_RepeatsTheCallOfALaterRoundsChild_UnderItsId()
     {
         await Job.StartRunAsync(Plot.Rounds);

@@ -142,6 +142,33 @@ public sealed class ErasureTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Request_ToAnErasedKey_IsRejected()
+    {
+        await StartAsync();
+        await Client.Guest("ann").EraseAsync();
+
+        await Client.Guest("bob").InquireAsync("ann", null);
+        await Cluster.RunUntilIdleAsync();
+
+        Assert.Equal(("", "Rejected"), (await Client.Guest("ann").TextAsync(), await Client.Guest("bob").TextAsync()));
+        Assert.Empty(await HistoryAsync());
+    }
+
+    [Fact]
+    public async Task Purge_ThatWaitsInSeveralPartitions_ReportsItOnce()
+    {
+        await StartAsync();
+        await Client.Admin.CreateRingAsync(nameof(Guest), 4, 1, "wide");
+        await Client.Admin.PauseEffectsAsync();
+        await Task.WhenAll(Enumerable.Range(0, 16).Select(key => Client.Guest($"{key}", new() { Ring = "wide" }).DepartAsync()));
+        var progress = new Reports();
+
+        await AssertFailsAsync<DikeUnavailableException>(Client.Admin.PurgeAsync(TimeSpan.FromSeconds(10), progress), "is pending");
+
+        Assert.Contains("effect of an erased key is pending", Assert.Single(progress), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Purge_DeadLetterFromAnErasedKey_IsLeftToTheOperator()
     {
         await StartAsync();
@@ -227,9 +254,9 @@ public sealed class ErasureTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Purge_AfterARestore_IsRefusedUntilTheResultsExpire()
+    public async Task Purge_AfterARestoreFromLevel6_IsRefusedUntilTheResultsExpire()
     {
-        await StartAsync();
+        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 6);
         await Client.Guest("ann", Once).SayAsync("secret");
         await Client.Guest("bob", Once).SayAsync("public");
         await Client.Guest("ann").EraseAsync();
@@ -294,4 +321,9 @@ public sealed class ErasureTests : IAsyncDisposable
             .AddStateMachine<Guest>(ring => ring.Partitions = 1)
             .AddConsumer<Guest, Reception>("reception")
             .Configure(node => configure?.Invoke(node)));
+
+    private sealed class Reports : List<string>, IProgress<string>
+    {
+        public void Report(string value) => Add(value);
+    }
 }

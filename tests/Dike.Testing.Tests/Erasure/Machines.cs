@@ -1,3 +1,5 @@
+using Dike.Workflows;
+
 namespace Dike.Testing.Tests.Erasure;
 
 public sealed record Said(string Text);
@@ -72,4 +74,65 @@ internal sealed class Reception : IDikeConsumer, IServiceProvider
         Heard.AddRange(texts.Contains("bad") ? throw new PermanentEffectException("bad") : texts);
         return Task.CompletedTask;
     }
+}
+
+/// <summary>Its keys must be created. Its list makes a rollback more than putting fields back.</summary>
+[StateMachine, Publishes<Said>]
+public sealed partial class Lodger
+{
+    private readonly List<string> _texts = [];
+
+    [Command(Creates = true)]
+    public string Join(string text, CommandContext context)
+    {
+        _texts.Add(text);
+        context.Publish(new Said(text));
+        return text;
+    }
+
+    [Command]
+    public Reply Pay(int cents) => cents > 100 ? Reply.Reject("too-much") : Reply.Done;
+
+    [Command]
+    public void Invite(string other, CommandContext context) => context.Send<Lodger>(other).Join("invited");
+
+    [Command]
+    public void Tip(string other, int cents, CommandContext context) => context.Send<Lodger>(other).Pay(cents);
+
+    [Command]
+    public void Leave(CommandContext context) => context.Forget();
+
+    [Command]
+    public Reply Erase(string? heir, CommandContext context)
+    {
+        if (heir == context.Key)
+        {
+            return Reply.Reject("own-heir");
+        }
+
+        _texts.Clear();
+        context.Publish(new Said("erased"));
+        if (heir is not null)
+        {
+            context.Send<Lodger>(heir).Join("inherited");
+        }
+
+        context.Erase();
+        return Reply.Done;
+    }
+
+    [Query]
+    public int Size() => _texts.Count;
+}
+
+public sealed record Consent(string Text);
+
+[StateMachine, Awaits<Consent>]
+public sealed partial class Intake
+{
+    [Command]
+    public void Erase(CommandContext context) => context.Erase();
+
+    [Workflow]
+    private static async WorkflowTask<string> Run(WorkflowContext<Intake> flow) => (await flow.Signal<Consent>()).Text;
 }

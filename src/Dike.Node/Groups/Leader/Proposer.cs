@@ -270,7 +270,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
         if (_entries.Count == 0)
         {
-            _batchBytes = BatchCodec.HeaderBytes + IdSecret.Bytes;
+            _batchBytes = BatchCodec.HeaderBytes + BatchCodec.Format3Bytes;
         }
 
         _entries.Add(entry);
@@ -289,6 +289,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         return new BatchHeader(versions.Named(applier.Version.Number), _logTime, seed, options.SessionExpiry.Ticks, options.MaxTimers)
         {
             Secret = hasSecret ? new IdSecret(options.NextSecret()) : null,
+            IsStrict = hasSecret && options.IsStrict,
         };
     }
 

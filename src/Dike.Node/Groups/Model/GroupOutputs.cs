@@ -86,6 +86,7 @@ internal sealed class GroupOutputs : ApplyOutputs
         Calls.Clear();
         UnusedVotes.Clear();
         FailedWork.Clear();
+        ErasureWarnings.Clear();
         Attempts.Clear();
         CancelledAttempts.Clear();
         StuckTransactions.Clear();

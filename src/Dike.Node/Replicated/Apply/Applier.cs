@@ -252,7 +252,11 @@ internal sealed class Applier
     [MemberNotNull(nameof(_runner), nameof(TransactionRunner), nameof(_evictor))]
     private void MakeRunners()
     {
-        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes) { Level = () => _tables.Level };
+        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes)
+        {
+            Level = () => _tables.Level,
+            Erasure = new ErasureGuard(_tables, _description.Ring),
+        };
         TransactionRunner = new TransactionRunner(this, _runner);
         _evictor = new Evictor(_type, States, Transactions);
     }
@@ -307,6 +311,7 @@ internal sealed class Applier
         LogTime = Math.Max(previous, header.LogTime);
         Invariant.Require(LogTime >= previous, $"{LogTime} after {previous}");
         Sessions.Expire(LogTime, header.SessionExpiry);
+        _tables.ErasedKeys.Expire(LogTime, Outbox, _description.Ring);
 
         // In the logs of 0.4, the groups of a node share the seed of a turn.
         Outbox.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);
@@ -368,8 +373,19 @@ internal sealed class Applier
                 throw new GroupHaltedException(slot, $"the entry is of kind {entry.Kind}, which this build does not know.");
         }
 
+        TakeWarnings(entry.Holder, outputs);
         Pass(slot, stateHash);
         _evictor.Trim();
+    }
+
+    /// <summary>Only the entry's holder logs them, so neither other replicas nor a restart repeat them.</summary>
+    private void TakeWarnings(Holder holder, ApplyOutputs outputs)
+    {
+        if (_tables.ErasureWarnings.Count > 0)
+        {
+            outputs.ErasureWarnings.AddRange(Holds(holder) ? _tables.ErasureWarnings : []);
+            _tables.ErasureWarnings.Clear();
+        }
     }
 
     private UInt128 ApplyStateCheck(ulong id, Slot slot, ApplyOutputs outputs)

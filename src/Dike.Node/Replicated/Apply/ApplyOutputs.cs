@@ -17,6 +17,9 @@ internal class ApplyOutputs
 
     public List<FailedWork> FailedWork { get; } = [];
 
+    /// <summary>What erasures have dropped, for the node's log.</summary>
+    public List<string> ErasureWarnings { get; } = [];
+
     /// <summary>Transactions whose <see cref="GatheredVotes"/> were not used, so that the other groups can free their keys.</summary>
     public List<BeginTransaction> UnusedVotes { get; } = [];
 }

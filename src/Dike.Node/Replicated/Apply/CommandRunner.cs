@@ -65,7 +65,7 @@ internal sealed class CommandRunner
         _states = states;
         _timers = timers;
         _makeContext = MakeContext;
-        _scratch = new MachineCallScratch(type.Contract.HasPackables);
+        _scratch = new MachineCallScratch(type.Contract.HasPackables) { RefusesErasure = RefusesErasure };
         _undo = states.Points = new UndoPoints(type, notes);
         _tracked = type.HasStateCollections ? new TrackedState(type) : null;
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
@@ -74,6 +74,8 @@ internal sealed class CommandRunner
     public GroupTickets Tickets { get; }
 
     public MachineType Type => _type;
+
+    public required ErasureGuard Erasure { get; init; }
 
     /// <summary>The group's logged level.</summary>
     public Func<int> Level { get; init; } = static () => 0;
@@ -270,29 +272,47 @@ internal sealed class CommandRunner
         Secret = _at.Header.Secret,
         HeldOrigin = _held?.OriginOfRun(),
         Handover = _handover,
+        WasErased = _type.HasWorkflow && Erasure.WasErased(_key),
     };
+
+    private bool RefusesErasure() => Erasure.Refuses(_key, _at.Header);
+
+    /// <summary>Only the handler's own rejection has a tail. The group refuses a command after its handler has written.</summary>
+    private bool HasRejectedBeforeWriting(in CommandOutcome outcome, uint method) => outcome.Tail?.Code is not null && _type.IsGuarded(method);
 
     private RunHandover? HandOver(SuspendedRun? run, uint method) =>
         _type.AdvancesWorkflow(method) ? new RunHandover(run, _type.Cache.LeastRunSteps) : null;
 
     private CommandOutcome RunOnNew(in LogEntry entry)
     {
-        if (_type.Contract.NeedsKey(entry.Method))
+        bool needsKey = _type.Contract.NeedsKey(entry.Method);
+        if (needsKey && !Erasure.TriesMissing(_key))
         {
             return new CommandOutcome(StoredResult.NotFound(_at.Slot), null, null);
         }
 
         if (!_states.TryCreate(out object? machine, out Exception? failure))
         {
-            return new CommandOutcome(StoredResult.Failed(_at.Slot, failure), null, null);
+            return new CommandOutcome(needsKey ? StoredResult.NotFound(_at.Slot) : StoredResult.Failed(_at.Slot, failure), null, null);
         }
 
         // A proof starts from a state that has been checked, and what a constructor makes has not.
         var kept = new KeptMachine(machine);
         CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, _tracked?.Log);
+        if (needsKey && !Erasure.KeepOnlyErasure(_scratch.ContextIfUsed, outcome.Result, entry.Method))
+        {
+            return new CommandOutcome(StoredResult.NotFound(_at.Slot), null, null);
+        }
+
         if (outcome.Result.KeepsChanges && !IsForgotten())
         {
+            if (_held is OutboxItem && Erasure.WasErased(_key))
+            {
+                return new CommandOutcome(ErasureGuard.LateMessage(_at.Slot), null, null);
+            }
+
             _states.Put(_key, kept);
+            Erasure.NoteCreated(_key);
         }
 
         return outcome;
@@ -320,7 +340,7 @@ internal sealed class CommandRunner
         if (!outcome.Result.KeepsChanges)
         {
             // Nothing was written, or the dispatch table has put the fields back.
-            if (way == UndoKind.Fields || (outcome.Result.Status == CallStatus.Rejected && _type.IsGuarded(entry.Method)))
+            if (way == UndoKind.Fields || HasRejectedBeforeWriting(outcome, entry.Method))
             {
                 _undo.Pass(_at.Slot);
             }
@@ -364,7 +384,7 @@ internal sealed class CommandRunner
 
         if (!outcome.Result.KeepsChanges)
         {
-            RollBack(ref kept, tracked, hasWritten: outcome.Result.Status != CallStatus.Rejected || !_type.IsGuarded(entry.Method));
+            RollBack(ref kept, tracked, hasWritten: !HasRejectedBeforeWriting(outcome, entry.Method));
         }
         else if (IsForgotten())
         {
@@ -580,6 +600,10 @@ internal sealed class CommandRunner
         catch (OutboxNotActiveException)
         {
             return new CommandOutcome(StoredResult.TooEarly(slot), null, null);
+        }
+        catch (ErasureRefusedException)
+        {
+            return new CommandOutcome(ErasureGuard.Unsettled(slot), null, null);
         }
         catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
         {

@@ -14,6 +14,19 @@ internal readonly record struct BackupItem(BackupItemKind Kind, string Key, Read
         _ => this,
     };
 
+    /// <summary>The item for a release that reads no <see cref="KeyTag"/> in a backup.</summary>
+    public BackupItem WithoutTags()
+    {
+        if (Kind != BackupItemKind.Idempotency)
+        {
+            return this;
+        }
+
+        IdempotencyRecord record = Payloads.Decode(Body, IdempotencyRecord.Read);
+        IdempotencyRecord untagged = record with { Result = record.Result with { Owner = KeyTag.Unknown } };
+        return this with { Body = Payloads.Encode(writer => untagged.Write(writer, hasMessages: true)) };
+    }
+
     /// <summary>Writes what precedes the body.</summary>
     public void WriteHead(WireWriter writer)
     {

@@ -6,7 +6,26 @@ namespace Dike.Node.Replicated;
 /// <inheritdoc cref="RecordTable.Erasures"/>
 internal sealed class ErasureRecords() : RecordKind<KeyValuePair<ulong, long>>(SnapshotSection.Erasures)
 {
+    public override BackupItemKind? InBackup => BackupItemKind.ErasureNote;
+
     protected override bool HasView => true;
+
+    /// <summary>The note's slot is of the old log, like those of the restored results, so it is applied to these before it gets a new one.</summary>
+    public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
+    {
+        (ulong tag, long oldSlot) = Read(ref reader);
+        table.Erasures[tag] = oldSlot;
+        ErasureRules.EraseResults([tag], table);
+        table.Erasures[tag] = slot.Value;
+        return true;
+    }
+
+    /// <summary>The note of a swept deletion stays behind, because a backup has no deleted rings.</summary>
+    protected override (IEnumerable<KeyValuePair<ulong, long>> Records, int Count) ForBackup(RecordTable table)
+    {
+        KeyValuePair<ulong, long>[] notes = [.. table.Erasures.Where(note => note.Value < long.MaxValue)];
+        return (notes, notes.Length);
+    }
 
     protected override int Count(RecordTable table) => table.Erasures.Count;
 

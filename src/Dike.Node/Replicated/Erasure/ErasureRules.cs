@@ -1,11 +1,14 @@
 using System.Buffers.Binary;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>What <see cref="CommandContext.Erase"/> removes besides the state, timers, effects and waits for replies.</summary>
 internal static class ErasureRules
 {
+    private const int MostNamed = 20;
+
     /// <summary>Does nothing for a request that only cancels effects.</summary>
     public static void Commit(OutboxItem request, RecordTable table)
     {
@@ -16,14 +19,29 @@ internal static class ErasureRules
 
         // A message belongs to its receiver, so one that has yet to arrive stays.
         OutboxItem[] letters = [.. table.Outbox.DeadLetters.All.Where(item => item.Key == request.Key && item.Kind != WorkKind.Message)];
+        WarnOfLoss(Array.FindAll(letters, item => IsRejectedBy(request.Key, item)), table);
         Array.ForEach(letters, table.Outbox.Drop);
         table.Events.Retained.Erase(request.Key);
-        table.Erasures[tag] = table.States.Applying.Value;
+
+        // The note comes last, because it spares results of later slots. A restored result has its slot from another log.
+        table.Erasures.Remove(tag);
         EraseResults([tag], table);
+        table.Erasures[tag] = table.States.Applying.Value;
+
+        // A transaction may have created the key again.
+        if (table.Level >= FeatureLevels.ErasedKeys && !table.States.Contains(request.Key))
+        {
+            table.ErasedKeys.Add(tag, table.Outbox.LogTime);
+        }
+
         Invariant.Require(table.Outbox.OwnedBy(request.Key).Length == 0, $"an erased key keeps an effect, a wait or a result");
         Invariant.Require(!table.Timers.Of(request.Key).Any(), $"an erased key keeps a timer");
         Invariant.Require(!table.Events.Retained.After(0, request.Key).Any(), $"an erased key keeps an event");
     }
+
+    /// <summary>Whether a dead letter is a message or a result that the key has rejected. It may be the only trace of a payment.</summary>
+    public static bool IsRejectedBy(string key, OutboxItem letter) =>
+        letter.Key == key && letter is { Kind: WorkKind.Received, IsTimer: false } or { Kind: WorkKind.Result };
 
     /// <summary>Takes the values and texts out of the keys' stored results. The results stay, so a repeat does not run again.</summary>
     public static void EraseResults(HashSet<ulong> tags, RecordTable table)
@@ -57,6 +75,26 @@ internal static class ErasureRules
         if (command is BeginTransaction or PreparePart)
         {
             result.Participants = [.. TagsOf(command, ring)];
+        }
+    }
+
+    private static void WarnOfLoss(OutboxItem[] rejected, RecordTable table)
+    {
+        if (rejected.Length > 0)
+        {
+            string names = string.Join(", ", rejected.Take(MostNamed).Select(NameOf));
+            string rest = rejected.Length > MostNamed ? FormattableString.Invariant($", and {rejected.Length - MostNamed} more") : "";
+            table.ErasureWarnings.Add(
+                $"An erasure has deleted dead letters that its key had rejected: {names}{rest}. "
+                + "Check whether they need a refund. Set Dike:Strict to refuse such an erasure.");
+        }
+
+        string NameOf(OutboxItem letter)
+        {
+            string source = letter.Sender is null ? $"for {letter.EffectId}"
+                : letter.PeerKey == letter.Key ? $"from the same key of ring '{letter.PeerRing}'"
+                : $"from key '{ErrorText.ShortKey(letter.PeerKey)}' of ring '{letter.PeerRing}'";
+            return $"{table.Type.Contract.Find(letter.Method)?.Name} {source}";
         }
     }
 

@@ -15,6 +15,9 @@ internal sealed class KeyExpiry
     /// <summary>A scan that would have to look at more expired keys than this waits for the timers, because commands wait for the scan.</summary>
     public const int MostPerScan = 16_384;
 
+    private const long ShortestWaitTicks = TimeSpan.TicksPerSecond / 10;
+    private const long LongestWaitTicks = TimeSpan.TicksPerMinute;
+
     // The command's one argument, isFinal. The final call runs OnExpiry, and the other sets the next timer.
     private static readonly byte[] NotFinal = [0];
     private static readonly byte[] Final = [1];
@@ -72,22 +75,48 @@ internal sealed class KeyExpiry
         return keys.Length > MostPerScan ? null : keys.Distinct(StringComparer.Ordinal).Count(key => IsGone(key, time));
     }
 
+    /// <summary>Until when a due expiry timer is put off because its key waits for work, or null if the timer runs now.</summary>
+    public long? FindPostponement(string key, long time)
+    {
+        if (FindAwaited(key) is not { } awaited || _applier.States.Find(key, caches: false) is not { } machine
+            || Probe(machine, key, time).Deadline > time)
+        {
+            return null;
+        }
+
+        // Work that has waited for long is looked at less often, because an outage may hold up many keys.
+        return time + Math.Clamp(time - awaited.Since, ShortestWaitTicks, LongestWaitTicks);
+    }
+
+    /// <summary>The key's oldest effect, wait or result that is under way, or null.</summary>
+    /// <remarks>Effects without a result command count too, because builds of one revision may differ in an effect's options.</remarks>
+    private OutboxItem? FindAwaited(string key) => _applier.Tables.Level >= FeatureLevels.PatientExpiry
+        ? Array.Find(_applier.Outbox.OwnedBy(key), item => item is { IsTimer: false, IsOrphan: false, Failure: null })
+        : null;
+
+    private ExpiryProbe Probe(object machine, string key, long time)
+    {
+        var probe = new ExpiryProbe();
+        CommandContext context = MakeContext(key, time);
+        context.ExpiryProbe = probe;
+        Invoke(machine, context);
+        Invariant.Require(probe.Deadline < long.MaxValue, $"the expiry command of key '{key}' has not answered the probe");
+        return probe;
+    }
+
     private bool TryFindExpired(string key, long time, [NotNullWhen(true)] out object? machine, out bool hasCommand)
     {
         machine = null;
         hasCommand = false;
 
         // A transaction has found a locked key alive, and may renew it.
-        if (!HasDueTimer(key, time) || _applier.Transactions.IsLocked(key) || _applier.States.Find(key, caches: false) is not { } found)
+        if (!HasDueTimer(key, time) || _applier.Transactions.IsLocked(key) || FindAwaited(key) is not null
+            || _applier.States.Find(key, caches: false) is not { } found)
         {
             return false;
         }
 
-        var probe = new ExpiryProbe();
-        CommandContext context = MakeContext(key, time);
-        context.ExpiryProbe = probe;
-        Invoke(found, context);
-        Invariant.Require(probe.Deadline < long.MaxValue, $"the expiry command of key '{key}' has not answered the probe");
+        ExpiryProbe probe = Probe(found, key, time);
         machine = found;
         hasCommand = probe.HasCommand;
         return probe.Deadline <= time && !HasEarlierTimer(key, time, probe.Deadline);

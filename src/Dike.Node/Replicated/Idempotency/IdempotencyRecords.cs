@@ -29,10 +29,6 @@ internal sealed class IdempotencyRecords() : RecordKind<IdempotencyRecord>(Snaps
 
     protected override void Write(WireWriter writer, IdempotencyRecord record, bool hasMessages) => record.Write(writer, hasMessages);
 
-    /// <summary>Backups have no tags, so that earlier releases can still read them.</summary>
-    protected override string WriteItem(WireWriter writer, IdempotencyRecord record) =>
-        base.WriteItem(writer, record with { Result = record.Result with { Owner = KeyTag.Unknown } });
-
     protected override IdempotencyRecord Read(ref WireReader reader) => IdempotencyRecord.Read(ref reader);
 
     protected override void Add(RecordTable table, IEnumerable<IdempotencyRecord> records, Slot applied)

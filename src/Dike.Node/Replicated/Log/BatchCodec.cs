@@ -15,7 +15,7 @@ namespace Dike.Node.Replicated;
 /// <remarks>
 /// <code>
 /// UInt16 format version = 2 | Int32 machine version | Int64 log time | UInt64 seed | Int64 session expiry | Int32 most timers | UInt32 entries
-/// format version 3 has UInt128 secret before the number of entries
+/// format version 3 has UInt128 secret | Bool is strict before the number of entries
 /// per entry: Byte kind
 ///   Command:    Int64 session start | UInt64 session nonce | UInt64 sequence | UInt64 answered up to
 ///               | UInt64 holder's incarnation | UInt64 holder's boot | UInt32 method | String key | Bytes arguments
@@ -42,6 +42,9 @@ internal static class BatchCodec
 
     /// <summary>The bytes of a payload without a secret before its first entry.</summary>
     public const int HeaderBytes = sizeof(ushort) + sizeof(int) + sizeof(long) + sizeof(ulong) + sizeof(long) + sizeof(int) + sizeof(uint);
+
+    /// <summary>What <see cref="FormatWithSecret"/> adds to <see cref="HeaderBytes"/>.</summary>
+    public const int Format3Bytes = IdSecret.Bytes + sizeof(bool);
 
     /// <summary>The bytes of a command besides its key and arguments.</summary>
     private const int CommandBytes = sizeof(byte) + (6 * sizeof(ulong)) + (3 * sizeof(uint));
@@ -90,7 +93,7 @@ internal static class BatchCodec
         }
 
         ReadOnlySpan<byte> payload = batch.Payload.Span;
-        int start = HeaderBytes + (BinaryPrimitives.ReadUInt16LittleEndian(payload) == FormatWithSecret ? IdSecret.Bytes : 0);
+        int start = HeaderBytes + (BinaryPrimitives.ReadUInt16LittleEndian(payload) == FormatWithSecret ? Format3Bytes : 0);
         return payload[Math.Min(start, payload.Length)..];
     }
 
@@ -101,7 +104,7 @@ internal static class BatchCodec
     public static byte[] Encode(BatchHeader header, ReadOnlySpan<LogEntry> entries)
     {
         Invariant.Require(entries.Length > 0);
-        int size = HeaderBytes + (header.Secret is null ? 0 : IdSecret.Bytes);
+        int size = HeaderBytes + (header.Secret is null ? 0 : Format3Bytes);
         foreach (ref readonly LogEntry entry in entries)
         {
             size += SizeOf(entry);
@@ -209,6 +212,7 @@ internal static class BatchCodec
         if (header.Secret is { } secret)
         {
             writer.UInt128(secret.Value);
+            writer.Bool(header.IsStrict);
         }
     }
 
@@ -223,6 +227,7 @@ internal static class BatchCodec
         var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32())
         {
             Secret = format == FormatWithSecret ? new IdSecret(reader.UInt128()) : null,
+            IsStrict = format == FormatWithSecret && reader.Bool(),
         };
         if (header is not { MachineVersion: >= 1, LogTime: >= 0, SessionExpiry: > 0, MaxTimers: >= 0 } || header.LogTime > DateTime.MaxValue.Ticks)
         {

@@ -127,6 +127,9 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
     /// <summary>What its commands derive their ids from. Needs <see cref="FeatureLevels.KeyedIds"/>, and is null below it.</summary>
     public IdSecret? Secret { get; init; }
 
+    /// <summary>The proposer's setting <c>Dike:Strict</c>, so that all replicas refuse the same commands. Only logged with a secret.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>
     /// Keeps the command ids of timers apart, because groups and slots repeat after a restore. It is 0 below <see cref="FeatureLevels.KeyedIds"/>.
     /// </summary>

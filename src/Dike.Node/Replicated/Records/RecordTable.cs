@@ -17,7 +17,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
         new HorizonRecord(), new SessionRecords(), new ReleaseRecords(),
         new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
         new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new ErasureRecords(),
-        new StateRecords(),
+        new ErasedKeyRecords(), new StateRecords(),
     ];
 
     public MachineType Type => type;
@@ -40,6 +40,11 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     /// <summary>The slot of each erasure by its <see cref="KeyTag"/>, until a purge has told the other groups.</summary>
     public SortedDictionary<ulong, long> Erasures { get; } = [];
 
+    public ErasedKeys ErasedKeys { get; } = new();
+
+    /// <summary>What the erasures of the running entry have dropped. The texts leave out the erased keys. Not replicated.</summary>
+    public List<string> ErasureWarnings { get; } = [];
+
     public TransactionTable Transactions { get; } = new(type.Contract.Scope);
 
     public RestoreTable Restore { get; set; } = new();
@@ -54,7 +59,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     /// <summary>An estimate. Not replicated.</summary>
     public long MemoryBytes =>
-        States.MemoryBytes + Timers.MemoryBytes + Outbox.Bytes + Events.Retained.Bytes + Sessions.Bytes
+        States.MemoryBytes + Timers.MemoryBytes + Outbox.Bytes + Events.Retained.Bytes + Sessions.Bytes + ErasedKeys.MemoryBytes
         + (Disk is null ? Sessions.Idempotency.Bytes : 0);
 
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>

@@ -60,6 +60,9 @@ internal enum SnapshotSection : ushort
     /// <summary>One item per key that was erased since the last purge. Left out where there are none.</summary>
     Erasures = 19,
 
+    /// <summary>One item per erased key that the group remembers, oldest first. Left out where there are none.</summary>
+    ErasedKeys = 21,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 

@@ -24,6 +24,13 @@ internal static class TimerRules
             return;
         }
 
+        if (timer.Method == applier.Expiry?.Method && applier.Expiry.FindPostponement(timer.Key, applier.LogTime) is { } until)
+        {
+            applier.Timers.Add(timer with { Id = new TimerId(until, slot, 0) });
+            applier.Chain.Advance(slot, entry.Kind, until);
+            return;
+        }
+
         // The next run is set first, so that this one can cancel it, and cannot end it by failing.
         if (timer.Every is not null)
         {

@@ -95,7 +95,8 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         string place = applier.Transactions.PlaceOf(step.Key);
         KeyChange? before = _changes.GetValueOrDefault(place);
         object? machine = before?.Machine;
-        if (machine is null && applier.Contract.NeedsKey(step.Method) && (before is not null || !applier.States.Contains(place)))
+        bool lacksKey = machine is null && applier.Contract.NeedsKey(step.Method) && (before is not null || !applier.States.Contains(place));
+        if (lacksKey && !runner.Erasure.TriesMissing(step.Key))
         {
             return StoredResult.NotFound(_at.Slot);
         }
@@ -110,6 +111,17 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         BatchHeader header = _at.Header with { Seed = seed, MaxTimers = _at.Header.MaxTimers - _output.Timers.Length };
         var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, step.Method, step.Key, step.Arguments);
         CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, _at with { Header = header }, pending?.Log, out CommandContext? context);
+        if (lacksKey && !runner.Erasure.KeepOnlyErasure(context, outcome.Result, step.Method))
+        {
+            return StoredResult.NotFound(_at.Slot);
+        }
+
+        return TakeReply(step, outcome, outputs) ?? Keep(step.Key, machine, pending, context);
+    }
+
+    /// <returns>Why the command's reply refuses the transaction, or null.</returns>
+    private StoredResult? TakeReply(TransactionStep step, in CommandOutcome outcome, ApplyOutputs outputs)
+    {
         ReplyWork[] replies = _isHolder && outcome.Tail is { Then.Length: > 0 } tail
             ? [new ReplyWork(_commandId, step.Key, applier.Contract.Name, null, tail)]
             : [];
@@ -137,9 +149,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
             new WireWriter(_values).Bytes(outcome.Result.Value.Span);
         }
 
-        return _values?.WrittenCount > _valueRoom
-            ? TransactionValues.TooLarge(_at.Slot)
-            : Keep(step.Key, machine, pending, context);
+        return _values?.WrittenCount > _valueRoom ? TransactionValues.TooLarge(_at.Slot) : null;
     }
 
     /// <summary>An attempt that fails is repeated with locks, and counts then.</summary>

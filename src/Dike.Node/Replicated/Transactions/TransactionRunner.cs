@@ -269,6 +269,10 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         {
             Invariant.Require(!Table.IsLocked(change.Key), $"key '{change.Key}' is another transaction's");
             applier.States.Replace(change.Key, change.Machine);
+            if (change.Machine is not null)
+            {
+                runner.Erasure.NoteCreated(change.Key);
+            }
 
             // Only now, because Replace lets a running snapshot copy the old state first.
             change.Pending?.Log.Redo();

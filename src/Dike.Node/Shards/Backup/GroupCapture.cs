@@ -29,14 +29,19 @@ internal sealed class GroupCapture
     public GroupCapture(Applier applier, BackupSpool spool, string node, bool keepsOrigins)
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
-        (IEnumerable<BackupItem> Items, int Count)[] kinds =
-            [.. RecordTable.Kinds.Select(kind => (kind.Capture(applier.Tables, out int count), count))];
+        bool keepsTags = keepsOrigins && applier.Tables.Level >= FeatureLevels.ErasedKeys;
+        (IEnumerable<BackupItem> Items, int Count, bool HasTags)[] kinds =
+        [
+            .. RecordTable.Kinds.Where(kind => keepsTags || kind is not (ErasureRecords or ErasedKeyRecords))
+                .Select(kind => (kind.Capture(applier.Tables, out int count), count, HasTags(kind))),
+        ];
         _frozen = _states.Dirty?.Freeze(applier.Applied);
-        IEnumerable<BackupItem> records = kinds.SelectMany(kind => kind.Items, (_, item) => keepsOrigins ? item : item.WithoutOrigin());
+        IEnumerable<BackupItem> records = kinds.SelectMany(kind => kind.Items, (_, item) => keepsOrigins ? item : item.WithoutOrigin())
+            .Select(item => keepsTags ? item : item.WithoutTags());
         _others = records.Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
         Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier)) with
         {
-            NeedsFormat5 = NeedsFormat5(applier, keepsOrigins),
+            NeedsFormat5 = NeedsFormat5(applier, keepsOrigins) || (keepsTags && kinds.Any(kind => kind is { HasTags: true, Count: > 0 })),
         };
         _writer = new WireWriter(_head);
         _cursor = new StateCursor(_states);
@@ -92,6 +97,8 @@ internal sealed class GroupCapture
         Outbox = outbox,
         Events = events,
     };
+
+    private static bool HasTags(RecordKind kind) => kind is IdempotencyRecords or ErasureRecords or ErasedKeyRecords;
 
     private static bool NeedsFormat5(Applier applier, bool keepsOrigins) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
         || (keepsOrigins && (applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null)));

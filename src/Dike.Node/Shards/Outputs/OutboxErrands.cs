@@ -25,6 +25,11 @@ internal sealed class OutboxErrands(ShardSetup setup)
         {
             Log(failed, host.Description.Ring, host.Core.View.SteppedAtMs);
         }
+
+        foreach (string warning in host.Outputs.ErasureWarnings)
+        {
+            OutboxLog.ErasureDropsWork(setup.Logger, setup.Identity.Name, host.Description.Ring, warning);
+        }
     }
 
     private void Log(FailedWork failed, string ring, long nowMs)

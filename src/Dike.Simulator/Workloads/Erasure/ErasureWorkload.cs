@@ -2,13 +2,17 @@ using Dike.Node;
 
 namespace Dike.Testing.Workloads;
 
-/// <summary>Keys come and are erased while an operator purges. No disk may hold one after a purge, and the other keys must lose nothing.</summary>
+/// <summary>
+/// Keys come and are erased while an operator purges. No disk may hold one after a purge, no late request may bring one back, and the other
+/// keys must lose nothing.
+/// </summary>
 internal sealed class ErasureWorkload(int seed) : Workload(seed)
 {
     private const string Heir = "heir";
 
     private readonly List<string> _erased = [];
     private readonly List<string> _kept = [];
+    private readonly List<string> _visited = [];
     private int _keys;
 
     public override int Acknowledged => _erased.Count + _kept.Count;
@@ -38,6 +42,10 @@ internal sealed class ErasureWorkload(int seed) : Workload(seed)
         }
 
         (fate == 0 ? _kept : _erased).Add(key);
+        if (run.Random.Next(3) == 0)
+        {
+            await EraseDuringVisitsAsync(run, $"guest {++_keys}").ConfigureAwait(true);
+        }
     }
 
     protected override async Task OperateAsync(SimulationContext run)
@@ -71,7 +79,8 @@ internal sealed class ErasureWorkload(int seed) : Workload(seed)
             (string note, _) = await RetryAsync(run, _ => run.Client.Patient(key).ReadAsync()).ConfigureAwait(true);
             run.Require(repeated == expected && note == expected, $"{key} holds '{note}', and a repeat got '{repeated}'.");
         })).ConfigureAwait(true);
-        (_, int coins) = await RetryAsync(run, _ => run.Client.Patient(Heir).ReadAsync()).ConfigureAwait(true);
+        await Task.WhenAll(_visited.Select(key => VisitErasedAsync(run, key, number: 3))).ConfigureAwait(true);
+        int coins = await CoinsAsync(run, Heir).ConfigureAwait(true);
         run.Require(coins == _erased.Count, $"{_erased.Count} erased keys have sent {coins} coins.");
     }
 
@@ -93,6 +102,37 @@ internal sealed class ErasureWorkload(int seed) : Workload(seed)
         {
             return default;
         }
+    }
+
+    private static async Task<int> CoinsAsync(SimulationContext run, string key) =>
+        (await RetryAsync(run, _ => run.Client.Patient(key).ReadAsync()).ConfigureAwait(true)).Coins;
+
+    private static Task<bool> VisitAsync(SimulationContext run, string key, int number) => RetryAsync(run, async _ =>
+    {
+        await run.Client.Patient($"visitor of {key}", Once($"visit {number}")).VisitAsync(key).ConfigureAwait(true);
+        return true;
+    });
+
+    /// <summary>Sends the visitor's next request, and waits for its reply.</summary>
+    private static async Task VisitErasedAsync(SimulationContext run, string key, int number)
+    {
+        await VisitAsync(run, key, number).ConfigureAwait(true);
+        for (int look = 0; await CoinsAsync(run, $"visitor of {key}").ConfigureAwait(true) < number; look++)
+        {
+            run.Require(look < 2000, $"Request {number} to {key} has no reply.");
+            await PauseAsync(run, 200).ConfigureAwait(true);
+        }
+
+        run.Require(await CoinsAsync(run, key).ConfigureAwait(true) == 0, $"A late request has brought back {key}.");
+    }
+
+    /// <summary>One request races the erasure, and one follows it. They may write the key after a purge, so no purge looks for it.</summary>
+    private async Task EraseDuringVisitsAsync(SimulationContext run, string key)
+    {
+        await VisitAsync(run, key, number: 1).ConfigureAwait(true);
+        await TransactAsync(run, $"leave {key}", tx => (tx.Patient("ward").Note(""), tx.Patient(key).Leave("ward"))).ConfigureAwait(true);
+        await VisitErasedAsync(run, key, number: 2).ConfigureAwait(true);
+        _visited.Add(key);
     }
 
     private async Task<bool> PurgeAsync(SimulationContext run, TimeSpan maxWait)

@@ -31,6 +31,13 @@ internal sealed partial class Patient
     public void Inherit() => _coins++;
 
     [Command]
+    public void Visit(string patient, CommandContext context) => context.Ask<Patient>(patient, nameof(Visited)).Inherit();
+
+    /// <summary>A visitor's coins count its replies.</summary>
+    [Command(Internal = true)]
+    public void Visited(AskResult result) => _coins += result.Outcome is AskOutcome.Succeeded or AskOutcome.Rejected ? 1 : 0;
+
+    [Command]
     public string Leave(string heir, CommandContext context)
     {
         context.Send<Patient>(heir).Inherit();

@@ -47,6 +47,12 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     {
         WorkflowInstance<T> instance = Open(machine, context);
         var caller = new WorkflowParent(parent, context.Sender!, step, IsWaiting: true);
+        if (context.WasErased)
+        {
+            calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, WorkflowCodes.Forgotten, "Its key was erased."), null);
+            context.Forget();
+            return Reply.Done;
+        }
 
         // A parent that starts over, or is retried from its start, uses its children's keys again.
         bool isNew = instance.History.Phase == WorkflowPhase.NotStarted
@@ -113,6 +119,11 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
             return Reply.Reject("ended", "The workflow has ended, and takes no more signals.");
         }
 
+        if (context.WasErased && instance.History.Phase == WorkflowPhase.NotStarted)
+        {
+            return Reply.Reject(ErasureCodes.Erased, "This key was erased, and takes no signal until a client starts its workflow again.");
+        }
+
         if (instance.History.Events.Count >= WorkflowReplay.MaxSteps
             && instance.History.Events.Count(one => one.IsUnread && one.Signal == name) >= WorkflowReplay.MaxSteps)
         {
@@ -138,10 +149,18 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         Receive(OpenSuspended(machine, context), context, new CallOutcome(id, null, error, value, HasScopes(context) && !mayHaveHappened));
 
     /// <summary>Fails a step whose call or outcome an operator has discarded, if it is still under way.</summary>
-    public Reply FailDiscarded(T machine, CommandContext context, Guid id) =>
-        Code.Read(machine) is { HasEnded: false } history && history.Steps.Exists(step => step.Id == id && step.IsUnderWay)
+    public Reply FailDiscarded(T machine, CommandContext context, Guid id)
+    {
+        if (context.WasErased)
+        {
+            context.Forget();
+            return Reply.Done;
+        }
+
+        return Code.Read(machine) is { HasEnded: false } history && history.Steps.Exists(step => step.Id == id && step.IsUnderWay)
             ? Receive(machine, context, id, null, "An operator has discarded the call or its outcome. The call may have taken effect.", null)
             : Reply.Done;
+    }
 
     /// <summary>Takes a timer: that of a step, of the next round, or of the expiry.</summary>
     public Reply Wake(T machine, CommandContext context, int step)

@@ -38,7 +38,8 @@ internal static class WorkflowLifetime<T>
     /// <summary>A late message must not bring back a key that is gone. If the class has commands of its own, the key may hold their data.</summary>
     public static Reply LeaveNoKey(WorkflowInstance<T> instance, CommandContext context)
     {
-        if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 0 } } && !HasOwnCommands)
+        if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 0 } }
+            && (context.WasErased || !HasOwnCommands))
         {
             context.Forget();
         }

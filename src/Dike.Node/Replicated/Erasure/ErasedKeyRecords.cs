@@ -1,0 +1,38 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The <see cref="ErasedKeys"/>, oldest first.</summary>
+internal sealed class ErasedKeyRecords() : RecordKind<(long Time, ulong Tag)>(SnapshotSection.ErasedKeys)
+{
+    public override BackupItemKind? InBackup => BackupItemKind.ErasedKey;
+
+    protected override bool HasView => true;
+
+    public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
+    {
+        Add(table, [Read(ref reader)], slot);
+        return true;
+    }
+
+    protected override int Count(RecordTable table) => table.ErasedKeys.Count;
+
+    protected override IEnumerable<(long Time, ulong Tag)> All(RecordTable table) => table.ErasedKeys.ToArray();
+
+    protected override void Write(WireWriter writer, (long Time, ulong Tag) record, bool hasMessages)
+    {
+        writer.Int64(record.Time);
+        writer.UInt64(record.Tag);
+    }
+
+    protected override (long Time, ulong Tag) Read(ref WireReader reader) => (reader.Int64(), reader.UInt64());
+
+    protected override void Add(RecordTable table, IEnumerable<(long Time, ulong Tag)> records, Slot applied)
+    {
+        foreach ((long time, ulong tag) in records)
+        {
+            table.ErasedKeys.Add(tag, time);
+        }
+    }
+}
