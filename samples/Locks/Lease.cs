@@ -15,8 +15,8 @@ public sealed partial class Lease
     private Grant? _holder;
     private long _lastToken;
 
-    /// <summary>Answers when the caller holds the lock.</summary>
-    [Command]
+    /// <summary>Answers when the caller holds the lock. A caller that gives up loses its place.</summary>
+    [Command(TicketLapses = true)]
     public Reply<Grant> Acquire(string owner, TimeSpan duration, CommandContext context)
     {
         if (!IsValid(duration))

@@ -19,9 +19,8 @@ internal static class ContractEmitter
             string query = handler.IsQuery ? "true" : "false";
             writer.Part($"    {Number(handler.Tag)}, {Text(handler.WireName)}, {query}, ");
             writer.Part($"(global::Dike.Consistency){Number(handler.Consistency)}, {Text(handler.Signature)})");
-            writer.Line(handler.Effect is not null || handler.IsEvent ? " { IsInternal = true, IsEffect = true };"
-                : handler.IsInternal ? " { IsInternal = true };"
-                : ArgumentCheckEmitter.MethodOf(handler) is { } check ? $" {{ FindFault = {machine.CodecClass}.{check} }};" : ";");
+            string properties = string.Join(", ", PropertiesOf(handler, machine));
+            writer.Line(properties.Length == 0 ? ";" : $" {{ {properties} }};");
         }
 
         writer.Line();
@@ -58,6 +57,27 @@ internal static class ContractEmitter
         string text = string.Concat(lines);
         writer.Line();
         writer.Line("/// <summary>The SHA-256 of <see cref=\"Contract\"/>, in hexadecimal.</summary>").Line($"const string ContractHash = {Text(WireNames.HexHashOf(text))};").Line();
+    }
+
+    private static IEnumerable<string> PropertiesOf(HandlerModel handler, MachineModel machine)
+    {
+        if (handler.Effect is not null || handler.IsEvent)
+        {
+            yield return "IsInternal = true, IsEffect = true";
+        }
+        else if (handler.IsInternal)
+        {
+            yield return "IsInternal = true";
+        }
+        else if (ArgumentCheckEmitter.MethodOf(handler) is { } check)
+        {
+            yield return $"FindFault = {machine.CodecClass}.{check}";
+        }
+
+        if (handler.TicketLapses)
+        {
+            yield return "TicketLapses = true";
+        }
     }
 
     private static List<string> PropertiesOf(MachineModel machine)

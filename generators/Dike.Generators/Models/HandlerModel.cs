@@ -73,6 +73,9 @@ internal sealed record HandlerModel(
     /// <summary>Whether clients lack it.</summary>
     public bool IsInternal { get; init; }
 
+    /// <summary>Whether a client gives up the ticket of a call that it abandons.</summary>
+    public bool TicketLapses { get; init; }
+
     /// <summary>Whether other assemblies lack the method that schedules, sends or starts it.</summary>
     public bool IsLocal { get; init; }
 

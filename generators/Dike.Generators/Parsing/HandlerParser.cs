@@ -123,6 +123,7 @@ internal sealed class HandlerParser(CodecBook codecs, ArgumentChecks checks, INa
             IsProven = valid && handler.IsProven,
             HasLongerOverload = valid && hasLongerOverload,
             IsInternal = handler.IsInternal,
+            TicketLapses = SymbolNames.NamedArgument(handler.Attribute, "TicketLapses", false),
             IsLocal = IsLocal(handler),
             Effect = handler.IsEffect ? EffectOf(handler) : null,
         };

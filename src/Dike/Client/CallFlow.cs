@@ -35,6 +35,8 @@ internal sealed class CallFlow(
 
     public void Begin(long id, CallRequest request, TimeSpan now)
     {
+        // A ticket that has just lapsed must end before this call can complete it.
+        ReleaseDue(now);
         var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero));
         if (request.Poll is not null)
         {
@@ -630,7 +632,11 @@ internal sealed class CallFlow(
     private void EndInSession(PendingCall call, Session session, Frame? reply, Exception? error)
     {
         bool isUnknown = error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown };
-        if (isUnknown && !call.Request.HasIdempotencyKey)
+        if (isUnknown && call.Lapses)
+        {
+            session.Lapse(call.CommandId);
+        }
+        else if (isUnknown && !call.Request.HasIdempotencyKey)
         {
             session.Retire();
         }

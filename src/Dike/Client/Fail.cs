@@ -233,6 +233,7 @@ internal static class Fail
         string advice = call.Request switch
         {
             { HasIdempotencyKey: true } => $"{Words(outcome)} A retry with the same idempotency key is safe.",
+            _ when call.Lapses => $"{Words(outcome)} Its ticket lapses, so call again.",
             _ when call.RetryId != CommandId.None => Fate(call.RetryId, outcome),
             CreateRingRequest => $"{Words(outcome)} Creating it again is harmless.",
             SlotRequest or ToolRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",

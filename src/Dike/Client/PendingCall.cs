@@ -33,7 +33,10 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     public CommandId CommandId { get; private set; } = request.SuppliedId;
 
     /// <summary>The id that errors offer for a retry. With an idempotency key there is none, because the first call may have had another.</summary>
-    public CommandId RetryId => Request.HasIdempotencyKey ? CommandId.None : CommandId;
+    public CommandId RetryId => Request.HasIdempotencyKey || Lapses ? CommandId.None : CommandId;
+
+    /// <summary>Whether its result is released if it is abandoned. A caller that chose a key or an id has said that it will ask again.</summary>
+    public bool Lapses => Request is KeyedRequest { Method.TicketLapses: true, UserId: null, HasIdempotencyKey: false };
 
     /// <summary>The session that gave the id out; null if the caller chose it.</summary>
     public Session? Session { get; private set; }

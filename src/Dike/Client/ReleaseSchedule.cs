@@ -89,6 +89,11 @@ internal sealed class ReleaseSchedule(Alarm alarm)
 
     private static TimeSpan IntervalOf(Session session)
     {
+        if (session.HasLapsed)
+        {
+            return TimeSpan.Zero;
+        }
+
         if (session.CanGive)
         {
             return Patience;
@@ -98,7 +103,7 @@ internal sealed class ReleaseSchedule(Alarm alarm)
     }
 
     private static bool NeedsRelease(Session session, int idleBytes) =>
-        session.HeldBytes > 0 && (session.HeldBytes >= idleBytes || session.IsHeldBack || session.IsRetired);
+        session.HeldBytes > 0 && (session.HeldBytes >= idleBytes || session.IsHeldBack || session.IsRetired || session.HasLapsed);
 
     private SortedDictionary<int, List<SessionRelease>> Take(IEnumerable<Session> sessions, int idleBytes)
     {
@@ -147,7 +152,7 @@ internal sealed class ReleaseSchedule(Alarm alarm)
                 _since = now;
             }
 
-            return !session.CanGive || now - _since >= Patience;
+            return !session.CanGive || session.HasLapsed || now - _since >= Patience;
         }
     }
 }

@@ -54,6 +54,9 @@ internal sealed class Session(long start, ulong nonce)
     /// <summary>Whether it gives out no more ids for good: it has expired, or has a command whose outcome its caller may still ask for.</summary>
     public bool IsRetired { get; private set; }
 
+    /// <summary>Whether its next release ends a ticket, which a command could otherwise complete for a caller that has left.</summary>
+    public bool HasLapsed { get; private set; }
+
     /// <summary>Whether it may give out another id.</summary>
     public bool CanGive => !IsRetired && _lastGiven - AnsweredUpTo < MaxAhead && _aheadBytes < MaxAheadBytes;
 
@@ -67,6 +70,13 @@ internal sealed class Session(long start, ulong nonce)
     }
 
     public void Retire() => IsRetired = true;
+
+    /// <summary>Gives up a command whose outcome nobody will ask for.</summary>
+    public void Lapse(CommandId id)
+    {
+        MarkAnswered(id);
+        HasLapsed = true;
+    }
 
     public void MarkAnswered(CommandId id, int valueBytes = 0)
     {
@@ -106,6 +116,7 @@ internal sealed class Session(long start, ulong nonce)
             }
         }
 
+        HasLapsed = false;
         MarkFreed(AnsweredBytes + _aheadBytes);
         return new SessionRelease(start, nonce, _highestAnswered, kept.DrainToImmutable());
     }

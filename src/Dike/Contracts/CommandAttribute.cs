@@ -34,4 +34,10 @@ public sealed class CommandAttribute : Attribute
     /// with the code <c>not-found</c>. The command also runs on a key that exists.
     /// </summary>
     public bool Creates { get; init; }
+
+    /// <summary>
+    /// Ends the command's deferred reply when its caller cancels or times out, so that <see cref="CommandContext.Complete{T}"/> returns false.
+    /// Set it where the answer grants something, such as a lock. Such a call cannot be resumed under its command id.
+    /// </summary>
+    public bool TicketLapses { get; init; }
 }

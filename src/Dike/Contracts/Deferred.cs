@@ -6,7 +6,7 @@ namespace Dike;
 /// </summary>
 /// <remarks>
 /// The open ticket itself lives with the caller's session, replicated. It ends when it is completed, or when the session expires; the caller's deadline
-/// ends only the caller's wait.
+/// ends only the caller's wait, unless the command sets <see cref="CommandAttribute.TicketLapses"/>.
 /// </remarks>
 /// <typeparam name="T">The type of the value that the caller waits for.</typeparam>
 /// <param name="Slot">The slot of the command that deferred its reply; 0 for no ticket.</param>

@@ -17,6 +17,9 @@ public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consist
     /// <summary>Whether it is an effect or a type of event. Contracts list one as a command, but no dispatch table has it.</summary>
     public bool IsEffect { get; init; }
 
+    /// <inheritdoc cref="CommandAttribute.TicketLapses"/>
+    public bool TicketLapses { get; init; }
+
     /// <summary>Says what <see cref="DikeClientOptions.StrictArguments"/> refuses in the arguments of a call, or returns null.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<object?, string?>? FindFault { get; init; }
