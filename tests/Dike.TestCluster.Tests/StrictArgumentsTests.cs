@@ -1,4 +1,5 @@
 using Dike.Testing;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.TestCluster.Tests;
 
@@ -19,6 +20,22 @@ public sealed class StrictArgumentsTests
     }
 
     [Fact]
+    public async Task ByDefault_ANullMemberIsLoggedOnce()
+    {
+        using var log = new ClientWarnings();
+        using ILoggerFactory logs = LoggerFactory.Create(builder => builder.AddProvider(log));
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions { Nodes = 1, LoggerFactory = logs }.AddStateMachine<GuestBook>());
+
+        await cluster.Client.GuestBook("a").SignAsync(1, new GuestEntry("ann"), Token);
+        Assert.Empty(log.Lines);
+        await cluster.Client.GuestBook("a").SignAsync(1, Nameless, Token);
+        await cluster.Client.GuestBook("b").SignAsync(1, Nameless, Token);
+
+        Assert.Contains("GuestBook.Sign were sent although entry.Name is null", Assert.Single(log.Lines), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task StrictClient_RefusesANullMemberInEveryKindOfCall_AndAppliesNothing()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
@@ -35,6 +52,31 @@ public sealed class StrictArgumentsTests
             + "Nothing was sent.",
             error.Message);
         Assert.Equal(1, await dike.GuestBook("a").SignAsync(1, new GuestEntry("ann"), Token));
+    }
+
+    private sealed class ClientWarnings : ILoggerProvider, ILogger
+    {
+        public List<string> Lines { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) =>
+            categoryName == typeof(DikeClient).FullName ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+
+        public IDisposable BeginScope<TState>(TState state)
+            where TState : notnull => this;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (IsEnabled(logLevel))
+            {
+                Lines.Add(formatter(state, exception));
+            }
+        }
+
+        public void Dispose()
+        {
+        }
     }
 }
 

@@ -85,9 +85,14 @@ internal sealed class KeyChannel : ICallChannel
         {
             // Encoding comes first, because it refuses the cycles that the check would follow.
             ReadOnlyMemory<byte> encoded = EncodedArguments.OfCall(arguments, encode, hasPackables);
-            if (_shell.Settings.StrictArguments && method.FindFault?.Invoke(arguments) is { } fault)
+            if (method.FindFault?.Invoke(arguments) is { } fault)
             {
-                throw new MemoryPackSerializationException(fault);
+                if (_shell.Settings.StrictArguments)
+                {
+                    throw new MemoryPackSerializationException(fault);
+                }
+
+                _shell.WarnOfArguments(_machine, method, fault);
             }
 
             return encoded;
