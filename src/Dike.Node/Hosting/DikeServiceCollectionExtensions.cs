@@ -39,6 +39,7 @@ public static class DikeServiceCollectionExtensions
             .AddCheck<QuorumHealthCheck>(QuorumHealthCheck.Name, tags: ["dike", "quorum"])
             .AddCheck<CaughtUpHealthCheck>(CaughtUpHealthCheck.Name, tags: ["dike", "caught_up"])
             .AddCheck<BackupHealthCheck>(BackupHealthCheck.Name, tags: ["dike", "backup"])
+            .AddCheck<OutboxHealthCheck>(OutboxHealthCheck.Name, tags: ["dike", "outbox"])
             .AddCheck<ReadyHealthCheck>(ReadyHealthCheck.Name, tags: ["dike", "ready"]);
         return services;
     }

@@ -27,7 +27,8 @@ public sealed class HostingTests
         await host.StopAsync();
 
         Assert.Equal(HealthStatus.Healthy, healthy.Status);
-        Assert.Equal(["dike_backup", "dike_caught_up", "dike_live", "dike_quorum", "dike_ready", "dike_started"], healthy.Entries.Keys.Order());
+        Assert.Equal(
+            ["dike_backup", "dike_caught_up", "dike_live", "dike_outbox", "dike_quorum", "dike_ready", "dike_started"], healthy.Entries.Keys.Order());
         HealthReport stopped = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
         Assert.Equal(HealthStatus.Unhealthy, stopped.Status);
         Assert.Throws<DikeUnavailableException>(() => dike.Tally("k"));
