@@ -47,6 +47,23 @@ public sealed class FullMemoryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task DeleteWithArguments_GetsThrough_AndACommandThatKeepsItsKeyOnlyOnce()
+    {
+        await StartAsync(node => node.StateMachines.Add<Folder>());
+        await Client.Folder("a").OpenAsync();
+        await Client.Folder("b").OpenAsync();
+        await UseAsync(Follower, 85);
+
+        await Client.Folder("a").LabelAsync("first");
+        await RefusedAsync(Client.Folder("a").LabelAsync("second"));
+        await RefusedAsync(Client.Folder("a").CloseAsync(Large));
+        await Client.Folder("a").CloseAsync("no room");
+        await Client.Folder("b").CloseAsync("no room");
+
+        Assert.Equal("", await Client.Folder("a").ReadAsync());
+    }
+
+    [Fact]
     public async Task Repeat_GetsItsFirstResult()
     {
         await StartAsync();

@@ -13,9 +13,18 @@ internal static class Growth
     /// <summary>A guess, because the end depends on deletes or an operator.</summary>
     private const long RetryTicks = 5 * TimeSpan.TicksPerSecond;
 
-    public static bool IsLikely(Call call, SystemCommand? system, StateTable states, MemoryPressure pressure) => CallCheck.CommandsOf(call, system)
-        .Any(command => command.Arguments.Length > (pressure == MemoryPressure.Critical ? 0 : SmallBytes) || !states.Contains(command.Key))
-        || (pressure == MemoryPressure.Critical && call.Extras is { IsClaim: true });
+    public static bool IsLikely(Call call, SystemCommand? system, Applier applier, MemoryPressure pressure)
+    {
+        bool isCritical = pressure == MemoryPressure.Critical;
+        if (isCritical && call.Extras is { IsClaim: true })
+        {
+            return true;
+        }
+
+        bool mayDelete = system is null && !applier.Keepers.Contains(call.Method);
+        int allowedBytes = isCritical && !mayDelete ? 0 : SmallBytes;
+        return CallCheck.CommandsOf(call, system).Any(command => command.Arguments.Length > allowedBytes || !applier.States.Contains(command.Key));
+    }
 
     /// <summary>A participant votes against its transaction, because a coordinator passes on the reason of a vote only.</summary>
     public static CallResult Refuse(CallTicket ticket, Call call, string reason) => call.Purpose is CallPurpose.Application or CallPurpose.Transaction

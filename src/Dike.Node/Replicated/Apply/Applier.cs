@@ -118,6 +118,8 @@ internal sealed class Applier
 
     public OutboxProducers Producers { get; } = new();
 
+    public KeepingCommands Keepers { get; } = new();
+
     public StateChecks Checks { get; } = new();
 
     public StateEvidence Evidence => field ??= new(this);
@@ -567,6 +569,7 @@ internal sealed class Applier
         applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
         outcome.Output.Commit(_tables, applied);
         Producers.Note(entry.Method, outcome.Output);
+        Keepers.Note(entry.Method, result, outcome.Output);
         return result;
     }
 

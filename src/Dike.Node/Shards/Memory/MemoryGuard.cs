@@ -94,7 +94,7 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
     }
 
     private static string Refused(MemoryPressure pressure) => pressure == MemoryPressure.Critical
-        ? "New keys and all commands with arguments"
+        ? "New keys and all commands with arguments, except deletes,"
         : $"New keys and commands with over {Growth.SmallBytes} bytes of arguments";
 
     private MemoryPressure PressureAt(int place) => place == control.Liveness.Core.Self ? Own : control.Liveness.Core.ReportOf(place).Memory;

@@ -59,7 +59,7 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
 
         // A result takes the place of its effect.
         bool freesMemory = call.Call.Purpose == CallPurpose.Results || (call.Call.Purpose == CallPurpose.Messages && shortage.IsOfMessages);
-        return !freesMemory && !call.IsRepeatAt(call.LogTime) && Growth.IsLikely(call.Call, call.Command, call.Applier.States, pressure)
+        return !freesMemory && !call.IsRepeatAt(call.LogTime) && Growth.IsLikely(call.Call, call.Command, call.Applier, pressure)
             ? Growth.Refuse(call.Ticket, call.Call, shortage.Reason)
             : null;
     }
