@@ -127,6 +127,18 @@ public sealed class PackageTests(LocalFeed feed)
     }
 
     [Fact]
+    public async Task Build_ForF5_RunsTheAnalyzers()
+    {
+        string project = feed.MakeProject("Started", "Dike", "<PropertyGroup><TreatWarningsAsErrors>false</TreatWarningsAsErrors></PropertyGroup>");
+        const string Source = "[Dike.StateMachine] partial class Lot { [Dike.Command] public int Bid() => System.Environment.TickCount; }";
+        await File.WriteAllTextAsync(Path.Combine(project, "Lot.cs"), Source, TestContext.Current.CancellationToken);
+
+        string said = await feed.DotnetAsync(project, 1, [.. Build, "-p:IsImplicitlyTriggeredBuild=true"]);
+
+        Assert.Contains("error DIKE0001", said, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task PackableType_WithoutItsGenerator_HasOneErrorThatNamesThePackage()
     {
         Tier.FullOnly();
