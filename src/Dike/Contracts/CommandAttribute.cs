@@ -35,4 +35,10 @@ public sealed class CommandAttribute : Attribute
     /// A command that calls <see cref="CommandContext.Erase"/> needs no state, so that it can erase a forgotten key.
     /// </summary>
     public bool Creates { get; init; }
+
+    /// <summary>
+    /// Ends the command's deferred reply when its caller cancels or times out, so that <see cref="CommandContext.Complete{T}"/> returns false.
+    /// Set it where the answer grants something, such as a lock. Such a call cannot be resumed under its command id.
+    /// </summary>
+    public bool TicketLapses { get; init; }
 }
