@@ -142,7 +142,8 @@ public sealed class IdempotencyTests
         await using var held = await DikeTestCluster.StartAsync(HeldAtLevel2(() => true));
         await using var target = await DikeTestCluster.StartAsync(Options());
 
-        Assert.Matches("level 3", (await Assert.ThrowsAsync<DikeUnavailableException>(() => held.Client.RestoreAsync(backup))).Message);
+        string level = isStored ? "level 3" : "level 7";
+        Assert.Matches(level, (await Assert.ThrowsAsync<DikeUnavailableException>(() => held.Client.RestoreAsync(backup))).Message);
         await target.Client.RestoreAsync(backup);
         await target.SnapshotAndRestoreAsync();
 

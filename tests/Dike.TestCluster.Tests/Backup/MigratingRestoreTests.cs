@@ -28,7 +28,7 @@ public sealed class MigratingRestoreTests
         await using DikeTestCluster cluster = await DikeTestCluster.StartFromBackupAsync(
             PathOf(file), new DikeTestClusterOptions().AddStateMachine<LaterAccount>(machine => machine.DropMembers = "_deposits"));
 
-        Assert.Equal("DIKEBAK\x03"u8.ToArray(), (await cluster.Client.BackUpAsync())[..8]);
+        Assert.Equal("DIKEBAK\x05"u8.ToArray(), (await cluster.Client.BackUpAsync())[..8]);
         Assert.Equal(100, await cluster.Client.LaterAccount("key-0", new() { IdempotencyKey = "deposit" }).DepositAsync(100, "caller"));
         await cluster.AdvanceTimeAsync(TimeSpan.FromDays(1));
         Assert.Equal(70 + 1_000 + 5, await cluster.Client.LaterAccount("key-0").TotalAsync());

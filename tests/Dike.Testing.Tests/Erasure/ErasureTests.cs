@@ -265,6 +265,7 @@ public sealed class ErasureTests : IAsyncDisposable
         await Cluster.DisposeAsync();
         await StartAsync();
         backup.Position = 0;
+        Assert.Equal(3, backup.ToArray()["DIKEBAK".Length]);
         await DikeBackup.RestoreAsync(Client, backup);
 
         Assert.Equal(["public"], await HistoryAsync());
