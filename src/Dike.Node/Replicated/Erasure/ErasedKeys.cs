@@ -1,10 +1,11 @@
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The keys that were erased and not created again, so that a late message cannot bring one back. It holds only a <see cref="KeyTag"/> and a
-/// log time for each. The limits are constants, because they are applied. Needs <see cref="Wire.FeatureLevels.ErasedKeys"/>.
+/// log time for each. The limits are constants, because they are applied. Needs <see cref="FeatureLevels.ErasedKeys"/>.
 /// </summary>
 internal sealed class ErasedKeys
 {
