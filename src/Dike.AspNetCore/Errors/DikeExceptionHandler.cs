@@ -49,6 +49,11 @@ internal sealed class DikeExceptionHandler(
             error?.Problem.Extensions["outcome"] = nameof(Outcome.Unknown);
         }
 
+        if (HttpMethods.IsGet(http.Request.Method) && error?.Problem.Detail == ErrorText.Words(Outcome.NotApplied))
+        {
+            error!.Problem.Detail = ErrorText.Unchanged;
+        }
+
         if (error?.Problem.Status is int status)
         {
             Log(exception, status);

@@ -19,7 +19,7 @@ internal sealed class DevCommand : ICliVerb
         Option<int> nodes = Number("--nodes", "How many nodes to start.", 3, ClusterLayout.MaxNodes);
         Option<int> port = Number("--port", "The first node's Dike port. The others count up.", AddressSetting.DefaultPort, MaxPort);
         Option<int> httpPort = Number("--http-port", "The same for HTTP, if the host is a web app.", 5100, MaxPort);
-        Option<int> patience = Number("--deploy-seconds", "How long 'deploy' waits for each node before it rolls back.", 60, 3600);
+        Option<int> patience = Number("--deploy-seconds", "How long 'deploy' waits without progress before it rolls back.", 60, 3600);
         var data = new Option<string>("--data") { HelpName = "DIR", Description = "Keeps the data here. By default it is deleted at the end." };
         var arguments = new Argument<string[]>("ARGUMENT") { Description = "After '--': arguments for the host." };
         Command = new Command("dev", $"Runs your host as a local cluster with merged logs. {DevCluster.Help}")

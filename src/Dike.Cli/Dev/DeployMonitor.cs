@@ -19,6 +19,9 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
     /// <summary>The nodes before the deploy. Their problems do not stop it, because the new build may be the fix.</summary>
     private IReadOnlyList<NodeStatus> _before = [];
 
+    /// <summary>What the nodes have answered in the current look.</summary>
+    private IReadOnlyList<NodeStatus> _latest = [];
+
     private IEnumerable<DevNode> Nodes => all.Where(node => !node.IsRemoved);
 
     private HashSet<int> BrokenGroups =>
@@ -33,7 +36,7 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
             return null;
         }
 
-        _before = await admin.GetStatusAsync(cancellationToken);
+        _before = await ReadStatusAsync(admin);
         if (FindSilent(_before) is { } silent)
         {
             return silent;
@@ -64,7 +67,7 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
                 return null;
             }
 
-            IReadOnlyList<NodeStatus> nodes = await admin.GetStatusAsync(cancellationToken);
+            IReadOnlyList<NodeStatus> nodes = await ReadStatusAsync(admin);
             NodeStatus[] updated = [.. nodes.IntersectBy(deployed.Select(node => node.Name), node => node.Name)];
             NodeStatus[] started = [.. nodes.IntersectBy(turn.Select(node => node.Name), node => node.Name)];
             Obstacle? obstacle = FindRefusal(updated) ?? FindSilent(nodes) ?? await FindProblemAsync(admin, nodes)
@@ -85,14 +88,18 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
     private static bool IsRefusal(GroupStatus replica) => replica.Deploy == DeployState.Refused
         || (replica.Problem is { } problem && DroppedMachine.IsCauseOf(problem) && !DroppedMachine.IsEmpty(problem));
 
+    private async Task<IReadOnlyList<NodeStatus>> ReadStatusAsync(IDikeAdmin admin) => _latest = await admin.GetStatusAsync(cancellationToken);
+
     private async Task<string?> PollAsync(string subject, Func<IDikeAdmin, Task<Obstacle?>> look)
     {
         await using var client = DikeClient.Create([.. Nodes.Select(node => $"{node.Address}")], options.Client(RequestTimeout));
         var clock = Stopwatch.StartNew();
+        var progress = new DeployProgress(options.DeployTimeout);
         bool hasNoticed = false;
         while (true)
         {
             await Task.Delay(Pause, cancellationToken);
+            _latest = [];
             Obstacle? obstacle;
             try
             {
@@ -108,15 +115,21 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
                 return obstacle?.Text;
             }
 
-            if (clock.Elapsed > options.DeployTimeout)
+            string? wasBusy = progress.BusyNode;
+            if (progress.IsStuck(clock.Elapsed, _latest, [.. Nodes.Select(node => node.ReadProcess()).OfType<NodeProcess>()]))
             {
-                return $"Gave up on {subject} after {options.DeployTimeout.TotalSeconds} s (--deploy-seconds). {obstacle.Text}";
+                return $"Gave up on {subject} after {options.DeployTimeout.TotalSeconds} s without progress (--deploy-seconds). {obstacle.Text}";
+            }
+
+            if (progress.BusyNode is { } busy && busy != wasBusy)
+            {
+                say($"{busy} is still at work, so the deploy waits. To roll back, kill its process: {Nodes.First(node => node.Name == busy)}");
             }
 
             if (clock.Elapsed > NoticeAfter && !hasNoticed)
             {
                 hasNoticed = true;
-                say($"Waiting up to {options.DeployTimeout.TotalSeconds} s for {subject}. {obstacle.Text}");
+                say($"Waiting for {subject}, until {options.DeployTimeout.TotalSeconds} s pass without progress. {obstacle.Text}");
             }
         }
     }

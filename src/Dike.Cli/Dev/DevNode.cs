@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Dike.Node.Hosting;
 
 namespace Dike.Cli.Dev;
 
@@ -51,6 +53,21 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
     /// <summary>The end of its standard error, without stack traces.</summary>
     public string LastError => _errors.IsEmpty ? "Its log above says why." : string.Join('\n', _errors);
 
+    /// <summary>Null unless it runs.</summary>
+    public NodeProcess? ReadProcess()
+    {
+        try
+        {
+            _process?.Refresh();
+            return IsRunning ? new NodeProcess(Name, _process!.TotalProcessorTime, _hasStarted) : null;
+        }
+        catch (Exception error) when (error is InvalidOperationException or Win32Exception)
+        {
+            // It has just exited.
+            return null;
+        }
+    }
+
     public static string NameOf(int number) => $"{NamePrefix}{number}";
 
     public override string ToString() => $"{Name}  {Address}  http://{Http}  {(IsRunning ? $"pid {_process!.Id}" : "down")}  {Build}";
@@ -83,6 +100,7 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
             RedirectStandardError = true,
             Environment =
             {
+                [DevSettings.Marker] = "1",
                 ["Dike__Node__Name"] = Name,
                 ["Dike__Node__Listen"] = $"{Address}",
                 ["Dike__Node__Advertise"] = $"{Address}",

@@ -28,4 +28,7 @@ internal static partial class ClusterLog
 
     [LoggerMessage(2607, LogLevel.Warning, "Node {Node}: {Notice}")]
     public static partial void NeedsOperator(ILogger logger, string node, string notice);
+
+    [LoggerMessage(2608, LogLevel.Information, "Node {Node}: {Notice}")]
+    public static partial void AwaitsRollout(ILogger logger, string node, string notice);
 }

@@ -22,6 +22,13 @@ internal static partial class NodeLog
         + "To give them longer, raise Dike:MaxStopDelay and the supervisor's grace period")]
     public static partial void StopsBeforeHost(ILogger logger, string node, TimeSpan delay);
 
+    [LoggerMessage(2126, LogLevel.Information, "Node {Node} waits for {Cause}, which is slow or at a breakpoint. "
+        + "In Development, default timeouts allow up to {Minutes} minutes for that")]
+    public static partial void WaitsForBreakpoint(ILogger logger, string node, string cause, int minutes);
+
+    [LoggerMessage(2127, LogLevel.Warning, "The application has called Dike too early. {Reason}")]
+    public static partial void CalledTooEarly(ILogger logger, string reason);
+
     [LoggerMessage(2102, LogLevel.Critical,
         "Node {Node} stops: its {Store} failed. What is on disk is not known any more; check the disk, then start the node again")]
     public static partial void StoreFailed(ILogger logger, string node, string store, Exception error);
@@ -44,7 +51,7 @@ internal static partial class NodeLog
     [LoggerMessage(2108, LogLevel.Error, "Node {Node} takes no part, because its data are damaged; it comes back by itself, once the others can do without what it has lost. {Damage}")]
     public static partial void JournalDamaged(ILogger logger, string node, string damage);
 
-    [LoggerMessage(2109, LogLevel.Warning, "Node {Node} has damaged data that the others cannot do without yet: {Reason}. Bring up the nodes that are missing, or stop this one and put its files back as they were")]
+    [LoggerMessage(2109, LogLevel.Warning, "Node {Node} has damaged data that the others cannot do without yet: {Reason}. Start any node that is down, or stop this one and put its files back as they were")]
     public static partial void DamagedWaiting(ILogger logger, string node, string reason);
 
     [LoggerMessage(2110, LogLevel.Warning, "Node {Node} has set its damaged data aside in {Place}, comes back as incarnation {Incarnation:x16} and fetches everything from the others. Delete that directory when it is not needed any more")]
@@ -72,7 +79,8 @@ internal static partial class NodeLog
     [LoggerMessage(2118, LogLevel.Warning, "Node {Node} cannot check that its build fits its data: '{File}' is damaged, and will be made anew. Check the disk")]
     public static partial void CheckLost(ILogger logger, string node, string file);
 
-    [LoggerMessage(2119, LogLevel.Information, "Node {Node} has a new build of {Machine}, and first tries whether the logs of {Groups} groups come to the same with it")]
+    [LoggerMessage(2119, LogLevel.Information,
+        "Node {Node} starts with a rebuilt assembly, so it first checks that the logs of {Machine} in {Groups} groups replay to the same state")]
     public static partial void CheckingReplay(ILogger logger, string node, string machine, int groups);
 
     [LoggerMessage(2120, LogLevel.Warning, "Node {Node} stops without noting what its logs have come to, so the next build is checked less: {Reason}")]
@@ -189,6 +197,9 @@ internal static partial class NodeLog
 
     [LoggerMessage(2501, LogLevel.Warning, "Node {Node}: {Machine}.{Command} on key '{Key}', which a timer has run at slot {Slot} of group {Group}, has changed nothing. {Reason}")]
     public static partial void TimerFailed(ILogger logger, string node, string machine, string command, string key, Slot slot, int group, string reason);
+
+    [LoggerMessage(2504, LogLevel.Warning, "Node {Node}: workflow {Machine} on key '{Key}' in ring {Ring} needs an operator. {Reason}")]
+    public static partial void WorkflowFailed(ILogger logger, string node, string machine, string key, string ring, string reason);
 
     [LoggerMessage(2502, LogLevel.Warning, "Node {Node}, group {Group}: {Reason}. Commands and queries on those keys wait. See that a majority of that group's members runs.")]
     public static partial void TransactionStuck(ILogger logger, string node, int group, string reason);

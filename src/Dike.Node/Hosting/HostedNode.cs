@@ -2,6 +2,7 @@ using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Runtime;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -19,20 +20,21 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     // EX_CONFIG of sysexits.h. A supervisor can tell it from failures that a restart may cure.
     private const int RemovedExitCode = 78;
 
-    private static readonly TimeSpan BuildTimeout = TimeSpan.FromSeconds(30);
-
     private readonly IOptions<DikeNodeOptions> _options;
     private readonly IHostApplicationLifetime _lifetime;
+    private readonly IServiceProvider _services;
     private readonly Lazy<DikeClient> _client;
     private readonly Lazy<Task> _stop;
     private volatile DikeNode? _node;
     private volatile StopCountdown? _countdown;
+    private volatile bool _hasHostBegun;
     private bool _hasLifecycle;
     private bool _isStopped;
     private volatile bool _isClientClosed;
 
-    public HostedNode(IOptions<DikeNodeOptions> options, IHostApplicationLifetime lifetime)
+    public HostedNode(IOptions<DikeNodeOptions> options, IHostApplicationLifetime lifetime, IServiceProvider services)
     {
+        _services = services;
         _options = options;
         _lifetime = lifetime;
         _client = new Lazy<DikeClient>(CreateClient);
@@ -40,8 +42,13 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     }
 
     /// <summary>Makes the host run the node. A test cluster removes it.</summary>
-    public static ServiceDescriptor Registration { get; } =
-        ServiceDescriptor.Singleton<IHostedService, HostedNode>(static provider => provider.GetRequiredService<HostedNode>());
+    public static ServiceDescriptor Registration { get; } = ServiceDescriptor.Singleton<IHostedService, HostedNode>(static provider =>
+    {
+        // A host resolves its services when it starts, and their constructors may already call.
+        HostedNode hosted = provider.GetRequiredService<HostedNode>();
+        hosted._hasHostBegun = true;
+        return hosted;
+    });
 
     /// <summary>The running node, or null before the start and after the stop.</summary>
     public DikeNode? Node => Volatile.Read(ref _isStopped) ? null : _node;
@@ -109,16 +116,18 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     {
         if (BuildTimeHost.IsCurrent)
         {
-            // The build machine may lack the certificates. Calls wait, because a background service that fails would stop the host.
-            return OwnClients.CreateUnopened(new DikeNodeOptions { Client = { Timeout = BuildTimeout } }, () => Guid.Empty, maxInFlight: null);
+            bool isStrict = bool.TryParse(_services.GetService<IConfiguration>()?["Dike:Strict"], out bool setting) && setting;
+            ILogger logger = _services.GetService<ILoggerFactory>()?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance;
+            return BuildTimeCalls.CreateClient(isStrict, logger, NodePlatform.Default, _lifetime.ApplicationStarted);
         }
 
         DikeNodeOptions options = _options.Value;
+        DevSettings.Check(options, Environment.GetEnvironmentVariable, CreateLogger());
         OptionsCheck.Validate(options);
 
         // The node's start loads the certificates again, and the client uses those.
         options.Certificates?.Dispose();
-        var startup = new StartupCalls(_lifetime, options.Platform.Time, () => _node?.Monitor.Rings);
+        var startup = new StartupCalls(_lifetime, options, () => _node?.Monitor.Rings) { HasBegun = () => _hasHostBegun, Logger = CreateLogger() };
         Func<bool>? waitsLong = options.Cluster.WaitForRestore ? () => _node?.RestoreGate?.IsShut != false && startup.Include(TimeSpan.Zero) : null;
         return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, maxInFlight: null, waitsLong, startup);
     }

@@ -1,33 +1,74 @@
 using Dike.Client;
+using Dike.Node.Diagnostics;
 using Dike.Node.Runtime;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Hosting;
 
 /// <summary>Tells which calls belong to a host's startup. One that times out usually ends the process, and its node with it.</summary>
 internal sealed class StartupCalls : IStartupCalls
 {
+    private const string BeforeRun = "Its node starts with the host, so a call that is awaited between Build and Run gets no answer. "
+        + "Call from a BackgroundService, or after 'await app.StartAsync()'.";
+
+    private const string HoldsRollout = "Its ring is created once every node has this build, and the host has not finished starting. "
+        + "A call in StartAsync keeps the web server from listening, which stalls the rollout. Move the call to a BackgroundService.";
+
     // Background services and the code after StartAsync make their first calls when the host has already started.
     private static readonly TimeSpan Tail = TimeSpan.FromSeconds(2);
 
+    // A background service may call while the web server still starts. Only a start that lasts this long is put down to the call.
+    private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(5);
+
     private readonly CancellationToken _stopping;
     private readonly TimeProvider _time;
+    private readonly bool _isStrict;
     private readonly Func<DeclaredRings?> _rings;
     private long _startedAt;
+    private bool _hasWarned;
 
-    public StartupCalls(IHostApplicationLifetime lifetime, TimeProvider time, Func<DeclaredRings?> rings)
+    public StartupCalls(IHostApplicationLifetime lifetime, DikeNodeOptions options, Func<DeclaredRings?> rings)
     {
         _stopping = lifetime.ApplicationStopping;
-        _time = time;
+        _time = options.Platform.Time;
+        _isStrict = options.Strict;
         _rings = rings;
-        lifetime.ApplicationStarted.Register(() => Volatile.Write(ref _startedAt, time.GetTimestamp()));
+        lifetime.ApplicationStarted.Register(() => Volatile.Write(ref _startedAt, _time.GetTimestamp()));
     }
+
+    /// <summary>Whether the host has begun to start, so that its node is about to run.</summary>
+    public required Func<bool> HasBegun { get; init; }
+
+    public required ILogger Logger { get; init; }
 
     public bool IsHostStopping => _stopping.IsCancellationRequested;
 
     private bool HasStarted => Volatile.Read(ref _startedAt) != 0;
 
     public bool Include(TimeSpan age) => !HasStarted || _time.GetElapsedTime(_startedAt) - age < Tail;
+
+    public string? RefuseEarlyCall()
+    {
+        if (HasBegun())
+        {
+            return null;
+        }
+
+        if (_isStrict)
+        {
+            return BeforeRun;
+        }
+
+        if (!Interlocked.Exchange(ref _hasWarned, true))
+        {
+            NodeLog.CalledTooEarly(Logger, BeforeRun);
+        }
+
+        return null;
+    }
+
+    public string? RefuseHeldCall(TimeSpan age) => _isStrict && !HasStarted && age >= LongestStart ? HoldsRollout : null;
 
     public bool Hold(string ring, TimeSpan age)
     {
@@ -36,7 +77,7 @@ internal sealed class StartupCalls : IStartupCalls
             return false;
         }
 
-        rings.HoldsHostStart = !HasStarted;
+        rings.HoldsHostStart = !HasStarted && (rings.HoldsHostStart || age >= Tail);
         return true;
     }
 }

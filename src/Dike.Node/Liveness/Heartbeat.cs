@@ -38,6 +38,9 @@ internal sealed record Heartbeat
     /// <summary>What the sender's build can run, or null if the receiver knows.</summary>
     public BuildReport? Build { get; init; }
 
+    /// <summary>Whether the sender, in Development, waits for a handler or effect. A last byte that is left out unless it is true.</summary>
+    public bool IsPaused { get; init; }
+
     public void Write(WireWriter writer)
     {
         writer.UInt64(Boot);
@@ -52,6 +55,10 @@ internal sealed record Heartbeat
         Groups?.Write(writer);
         writer.Bool(Build is not null);
         Build?.Write(writer);
+        if (IsPaused)
+        {
+            writer.Bool(true);
+        }
     }
 
     /// <exception cref="InvalidFrameException">The body is not a heartbeat.</exception>
@@ -70,6 +77,7 @@ internal sealed record Heartbeat
             ListsSeen = reader.UInt64(),
             Groups = reader.Bool() ? GroupReport.Read(ref reader) : null,
             Build = reader.Bool() ? BuildReport.Read(ref reader) : null,
+            IsPaused = reader.Remaining > 0 && (reader.Bool() ? true : throw new InvalidFrameException("a heartbeat has a byte too many")),
         };
         reader.End();
         return heartbeat.Invalid() is { } reason ? throw new InvalidFrameException(reason) : heartbeat;

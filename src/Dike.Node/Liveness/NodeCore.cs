@@ -23,6 +23,7 @@ internal sealed class NodeCore
     private readonly int _self;
     private readonly ulong _boot;
     private readonly long _electionTimeoutMs;
+    private readonly long _graceMs;
     private PeerState[] _peers;
     private PeerView[] _told;
     private ulong _counter;
@@ -34,7 +35,8 @@ internal sealed class NodeCore
     /// <param name="boot">The number of this start.</param>
     /// <param name="electionTimeoutMs">How long a node may be silent.</param>
     /// <param name="jumpMs">See <see cref="ClusterClock"/>.</param>
-    public NodeCore(int self, int members, ulong boot, long electionTimeoutMs, long jumpMs = ClusterClock.DefaultJumpMs)
+    /// <param name="graceMs">How much longer a node may be silent while its links stay open, as at a breakpoint.</param>
+    public NodeCore(int self, int members, ulong boot, long electionTimeoutMs, long jumpMs = ClusterClock.DefaultJumpMs, long graceMs = 0)
     {
         Invariant.Require(self >= 0 && self < members);
         Invariant.Require(members <= 32);
@@ -43,9 +45,10 @@ internal sealed class NodeCore
         _self = self;
         _boot = boot;
         _electionTimeoutMs = electionTimeoutMs;
+        _graceMs = graceMs;
         _peers = [.. Enumerable.Range(0, members).Select(_ => new PeerState())];
         _clock = new ClusterClock(electionTimeoutMs, jumpMs, quorum: members / 2 + 1);
-        _work = new WorkWatch(electionTimeoutMs);
+        _work = new WorkWatch(electionTimeoutMs, graceMs);
         _lists = new ListExchange(_peers);
         _announced = (Heard, Connected);
         _told = [.. Enumerable.Range(0, members).Select(ViewOf)];
@@ -62,6 +65,16 @@ internal sealed class NodeCore
 
     /// <summary>Whether this node's wall clock is more than a second off the median of at least three members and a quorum: it must not lead then.</summary>
     public bool IsClockOff { get; private set; }
+
+    /// <inheritdoc cref="Heartbeat.IsPaused"/>
+    public bool IsPaused { get; set; }
+
+    /// <summary>A member that is up, and that says it is paused or was last heard before that time.</summary>
+    public int? FindPausedPeer(long heardBeforeMs)
+    {
+        int member = Array.FindIndex(_peers, peer => peer.IsUp && (peer.IsPaused || peer.LastHeardMs < heardBeforeMs));
+        return member < 0 ? null : member;
+    }
 
     public bool IsUp(int member) => member == _self || _peers[member].IsUp;
 
@@ -322,7 +335,7 @@ internal sealed class NodeCore
     private void WatchIncoming(int member, long nowMs, NodeOutputs outputs)
     {
         PeerState peer = _peers[member];
-        if (peer.IsHeard && nowMs - peer.LastHeardMs > _electionTimeoutMs)
+        if (peer.IsHeard && nowMs - peer.LastHeardMs > _electionTimeoutMs + _graceMs)
         {
             peer.StopHearing();
             GoDown(member, "it was silent for the election timeout", outputs);
@@ -406,6 +419,7 @@ internal sealed class NodeCore
             UtcTicks = now.UtcTicks,
             IsStalled = _work.IsStalledAt(now.MonotonicMs),
             ListsSeen = peer.ListsSeen,
+            IsPaused = IsPaused,
         };
         outputs.Heartbeats.Add((member, _lists.AddTo(peer, heartbeat, isRepeating)));
     }

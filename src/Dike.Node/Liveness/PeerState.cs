@@ -33,6 +33,8 @@ internal sealed class PeerState
 
     public bool IsStalled { get; set; }
 
+    public bool IsPaused { get; set; }
+
     /// <summary>The member's wall clock at <see cref="ClockMs"/>, or null if this node's own clocks jumped since.</summary>
     public long? ClockTicks { get; set; }
 
@@ -66,6 +68,7 @@ internal sealed class PeerState
         HearsUs = (heartbeat.Heard & (1u << self)) != 0;
         Connected = heartbeat.Connected;
         IsStalled = heartbeat.IsStalled;
+        IsPaused = heartbeat.IsPaused;
         ClockTicks = heartbeat.UtcTicks;
         ClockMs = nowMs;
     }

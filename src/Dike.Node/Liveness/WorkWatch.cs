@@ -7,7 +7,9 @@ namespace Dike.Node.Liveness;
 /// the election timeout the node is stuck and sends none. When it, a turn of the shard or the whole process stood still so long, the node stays stalled for one
 /// more election timeout: whoever hangs again and again is no good leader. Owned by <see cref="NodeCore"/>.
 /// </summary>
-internal sealed class WorkWatch(long electionTimeoutMs)
+/// <param name="electionTimeoutMs">How long a node may be silent.</param>
+/// <param name="graceMs">How much longer it may stand still before it counts as stalled or stuck.</param>
+internal sealed class WorkWatch(long electionTimeoutMs, long graceMs = 0)
 {
     private long? _tickedMs;
     private long? _stalledMs;
@@ -22,7 +24,7 @@ internal sealed class WorkWatch(long electionTimeoutMs)
     public bool ExpectsPause { get; set; }
 
     /// <summary>Whether a heartbeat that leaves now must say so: the first ones after a long turn may leave before the tick that notices it.</summary>
-    public bool IsStalledAt(long nowMs) => IsStalled || (nowMs - _tickedMs > electionTimeoutMs && !ExpectsPause);
+    public bool IsStalledAt(long nowMs) => IsStalled || (nowMs - _tickedMs > electionTimeoutMs + graceMs && !ExpectsPause);
 
     /// <summary>A tick. The shard gives none while a turn runs, so a long turn shows like a pause of the process.</summary>
     /// <param name="nowMs">The monotonic clock.</param>
@@ -33,8 +35,8 @@ internal sealed class WorkWatch(long electionTimeoutMs)
         long passedMs = nowMs - _tickedMs ?? 0;
         Invariant.Require(passedMs >= 0, $"the monotonic clock went from {_tickedMs} to {nowMs} ms");
         long missedMs = passedMs > electionTimeoutMs ? passedMs : 0;
-        IsStuck = nowMs - appendedMs > electionTimeoutMs && !ExpectsPause;
-        if (IsStuck || (missedMs > 0 && !ExpectsPause))
+        IsStuck = nowMs - appendedMs > electionTimeoutMs + graceMs && !ExpectsPause;
+        if (IsStuck || (missedMs > electionTimeoutMs + graceMs && !ExpectsPause))
         {
             _stalledMs = nowMs;
         }

@@ -34,7 +34,13 @@ internal static class ConsumerRegistration
             MaxConcurrency = options.MaxConcurrency,
         };
         StartConsumer? start = options.Start == DikeConsumerStart.Oldest ? null : new(name, options.Start == DikeConsumerStart.CurrentStates);
-        known.Add(new ConsumerPolicy(machine, name, retries) { MaxBatchSize = options.MaxBatchSize, Start = start, ConsumeAsync = consume });
+        known.Add(new ConsumerPolicy(machine, name, retries)
+        {
+            MaxBatchSize = options.MaxBatchSize,
+            Start = start,
+            ConsumeAsync = consume,
+            IsTimeoutSet = options.IsTimeoutSet,
+        });
     }
 
     /// <summary>Its awaits keep the synchronization context, by which a virtual node holds the batch on its thread.</summary>

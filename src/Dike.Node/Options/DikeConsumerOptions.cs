@@ -3,6 +3,8 @@ namespace Dike.Node;
 /// <summary>How a node runs an <see cref="IDikeConsumer"/>.</summary>
 public sealed class DikeConsumerOptions
 {
+    private TimeSpan? _timeout;
+
     /// <summary>Where a new name starts. A name that has a position keeps it. Default: at the oldest retained events.</summary>
     public DikeConsumerStart Start { get; set; }
 
@@ -12,8 +14,10 @@ public sealed class DikeConsumerOptions
     /// <summary>How many batches, each of another partition, the node runs at once. 1 or more. Default: 64.</summary>
     public int MaxConcurrency { get; set; } = 64;
 
-    /// <summary>How long one batch may take. Default: 30 seconds.</summary>
-    public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
+    /// <summary>How long one batch may take. Default: 30 seconds, or 30 minutes on local nodes in Development.</summary>
+    public TimeSpan Timeout { get => _timeout ?? TimeSpan.FromSeconds(30); set => _timeout = value; }
+
+    internal bool IsTimeoutSet => _timeout is not null;
 
     /// <summary>The wait after a failure starts at 100 ms, and doubles up to this. Default: 30 seconds.</summary>
     public TimeSpan MaxRetryDelay { get; set; } = TimeSpan.FromSeconds(30);

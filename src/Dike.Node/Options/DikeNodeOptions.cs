@@ -1,3 +1,4 @@
+using Dike.Client;
 using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Security;
@@ -12,6 +13,11 @@ namespace Dike.Node;
 /// </summary>
 public sealed class DikeNodeOptions
 {
+    private static readonly TimeSpan DefaultElectionTimeout = TimeSpan.FromMilliseconds(500);
+
+    private readonly BreakpointWatch _breakpoints = new();
+    private TimeSpan? _electionTimeout;
+
     /// <summary>Who the node is and where it keeps its data.</summary>
     public NodeOptions Node { get; set; } = new();
 
@@ -37,7 +43,8 @@ public sealed class DikeNodeOptions
     public StateMachineCollection StateMachines { get; } = new();
 
     /// <summary>How long a node may be silent before it counts as gone. 4 heartbeat intervals or more, 60 s or less. Default: 500 ms.</summary>
-    public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromMilliseconds(500);
+    /// <remarks>Unless it is set, local nodes in Development wait up to 30 minutes for a node or handler that may be at a breakpoint.</remarks>
+    public TimeSpan ElectionTimeout { get => _electionTimeout ?? DefaultElectionTimeout; set => _electionTimeout = value; }
 
     /// <summary>How often a node tells the others that it is there; also the length of a tick of the groups. 5 ms to 5 s. Default: 50 ms.</summary>
     public TimeSpan HeartbeatInterval { get; set; } = TimeSpan.FromMilliseconds(50);
@@ -161,9 +168,30 @@ public sealed class DikeNodeOptions
     /// <summary>A cluster of several hosts may be under real load even in Development, and no debugger kills all its nodes at once.</summary>
     internal bool SavesBeforeAnswering
     {
-        get => field || (IsDevelopment && (Cluster.Seeds.Count <= 1 || Cluster.Seeds.All(IsLoopback)));
+        get => field || IsLocalDevelopment;
         set;
     }
+
+    /// <summary>Null unless the node runs in Development, alone or on loopback.</summary>
+    internal BreakpointWatch? Breakpoints => IsLocalDevelopment ? _breakpoints : null;
+
+    /// <summary>How much longer than the election timeout a process or a handler may stand still, because it may be at a breakpoint.</summary>
+    internal TimeSpan Grace => IsLocalDevelopment && _electionTimeout is null ? ClientSettings.LongestPause : TimeSpan.Zero;
+
+    /// <summary>It does not follow a long election timeout, because a pause must be noticed before calls time out.</summary>
+    internal TimeSpan PauseThreshold => TimeSpan.FromTicks(Math.Max(DefaultElectionTimeout.Ticks, 4 * HeartbeatInterval.Ticks));
+
+    /// <inheritdoc cref="ClientSettings.ExcusesDelay"/>
+    internal Func<TimeSpan, bool>? ExcusesDelay
+    {
+        get => field ?? (Breakpoints is { } watch ? time => watch.WasPausedWithin(time, Platform.MonotonicMs) : null);
+        set;
+    }
+
+    /// <summary>Whether the node is alone or on loopback. Tests with virtual addresses set it.</summary>
+    internal bool IsOnOneHost { get => field || Cluster.Seeds.Count <= 1 || Cluster.Seeds.All(IsLoopback); set; }
+
+    private bool IsLocalDevelopment => IsDevelopment && IsOnOneHost;
 
     private static bool IsLoopback(string address) => Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri) && uri.IsLoopback;
 

@@ -26,6 +26,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
     private readonly IServiceProvider _services = options.Services ?? ReplyRunner.NoServices.Instance;
     private readonly NodePlatform _platform = options.Platform;
+    private readonly BreakpointWatch? _breakpoints = options.Breakpoints;
     private readonly ConcurrentDictionary<(AttemptPolicy, Type, bool), long> _nextLineMs = new();
     private readonly ConcurrentDictionary<AttemptPolicy, ImmutableList<string>> _abandoned = new();
 
@@ -89,10 +90,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         using var source = new CancellationTokenSource();
         CancellationToken token = source.Token;
         (Task? Done, Exception? Error) outcome = default;
+        bool isForgiven = _breakpoints is not null && !attempt.Policy.IsTimeoutSet;
+        LinkedListNode<(string, long)>? running = _breakpoints?.Enter(attempt.Policy.Name, _platform.MonotonicMs);
 
         // A task of its own, so that the timeout also holds for an effect that blocks, or ignores its token.
         Task body = _platform.RunEffectAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(true), token);
-        Task wait = Task.WhenAny(body, cancelled).WaitAsync(attempt.Policy.Timeout, _platform.Time, stopping);
+        Task wait = Task.WhenAny(body, cancelled).WaitAsync(isForgiven ? ClientSettings.LongestPause : attempt.Policy.Timeout, _platform.Time, stopping);
         Exception? inCallback = null;
         if (await Task.WhenAny(wait, interrupted).ConfigureAwait(false) != wait)
         {
@@ -100,6 +103,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
 
         await wait.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _breakpoints?.Leave(running!);
         if (body.IsCompleted)
         {
             return outcome;
@@ -107,7 +111,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         _ = CountAsAbandonedAsync(attempt.Policy, attempt.Key, body);
         inCallback ??= Cancel(source);
-        return (null, new TimeoutException($"The attempt did not end within {attempt.Policy.Options.Timeout}.", inCallback));
+        string timeout = isForgiven ? $"{ClientSettings.LongestPause.TotalMinutes}m" : attempt.Policy.Options.Timeout;
+        return (null, new TimeoutException($"The attempt did not end within {timeout}.", inCallback));
     }
 
     private async Task CountAsAbandonedAsync(AttemptPolicy effect, string key, Task body)

@@ -36,7 +36,7 @@ internal sealed class BuildAdmission(NodeParts parts)
         try
         {
             // First what notes nothing: a build that is refused leaves no trace.
-            revisions.Admit(directory.Location, cancellationToken);
+            revisions.Admit(directory.Location, (machine, groups) => DeployLog.ChecksKeys(parts.Logger, node, machine, groups), cancellationToken);
             _checks.Admit(logs.ExceptBy(revisions.Foreign, log => log.Key).ToDictionary(), snapshots, cancellationToken);
             contracts.Admit(parts.Local.Features.IsBelow(FeatureLevels.Revisions) ? null : revisions.Guards);
         }

@@ -26,6 +26,7 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
         {
             // Half of a caller's, who then hears that its transaction was aborted, and not that nobody knows.
             Timeout = callerTimeout / 2,
+            HasClientTimeout = true,
             TakesRefusals = true,
             Extras = telemetry.TraceOf(from.Value, call.Origin) is { } trace ? new() { Trace = trace } : null,
         };

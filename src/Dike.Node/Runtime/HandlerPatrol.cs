@@ -7,14 +7,14 @@ using Microsoft.Extensions.Logging;
 namespace Dike.Node.Runtime;
 
 /// <summary>Checks the running handlers once per heartbeat interval, and logs one first as slow and later as hung.</summary>
-internal sealed class HandlerPatrol(string node, RunningHandler[] running, TimeSpan interval, TimeSpan electionTimeout, ILogger logger)
-    : IAsyncDisposable
+internal sealed class HandlerPatrol(
+    string node, RunningHandler[] running, TimeSpan interval, TimeSpan electionTimeout, ILogger logger, TimeSpan grace = default) : IAsyncDisposable
 {
     /// <summary>In election timeouts. On a busy host, the JIT compiler alone can hold a handler's first call for several.</summary>
     private const int HungAfter = 20;
 
-    private readonly HandlerWatch[] _slow = Watch(running, electionTimeout / interval);
-    private readonly HandlerWatch[] _hung = Watch(running, HungAfter * electionTimeout / interval);
+    private readonly HandlerWatch[] _slow = Watch(running, (grace + electionTimeout) / interval);
+    private readonly HandlerWatch[] _hung = Watch(running, (grace + (HungAfter * electionTimeout)) / interval);
     private readonly ManualResetEvent _stop = new(false);
     private Task _looking = Task.CompletedTask;
 
@@ -35,14 +35,14 @@ internal sealed class HandlerPatrol(string node, RunningHandler[] running, TimeS
         // An operator can do nothing about a slow command of Dike's own directory.
         foreach (HandlerCall call in Overdue(_slow).Where(call => call.Group.Group != GroupId.Directory))
         {
-            NodeLog.HandlerIsSlow(logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Group.Ring, electionTimeout);
+            NodeLog.HandlerIsSlow(logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Group.Ring, grace + electionTimeout);
         }
 
         foreach (HandlerCall call in Overdue(_hung))
         {
             NodeLog.HandlerHangs(
                 logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring, call.Group.Partition,
-                HungAfter * electionTimeout);
+                grace + (HungAfter * electionTimeout));
         }
     }
 

@@ -242,7 +242,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private static HandlerPatrol MakePatrol(NodeParts parts, Shard shard, RunningHandler onLoop)
     {
         RunningHandler[] handlers = [onLoop, .. shard.ApplyShards.Select(one => one.Running)];
-        return new HandlerPatrol(parts.Files.Identity.Name, handlers, parts.Options.HeartbeatInterval, parts.Options.ElectionTimeout, parts.Logger);
+        DikeNodeOptions options = parts.Options;
+        return new HandlerPatrol(parts.Files.Identity.Name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger, options.Grace);
     }
 
     private static MemberRuntime Make(

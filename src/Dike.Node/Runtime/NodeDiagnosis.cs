@@ -45,10 +45,19 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         string?[] before = [];
         while (true)
         {
-            string?[] now = [Stranded, Seedless, parts.Rings.Obstacle, .. PostponedRings()];
+            string[] postponed = [.. PostponedRings()];
+            string?[] now = [Stranded, Seedless, parts.Rings.Obstacle, .. postponed];
             foreach (string notice in now.Except(before).OfType<string>())
             {
-                ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);
+                // Every rollout that adds a machine postpones its ring.
+                if (postponed.Contains(notice) && !notice.EndsWith(HostWaits, StringComparison.Ordinal))
+                {
+                    ClusterLog.AwaitsRollout(parts.Logger, Local.Identity.Name, notice);
+                }
+                else
+                {
+                    ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);
+                }
             }
 
             before = now;
@@ -71,8 +80,13 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     {
         RoutingTable routes = parts.Routes();
         string[] missing = [.. RingDeclaration.AllOf(parts.Options.StateMachines).Where(one => one.FindIn(routes) is null).Select(one => one.Name)];
-        return routes.Version != RoutingTable.Empty.Version || missing.Length == 0
-            ? null
+        if (routes.Version != RoutingTable.Empty.Version || missing.Length == 0)
+        {
+            return null;
+        }
+
+        return parts.Rings.Existing().Version == RoutingTable.Empty.Version
+            ? "It has not caught up with the directory, so it does not know the cluster's rings yet. That needs a quorum of the directory."
             : $"It declares rings that do not exist yet: {string.Join(", ", missing)}. "
                 + "They are created once the directory has a quorum, and every connected node has their machines.";
     }

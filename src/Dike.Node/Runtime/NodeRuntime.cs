@@ -404,6 +404,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
         }
         finally
         {
+            _options.Breakpoints?.End();
             _files.Dispose();
             _founding.Dispose();
             NodeLog.Stopped(_parts.Logger, _files.Identity.Name, reason);

@@ -34,6 +34,8 @@ internal static class OwnClients
             StrictArguments = options.Client.StrictArguments,
             WaitsLong = waitsLong,
             Startup = startup,
+            ExcusesDelay = options.ExcusesDelay,
+            HasDefaultTimeout = timeout is null && !options.Client.IsTimeoutSet,
             Tls = () => options.Certificates,
             DeclaredRings = [.. RingDeclaration.AllOf(options.StateMachines).Select(ring => ring.Name)],
         };

@@ -72,15 +72,24 @@ internal sealed class StoredRevisions
     /// Tries every migration, so that a build which cannot take over all partitions takes none. A build that some group still needs always
     /// starts: that is the way out of a deploy that was left half done.
     /// </summary>
+    /// <param name="location">The data directory, for the refusal.</param>
+    /// <param name="onCheck">Told of each machine before its snapshots are tried, with their number.</param>
+    /// <param name="cancellationToken">Ends the start.</param>
     /// <exception cref="DikeConfigurationException">A snapshot cannot be migrated.</exception>
-    public void Admit(string location, CancellationToken cancellationToken)
+    public void Admit(string location, Action<string, int> onCheck, CancellationToken cancellationToken)
     {
         if (IsRescue)
         {
             return;
         }
 
-        foreach (Stored stored in _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all))
+        Stored[] changed = [.. _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all)];
+        foreach ((MachineType type, int count) in changed.Where(one => one.Snapshot is not null).CountBy(one => one.Type))
+        {
+            onCheck(type.Contract.Name, count);
+        }
+
+        foreach (Stored stored in changed)
         {
             cancellationToken.ThrowIfCancellationRequested();
 

@@ -47,6 +47,15 @@ internal sealed record ShardSetup
 
     public required TimeSpan ElectionTimeout { get; init; }
 
+    /// <inheritdoc cref="DikeNodeOptions.Grace"/>
+    public TimeSpan Grace { get; init; }
+
+    /// <inheritdoc cref="DikeNodeOptions.Breakpoints"/>
+    public BreakpointWatch? Breakpoints { get; init; }
+
+    /// <summary>How long a node must be silent, or a handler or effect must run, to count as paused.</summary>
+    public TimeSpan PauseThreshold { get; init; }
+
     /// <summary>The size at which a frame of peer messages is sent and the next one begun, in bytes.</summary>
     public required int TargetFrameBytes { get; init; }
 

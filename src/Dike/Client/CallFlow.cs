@@ -36,6 +36,12 @@ internal sealed class CallFlow(
     public void Begin(long id, CallRequest request, TimeSpan now)
     {
         var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero));
+        if (links.Endpoints.IsEmpty && settings.Startup?.RefuseEarlyCall() is { } reason)
+        {
+            shell.Complete(id, null, Fail.AtStartup(call, reason));
+            return;
+        }
+
         if (request.Poll is not null)
         {
             Start(call, now);
@@ -61,12 +67,7 @@ internal sealed class CallFlow(
     {
         if (_calls.Find(callId) is { } call)
         {
-            if (call is { Request: KeyedRequest { Poll: null }, Link: { Protocol: >= Protocols.AbandonedCalls } link } && !_isClosing)
-            {
-                // If this is lost, the node stops waiting at the call's deadline.
-                shell.Send(link.Id, new CancelCall(call.Correlation, call.Group));
-            }
-
+            Withdraw(call);
             LoseSightOf(call);
             End(call, null, Fail.Canceled(call, cancellationToken));
         }
@@ -159,6 +160,12 @@ internal sealed class CallFlow(
         }
 
         answer = call.IsTranslated && answer is CallResult { Status: CallStatus.Done } done ? TranslateBack(call, link, done) : answer;
+        if (answer is CallResult { Status: CallStatus.Aborted })
+        {
+            // A pause aborts the transactions that wait for locks. They need time to run again.
+            _ = TryExtend(call, now);
+        }
+
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
         {
@@ -234,6 +241,16 @@ internal sealed class CallFlow(
     {
         foreach (PendingCall call in _calls.Overdue(now))
         {
+            if (TryExtend(call, now))
+            {
+                continue;
+            }
+
+            if (MayBeExtended(call))
+            {
+                Withdraw(call);
+            }
+
             bool isUnanswered = call.Link is not null;
             LoseSightOf(call);
             IReadOnlyList<string> members = _placer.MembersFor(call.Request);
@@ -264,6 +281,34 @@ internal sealed class CallFlow(
     }
 
     private long[] Ids() => [.. _calls.Ids(), .. _queue.Ids];
+
+    /// <summary>Such a call tells the node a later deadline than its own, so it must be withdrawn when it times out.</summary>
+    private bool MayBeExtended(PendingCall call) =>
+        settings is { ExcusesDelay: not null, HasDefaultTimeout: true } && call.Request is KeyedRequest { HasClientTimeout: true, AwaitsChange: false };
+
+    /// <summary>The call stays in flight. A second attempt of a query would run its handler, and stop at the breakpoint, again.</summary>
+    private bool TryExtend(PendingCall call, TimeSpan now)
+    {
+        if (!MayBeExtended(call) || now - call.Start > ClientSettings.LongestPause || !settings.ExcusesDelay!(settings.Timeout))
+        {
+            return false;
+        }
+
+        // The table keeps its own alarm for the deadlines of polls.
+        _calls.Remove(call);
+        call.Extend(now, settings.Timeout);
+        _calls.Add(call);
+        return true;
+    }
+
+    private void Withdraw(PendingCall call)
+    {
+        if (call is { Request: KeyedRequest { Poll: null }, Link: { Protocol: >= Protocols.AbandonedCalls } link } && !_isClosing)
+        {
+            // If this is lost, the node stops waiting at the call's deadline.
+            shell.Send(link.Id, new CancelCall(call.Correlation, call.Group));
+        }
+    }
 
     private void Start(PendingCall call, TimeSpan now)
     {
@@ -526,7 +571,8 @@ internal sealed class CallFlow(
         }
 
         long correlation = correlations.Next();
-        int timeoutMs = (int)Math.Max(1, (call.Deadline - now).TotalMilliseconds);
+        TimeSpan left = call.Deadline - now + (MayBeExtended(call) ? ClientSettings.LongestPause : TimeSpan.Zero);
+        int timeoutMs = (int)Math.Max(1, left.TotalMilliseconds);
         Frame frame = FrameOf(call, request, correlation, placement.Group, timeoutMs, link.Protocol);
         if (frame is Call large && Fail.IfTooLarge(large, link.MaxFrameBytes, nameof(Call.Arguments)) is Exception tooLarge)
         {

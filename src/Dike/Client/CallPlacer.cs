@@ -187,6 +187,11 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
                 return new Placement(PlacementKind.Fail, Error: Fail.Canceled(call, CancellationToken.None));
             }
 
+            if (startup.RefuseHeldCall(now - call.Start) is { } reason)
+            {
+                return new Placement(PlacementKind.Fail, Error: Fail.AtStartup(call, reason));
+            }
+
             call.RestartTimeout(now);
         }
 

@@ -72,6 +72,9 @@ internal sealed record KeyedRequest(
     /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
     public bool TakesRefusals { get; init; }
 
+    /// <summary>Whether its timeout comes from the client's, and not from the options of this call.</summary>
+    public bool HasClientTimeout { get; init; }
+
     /// <summary>Whether an outbox sends it, which shows a node's reason without the advice for callers, and retries by itself.</summary>
     public bool IsDelivery => CallPurposes.Of(Method.Tag, Arguments.Span) is CallPurpose.Messages or CallPurpose.Results;
 

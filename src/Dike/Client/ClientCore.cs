@@ -18,10 +18,12 @@ internal sealed class ClientCore
     private readonly LinkTable _links;
     private readonly RouteRefresh _refresh;
     private readonly CallFlow _calls;
+    private readonly Func<TimeSpan, bool>? _excusesDelay;
 
     public ClientCore(ClientSettings settings, IClientShell shell, Func<ulong> random)
     {
         _shell = shell;
+        _excusesDelay = settings.ExcusesDelay;
         _sessions = new SessionSource(random);
         _links = new LinkTable(settings, shell, random);
         _refresh = new RouteRefresh(_links, shell, _alarm);
@@ -211,6 +213,9 @@ internal sealed class ClientCore
                 // Idle watches cause a probe every second, and a routing table is too large for that.
                 bool isBrief = Watching > 0 && link.Protocol >= Protocols.Polls;
                 _shell.Send(link.Id, isBrief ? new CancelPoll(_correlations.Next()) : new GetRoutes(_correlations.Next()));
+                break;
+            case LinkAction.Cut when _excusesDelay?.Invoke(2 * LinkTable.SilenceBound) == true:
+                link.Heard(now);
                 break;
             case LinkAction.Cut:
                 Cut(link, now, link.State == LinkState.Greeting ? "no answer to the greeting" : "no sign of life");

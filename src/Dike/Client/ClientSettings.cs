@@ -12,6 +12,9 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 {
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
+    /// <summary>How long a breakpoint may last in Development. Well below the hour for which a group keeps an idle session.</summary>
+    public static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(30);
+
     /// <summary>Zero for the calls between groups, whose senders have their own limits and retries.</summary>
     public int MaxQueuedBytes { get; init; }
 
@@ -27,6 +30,12 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 
     /// <summary>Whether a call that begins now, and has no timeout of its own, gets <see cref="MaxTimeout"/>.</summary>
     public Func<bool>? WaitsLong { get; init; }
+
+    /// <summary>Whether something like a breakpoint has delayed answers within the given time. Null where nothing excuses a delay.</summary>
+    public Func<TimeSpan, bool>? ExcusesDelay { get; init; }
+
+    /// <summary>Whether the application has left <see cref="Timeout"/> unset. Only then does <see cref="ExcusesDelay"/> extend it.</summary>
+    public bool HasDefaultTimeout { get; init; }
 
     /// <summary>Null unless the client is that of a node's host.</summary>
     public IStartupCalls? Startup { get; init; }

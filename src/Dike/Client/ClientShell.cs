@@ -92,7 +92,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     {
         if (cancellationToken.IsCancellationRequested)
         {
-            return Caller<TResult>.Failed(new DikeCanceledException(request.SuppliedId, request.OutcomeIfUnsent, cancellationToken));
+            bool isRead = request is KeyedRequest { Method.IsQuery: true };
+            return Caller<TResult>.Failed(new DikeCanceledException(request.SuppliedId, request.OutcomeIfUnsent, cancellationToken, isRead));
         }
 
         ICaller waiting = ObservedCaller.IsWanted ? ObservedCaller.Wrap(caller, ref request, _time) : caller;

@@ -65,20 +65,20 @@ internal static class Fail
 
     public static DikeOverloadedException NodeFull(PendingCall call, string message, NodeLink link, TimeSpan wait) => new(
         $"{Name(call)} was refused by node '{link.NodeName}'{Detail(message)}. "
-        + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {Math.Ceiling(wait.TotalSeconds)} s.",
+        + $"{FateOf(call)} Try again after {Math.Ceiling(wait.TotalSeconds)} s.",
         call.RetryId,
         wait,
         call.OutcomeIfNotNow);
 
     public static DikeOverloadedException NodeOverloaded(PendingCall call, string message, NodeLink link) => new(
         $"{Name(call)} was refused by node '{link.NodeName}', which is overloaded{Detail(message)}. "
-        + $"{Fate(call.RetryId, call.OutcomeIfNotNow)} Try again after {RetryAfter.TotalMilliseconds} ms.",
+        + $"{FateOf(call)} Try again after {RetryAfter.TotalMilliseconds} ms.",
         call.RetryId,
         RetryAfter,
         call.OutcomeIfNotNow);
 
     public static DikeAccessDeniedException Denied(PendingCall call, string reason, NodeLink link) => new(
-        $"{Name(call)} was denied by node '{link.NodeName}': {reason}. {Fate(call.RetryId, call.OutcomeIfNotNow)}",
+        $"{Name(call)} was denied by node '{link.NodeName}': {reason}. {FateOf(call)}",
         call.RetryId,
         call.OutcomeIfNotNow);
 
@@ -155,7 +155,8 @@ internal static class Fail
     }
 
     public static ContractMismatchException Mismatch(PendingCall call, Outcome outcome, string message, NodeLink link, string code = "") => new(
-        $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. {Words(outcome)} {AdviceOnMismatch(message)}",
+        $"{Name(call)} does not fit the machine on node '{link.NodeName}'{Detail(message)}. "
+            + $"{(call.ChangesState ? Words(outcome) : Unchanged)} {AdviceOnMismatch(message)}",
         call.RetryId,
         outcome)
     {
@@ -180,8 +181,16 @@ internal static class Fail
         return new($"There is no ring '{ring}'{cluster}. {Unsent(id, outcome)} {obstacle ?? fix}", id, outcome);
     }
 
+    public static DikeUnavailableException AtStartup(PendingCall call, string reason) => new(
+        $"{Name(call)} was refused, because Dike:Strict is set. {Unsent(call.RetryId, call.OutcomeIfNotNow)} {reason}",
+        call.RetryId,
+        call.OutcomeIfNotNow)
+    {
+        IsTransient = false,
+    };
+
     public static DikeUnavailableException RingReplaced(PendingCall call) => new(
-        $"{Name(call)} was planned for a ring that has since been created anew. {Fate(call.RetryId, call.OutcomeIfNotNow)} Call again.",
+        $"{Name(call)} was planned for a ring that has since been created anew. {FateOf(call)} Call again.",
         call.RetryId,
         call.OutcomeIfNotNow);
 
@@ -281,7 +290,7 @@ internal static class Fail
             : $"no member of its group could: {Join(members.Select(DescribeMember))}";
         string advice = AdviceIfUnavailable(call, members, links, routes);
         return new DikeUnavailableException(
-            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {Fate(call.RetryId, call.OutcomeIfNotNow)} {advice}",
+            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {FateOf(call)} {advice}",
             call.RetryId,
             call.OutcomeIfNotNow)
         {
@@ -299,10 +308,10 @@ internal static class Fail
     }
 
     public static DikeCanceledException Canceled(PendingCall call, CancellationToken cancellationToken) =>
-        new(call.RetryId, call.OutcomeIfNotNow, cancellationToken);
+        new(call.RetryId, call.OutcomeIfNotNow, cancellationToken, isRead: !call.ChangesState);
 
     public static ContractMismatchException BadValue(MethodContract method, CommandId commandId, Outcome outcome, Exception cause) => new(
-        $"The answer of {method.Name} cannot be read as {method.Signature}: {cause.Message} {Words(outcome)} "
+        $"The answer of {method.Name} cannot be read as {method.Signature}: {cause.Message} {(method.IsQuery ? Unchanged : Words(outcome))} "
         + "Build caller and nodes from the same version of the machine.",
         commandId,
         outcome,
@@ -314,7 +323,7 @@ internal static class Fail
             SlotRequest { Action: SlotAction.Retry } => "Only a replica that has the slot in quarantine tries it again; its node must run.",
             SlotRequest { Action: SlotAction.GoOn } => "Ask again what would be lost: the log has changed since.",
             _ when links.Endpoints.IsEmpty && BuildTimeHost.IsCurrent =>
-                "No node runs while a build generates OpenAPI documents. See docs/guides/hosting.md#openapi-at-build-time.",
+                BuildTimeHost.Advice,
             _ when links.Endpoints.IsEmpty => "Call from a hosted service, or after the host's StartAsync.",
             KeyedRequest keyed when call.WaitsForRoutes && LostRing.Find(keyed.Machine, routes.Table, links) is { } obstacle => obstacle,
             KeyedRequest when call.WaitsForRoutes && links.HasReady && routes.Table.Version > 0 =>
@@ -323,6 +332,8 @@ internal static class Fail
             _ when call.UnreadableAnswers > 0 => "If the answer is too large, raise the client option MaxFrameBytes.",
             _ when 2 * members.Count(member => links.ReadyTo(member) is not null) > members.Count =>
                 "Most members are connected to this client: remove the cause that they name, of which 'dike status' says more, then call again.",
+            _ when members.Count == 0 && links.HasReady =>
+                "The connected nodes may be starting, or may lack a quorum. 'dike status' says which. Call again afterwards.",
             _ => "Bring up nodes until a majority of the members is reachable, then call again.",
         };
 
@@ -331,6 +342,10 @@ internal static class Fail
         message.EndsWith("which clients cannot call.", StringComparison.Ordinal) ? "Call a public command."
         : message.Contains("bytes, at most", StringComparison.Ordinal) ? "Pass less per call."
         : "If a deploy is running, wait for its end. Otherwise build caller and nodes from the same version of the machine.";
+
+    /// <summary>A read is never applied, so it is not described in those words.</summary>
+    private static string FateOf(PendingCall call) =>
+        call.ChangesState || call.OutcomeIfNotNow != Outcome.NotApplied ? Fate(call.RetryId, call.OutcomeIfNotNow) : Unchanged;
 
     private static string Unsent(CommandId id, Outcome outcome) => outcome == Outcome.NotApplied ? "Nothing was sent." : Fate(id, outcome);
 

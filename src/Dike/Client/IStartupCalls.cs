@@ -1,10 +1,16 @@
 namespace Dike.Client;
 
-/// <summary>Lets the calls that a host makes at its startup wait for a ring that a rollout is yet to bring.</summary>
+/// <summary>Judges the calls that a host makes at its startup: before its node runs, or for a ring that a rollout is yet to bring.</summary>
 internal interface IStartupCalls
 {
     bool IsHostStopping { get; }
 
+    /// <summary>Why a call that begins before the node runs fails at once. Null lets it wait.</summary>
+    string? RefuseEarlyCall();
+
     /// <summary>Whether a call to a missing ring, begun <paramref name="age"/> ago, waits without using up its timeout.</summary>
     bool Hold(string ring, TimeSpan age);
+
+    /// <summary>Why a call that has been held for <paramref name="age"/> fails after all. Null lets it wait.</summary>
+    string? RefuseHeldCall(TimeSpan age);
 }

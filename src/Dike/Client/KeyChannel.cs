@@ -126,6 +126,7 @@ internal sealed class KeyChannel : ICallChannel
             Timeout = _shell.Settings.WaitsLong?.Invoke() == true && (_options?.Timeout ?? _options?.MaxWait) is null
                 ? ClientSettings.MaxTimeout
                 : _timeout,
+            HasClientTimeout = (_options?.Timeout ?? _options?.MaxWait) is null,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
             Extras = _options?.IdempotencyKey is { } key && !method.IsQuery
                 ? new CallExtras { IdempotencyKey = key, Retention = _options.IdempotencyRetention, Owner = _options.IdempotencyOwner }

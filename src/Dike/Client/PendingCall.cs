@@ -137,6 +137,14 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         Deadline = now + Request.Timeout;
     }
 
+    /// <summary>Gives the call new time after a pause. The pause does not count as time that an attempt needs.</summary>
+    public void Extend(TimeSpan now, TimeSpan timeout)
+    {
+        Retry.Start = Start;
+        Deadline = Deadline > now + timeout ? Deadline : now + timeout;
+        FirstSentAt = now;
+    }
+
     public bool WasTried(string node) => _retries?.Tried.Contains(node) ?? false;
 
     public void Tried(string node, string note)

@@ -132,6 +132,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, message, id)
         {
             Timeout = _commands[0].Timeout,
+            HasClientTimeout = _commands[0].HasClientTimeout,
             Extras = _commands[0].Extras,
             Plan = new TransactionPlan([.. parts.SelectMany(part => part.Value)], _layout, stepOf => Encode(parts, stepOf)),
         };

@@ -3,8 +3,8 @@ namespace Dike;
 /// <summary>The caller stopped waiting; the command may still be applied. A retry under the same command id is safe.</summary>
 public sealed class DikeCanceledException : OperationCanceledException
 {
-    internal DikeCanceledException(CommandId commandId, Outcome outcome, CancellationToken cancellationToken)
-        : base(ErrorText.CanceledMessage(commandId, outcome), cancellationToken)
+    internal DikeCanceledException(CommandId commandId, Outcome outcome, CancellationToken cancellationToken, bool isRead = false)
+        : base(ErrorText.CanceledMessage(commandId, outcome, isRead), cancellationToken)
     {
         CommandId = commandId;
         Outcome = outcome;

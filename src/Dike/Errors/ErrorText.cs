@@ -5,6 +5,9 @@ namespace Dike;
 /// <summary>The wording of errors that the layers below the client share with it.</summary>
 internal static class ErrorText
 {
+    /// <summary>What an error says of a read.</summary>
+    public const string Unchanged = "Nothing was changed.";
+
     private const int ShownKeyCharacters = 16;
 
     public static DikeConfigurationException BadAddress(string address) => new(
@@ -25,13 +28,14 @@ internal static class ErrorText
         return new($"Cannot listen at {address}: {cause.Message}. {fix} Nothing was started.", CommandId.None, inner: cause);
     }
 
-    public static string CanceledMessage(CommandId commandId, Outcome outcome) => $"The caller stopped waiting. {Fate(commandId, outcome)}";
+    public static string CanceledMessage(CommandId commandId, Outcome outcome, bool isRead) =>
+        $"The caller stopped waiting. {(isRead && outcome == Outcome.NotApplied ? Unchanged : Fate(commandId, outcome))}";
 
     /// <summary>What became of a command, as a sentence.</summary>
     public static string Words(Outcome outcome) => outcome switch
     {
         Outcome.NotApplied => "It was not applied and never will be.",
-        Outcome.Refused => "Nothing was changed.",
+        Outcome.Refused => Unchanged,
         Outcome.Applied => "It was applied.",
         Outcome.Unknown => "It may have been applied, or may still be.",
     };

@@ -71,5 +71,8 @@ internal static class FeatureLevels
     /// <summary>Leaders keep the idempotency keys of different owners apart.</summary>
     public const int KeyOwners = 7;
 
+    /// <summary>A heartbeat may say that its sender waits for a handler or effect, as for a breakpoint.</summary>
+    public const int Pauses = 7;
+
     public const int Newest = KeyedIds;
 }

@@ -52,9 +52,21 @@ public sealed class StartupDeployTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start.WaitAsync(TestCluster.Bound));
     }
 
+    [Fact]
+    public async Task CallInStartAsync_UnderStrict_FailsTheStart_AndSaysWhereToCall()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await cluster.StopNodeAsync(0);
+        using IHost host = Build(cluster, 0, isStrict: true);
+
+        var error = await Assert.ThrowsAsync<DikeUnavailableException>(() => host.StartAsync().WaitAsync(TestCluster.Bound));
+
+        Assert.Matches("Dike:Strict.*stalls the rollout.*BackgroundService", error.Message);
+    }
+
     private static DikeNode? NodeOf(IHost host) => host.Services.GetRequiredService<HostedNode>().Node;
 
-    private static IHost Build(TestCluster cluster, int index)
+    private static IHost Build(TestCluster cluster, int index, bool isStrict = false)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
@@ -62,6 +74,7 @@ public sealed class StartupDeployTests
             ["Dike:Node:Name"] = TestCluster.NameOf(index),
             ["Dike:Node:Listen"] = cluster.Addresses[index],
             ["Dike:Node:DataDirectory"] = cluster.DirectoryOf(index),
+            ["Dike:Strict"] = $"{isStrict}",
             ["Dike:Client:Timeout"] = "10s",
             ["Dike:Cluster:Seeds:0"] = cluster.Addresses[0],
             ["Dike:Cluster:Seeds:1"] = cluster.Addresses[1],

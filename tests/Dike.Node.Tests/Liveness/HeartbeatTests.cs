@@ -14,6 +14,16 @@ public sealed class HeartbeatTests
     public void Read_WhatWasWritten_Same() => Assert.Equal(Plain, Heartbeat.Read(Bytes(Plain)));
 
     [Fact]
+    public void IsPaused_IsALastByte_ThatOtherHeartbeatsLack()
+    {
+        byte[] paused = [.. Bytes(Plain), 1];
+
+        Assert.Equal(Convert.ToHexString(paused), Convert.ToHexString(Bytes(Plain with { IsPaused = true })));
+        Assert.True(Heartbeat.Read(paused).IsPaused);
+        Assert.Throws<InvalidFrameException>(() => Heartbeat.Read([.. Bytes(Plain), 0]));
+    }
+
+    [Fact]
     public void MemoryPressure_SharesAByteWithTheFullDisk()
     {
         GroupReport report = GroupReport.Empty with { IsFull = true, Memory = MemoryPressure.Full };

@@ -15,6 +15,8 @@ internal sealed class DeployScript
 
     public List<string> Log { get; } = [];
 
+    public WarningRecorder Warnings { get; } = new();
+
     public VirtualNode[] Nodes => [.. Cluster.Nodes];
 
     public VirtualNode Leader => Cluster.LeaderOf(1)!;
@@ -33,7 +35,7 @@ internal sealed class DeployScript
     public static async Task RunAsync(int nodes, Func<DeployScript, Task> script, int? replicas = null)
     {
         var run = new DeployScript();
-        var options = new DikeTestClusterOptions { Nodes = nodes, Log = run.Log.Add, ConfigureNode = Install };
+        var options = new DikeTestClusterOptions { Nodes = nodes, Log = run.Log.Add, LoggerFactory = run.Warnings, ConfigureNode = Install };
         using var cluster = new VirtualCluster(options, 1, TimeSpan.FromMilliseconds(1));
         run.Cluster = cluster;
         Task? work = null;

@@ -85,6 +85,21 @@ public sealed class ClientCoreRoutingTests
     }
 
     [Fact]
+    public void Tick_ConnectedNodesKnowNoRingYet_DoesNotAdviseToBringUpNodes()
+    {
+        var table = new RoutingTable(0, [], []);
+        var shell = new FakeShell("a", "b", "c");
+        long id = shell.Begin(FakeShell.Query());
+        while (!shell.Ended.ContainsKey(id))
+        {
+            shell.Settle(table);
+            shell.Advance(TimeSpan.FromMilliseconds(50), table);
+        }
+
+        Assert.Matches("Nothing was changed. The connected nodes may be starting", shell.Error<DikeUnavailableException>(id).Message);
+    }
+
+    [Fact]
     public void Tick_OnlyAMinorityIsConnected_AdvisesToBringUpNodes()
     {
         RoutingTable table = FakeShell.Table("a", 1, "a", "b", "c");

@@ -12,8 +12,8 @@ internal static class NodeHost
     /// <summary>A failed effect, a dead letter, a waiting message and a paused consumer, which the shops cause on purpose.</summary>
     private static readonly int[] OutboxEvents = [2510, 2511, 2512, 2513];
 
-    /// <summary>Also a failed timer, which is how a failed workflow shows too.</summary>
-    private static readonly int[] ClubEvents = [.. OutboxEvents, 2501];
+    /// <summary>Also a failed timer and a failed workflow.</summary>
+    private static readonly int[] ClubEvents = [.. OutboxEvents, 2501, 2504];
 
     /// <summary>The version of Dike in this process, and the one that compiled the machine library.</summary>
     public static string Versions =>

@@ -392,10 +392,12 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
     private void Begin(bool mayWait, GroupOutputs outputs)
     {
-        if (_laggards.Any)
+        // A stop, a deploy or an operator may force a snapshot of a short log. That says nothing about the load.
+        if (_laggards.Any && !KeepsLog)
         {
             outputs.SnapshotNotices.Add(
-                $"{replica.LogBytes} bytes of log were kept for replicas that are being brought up to date ({_laggards}). It is cut now, and they may have to begin anew: if this is said again, the load is more than they can take in.");
+                $"The log has grown to {replica.LogBytes} bytes while replicas are being brought up to date ({_laggards}), so it is compacted now. "
+                + "They may need the new snapshot. If this repeats, commands arrive faster than those replicas catch up.");
         }
 
         _taker.Begin(mayWait, outputs);

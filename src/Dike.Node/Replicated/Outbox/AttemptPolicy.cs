@@ -19,6 +19,7 @@ internal abstract class AttemptPolicy
         Options = options;
         Name = $"{machine.Name}.{method.Name}";
         Timeout = TimeSpan.FromMilliseconds(Math.Min(LongestMs, Parse(options.Timeout)));
+        IsTimeoutSet = options.IsTimeoutSet;
         _firstDelayMs = Parse(options.RetryDelay);
         _longestDelayMs = Math.Max(_firstDelayMs, Parse(options.MaxRetryDelay));
         GiveUpAfterMs = options.GiveUpAfter is null ? null : Parse(options.GiveUpAfter);
@@ -35,6 +36,9 @@ internal abstract class AttemptPolicy
     public string Name { get; }
 
     public TimeSpan Timeout { get; }
+
+    /// <summary>Whether the application has chosen <see cref="Timeout"/>, which then holds in Development too.</summary>
+    public bool IsTimeoutSet { get; init; }
 
     public long? GiveUpAfterMs { get; }
 

@@ -1,5 +1,6 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Replicated;
+using Dike.Workflows;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Shards;
@@ -13,6 +14,13 @@ internal sealed class HandlerFailureLog(string node, ILogger logger)
 
     public void Write(FailedHandler failed, string ring, long nowMs)
     {
+        string? method = failed.Machine.Find(failed.Method)?.Name;
+        if (failed.Error is WorkflowFailedException && method == WorkflowFailedException.Timer)
+        {
+            NodeLog.WorkflowFailed(logger, node, failed.Machine.Name, failed.Key, ring, failed.Error.Message);
+            return;
+        }
+
         (string, uint, Type) kind = (failed.Machine.Name, failed.Method, failed.Error.GetType());
         if (_logged.TryGetValue(kind, out (long NextMs, long Suppressed) last) && nowMs < last.NextMs)
         {
@@ -21,7 +29,6 @@ internal sealed class HandlerFailureLog(string node, ILogger logger)
         }
 
         _logged[kind] = (nowMs + IntervalMs, 0);
-        string? method = failed.Machine.Find(failed.Method)?.Name;
         NodeLog.HandlerFailed(logger, node, failed.Machine.Name, method, failed.Key, ring, failed.Slot, last.Suppressed, failed.Error);
     }
 }

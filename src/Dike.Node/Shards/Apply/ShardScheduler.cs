@@ -5,6 +5,7 @@ namespace Dike.Node.Shards;
 /// <summary>Lends groups to the apply shards, holds their inputs meanwhile, and notices a blocked shard. Runs within the loop's turns.</summary>
 internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeControl control, SpaceWatch space, Action<ShardInput, Moment> handle)
 {
+    private readonly int _blockedAfterTicks = setup.GroupOptions.Paxos.ElectionTimeoutTicks * (1 + (int)(setup.Grace / setup.ElectionTimeout));
     private List<HeldInput> _spare = [];
     private Moment _now;
 
@@ -64,7 +65,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
             {
                 Array.ForEach(GroupsOf(shard), host => Shed(host, nowMs));
             }
-            else if (shard.Lent.Count > 0 && shard.Tick(setup.GroupOptions.Paxos.ElectionTimeoutTicks))
+            else if (shard.Lent.Count > 0 && shard.Tick(_blockedAfterTicks))
             {
                 shard.IsBlocked = true;
                 control.MarkChanged();

@@ -6,6 +6,7 @@ using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Transactions;
 using Dike.Node.Replicated;
 using Dike.Paxos;
+using Dike.Workflows;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -110,6 +111,11 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
 
         foreach (FailedTimer timer in outputs.FailedTimers)
         {
+            if (timer.Command == WorkflowFailedException.Timer && timer.Reason.Contains(nameof(WorkflowFailedException), StringComparison.Ordinal))
+            {
+                continue; // Its exception was logged as the failure of the workflow.
+            }
+
             NodeLog.TimerFailed(setup.Logger, setup.Identity.Name, host.Core.Machine, timer.Command, timer.Key, timer.Slot, host.Description.Group.Value, timer.Reason);
         }
 

@@ -25,6 +25,7 @@ internal sealed class NodeSide
     private readonly List<PeerOutbox> _outboxes;
     private readonly NodeOutputs _outputs = new();
     private readonly PeerBriefing _briefing;
+    private readonly PauseFinder? _pauses;
     private readonly (LinkReader? Reader, long AwayMs)[] _readers;
     private readonly HashSet<int> _met = [];
     private readonly Dictionary<int, ImmutableArray<int>> _halted = [];
@@ -41,7 +42,10 @@ internal sealed class NodeSide
         _places = places;
         int members = places.Count;
         _readers = new (LinkReader?, long)[ClusterLayout.MaxNodes];
-        Core = new NodeCore(self, members, setup.Identity.Boot, (long)setup.ElectionTimeout.TotalMilliseconds, JumpMs(setup.GroupOptions.Paxos));
+        Core = new NodeCore(
+            self, members, setup.Identity.Boot, (long)setup.ElectionTimeout.TotalMilliseconds, JumpMs(setup.GroupOptions.Paxos),
+            (long)setup.Grace.TotalMilliseconds);
+        _pauses = setup.Breakpoints is { } watch ? new PauseFinder(setup, watch, Core, places) : null;
         IEnumerable<MachineContract> contracts = setup.Machines.Names.Select(name => setup.Machines.Find(name)!.Contract);
         Core.SetBuild(setup.Features.Limit(BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract))));
         _briefing = new PeerBriefing(places, self, Core, setup.Features);
@@ -165,6 +169,7 @@ internal sealed class NodeSide
             _readers[member].AwayMs = away;
         }
 
+        _pauses?.Tick(now.MonotonicMs);
         Core.Tick(now, BlockedSinceMs() ?? Disk.OldestMs(oldestAppendMs), _outputs, unread);
         CarryOut(now);
         LogClock();

@@ -8,6 +8,8 @@ namespace Dike;
 [AttributeUsage(AttributeTargets.Method, Inherited = false)]
 public sealed class EffectAttribute : Attribute
 {
+    private readonly string? _timeout;
+
     /// <summary>Uses the method name as the wire name.</summary>
     public EffectAttribute()
     {
@@ -25,8 +27,10 @@ public sealed class EffectAttribute : Attribute
     /// </summary>
     public string? Result { get; init; }
 
-    /// <summary>How long one attempt may take. Default: 30s.</summary>
-    public string Timeout { get; init; } = "30s";
+    /// <summary>How long one attempt may take. Default: 30s, or 30m on local nodes in Development.</summary>
+    public string Timeout { get => _timeout ?? "30s"; init => _timeout = value; }
+
+    internal bool IsTimeoutSet => _timeout is not null;
 
     /// <summary>The wait after the first failed attempt. It doubles after each further one. Default: 1s.</summary>
     public string RetryDelay { get; init; } = "1s";

@@ -88,6 +88,19 @@ public sealed class SnapshotLaggardTests
     }
 
     [Fact]
+    public void TakeSnapshot_ForcedWhileTheLogIsShort_BlamesNoLoad()
+    {
+        var harness = new GroupHarness(3, options: GroupSnapshotsTests.Options);
+        (HarnessNode leader, _, Caller caller) = BringUpToDate(harness);
+        harness.CallAt(leader, caller.Command(Ledger.Add, 1, "key-1"));
+
+        Assert.NotNull(leader.TakeSnapshot(isForced: false));
+        Assert.Null(leader.TakeSnapshot(isForced: true));
+
+        Assert.Empty(leader.SnapshotNotices);
+    }
+
+    [Fact]
     public void Take_LeftOutBehindANewVersion_IsMadeUpForWithoutAnyCommand()
     {
         var harness = new GroupHarness(3, options: GroupSnapshotsTests.Options, machine: new LedgerBuild(4, 2));
