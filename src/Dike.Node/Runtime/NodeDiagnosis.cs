@@ -86,7 +86,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         }
 
         return parts.Rings.Existing().Version == RoutingTable.Empty.Version
-            ? "It has not caught up with the directory, so it does not know the cluster's rings yet. That needs a quorum of the directory."
+            ? "It does not know the cluster's rings yet. It is loading its data, or waits for a quorum of the directory."
             : $"It declares rings that do not exist yet: {string.Join(", ", missing)}. "
                 + "They are created once the directory has a quorum, and every connected node has their machines.";
     }

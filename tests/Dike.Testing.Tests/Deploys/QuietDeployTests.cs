@@ -55,14 +55,13 @@ public sealed class QuietDeployTests
     });
 
     [Fact]
-    public Task NodeWithoutAQuorum_DoesNotSayThatItsRingsAreMissing() => RunAsync(3, async run =>
+    public Task NodeThatIsStarting_DoesNotSayThatItsRingsAreMissing() => RunAsync(3, async run =>
     {
         await run.StopAllAsync();
         await run.StartAsync<Wallet>(run.Nodes[0]);
-        await run.WaitAsync(2);
 
         string finding = Assert.Single(run.Nodes[0].Runtime!.Parts.Diagnosis.Read().Findings);
-        Assert.StartsWith("It has not caught up with the directory", finding, StringComparison.Ordinal);
+        Assert.StartsWith("It does not know the cluster's rings yet", finding, StringComparison.Ordinal);
         await run.StartAsync<Wallet>(run.Nodes);
     });
 

@@ -2,6 +2,7 @@ using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
+using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
