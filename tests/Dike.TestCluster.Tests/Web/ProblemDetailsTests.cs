@@ -62,6 +62,20 @@ public sealed class ProblemDetailsTests
     }
 
     [Fact]
+    public async Task FailedRead_IsNotDescribedAsACommand()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 1);
+        await cluster.Nodes[0].KillAsync();
+        await using WebApplication app = await TestApp.StartAsync(
+            "Production", services => services.AddDikeProblemDetails(), web => web.Run(_ => cluster.Client.Counter("a", Brief).ReadAsync()));
+        using HttpClient http = app.GetTestClient();
+
+        using HttpResponseMessage response = await http.GetAsync("/");
+
+        Assert.Equal("Nothing was changed.", (string?)JsonNode.Parse(await response.Content.ReadAsStringAsync())!["detail"]);
+    }
+
+    [Fact]
     public async Task RetryAfter_IsSentOnlyWhereAPlainRetryIsSafe()
     {
         await using var cluster = await DikeTestCluster.StartAsync<Account>(nodes: 1);
