@@ -43,7 +43,7 @@ internal sealed class DeployProgress(TimeSpan patience)
         return false;
     }
 
-    /// <summary>Whether a node or replica is in a state that it has not had before. Slots count only up to those that were decided at first.</summary>
+    /// <summary>Whether a node or replica is in a state that it has not had before. Slots count only up to those decided at first.</summary>
     private bool NoteStates()
     {
         foreach (IGrouping<int, GroupStatus> group in _statuses.SelectMany(node => node.Groups).GroupBy(replica => replica.Group))

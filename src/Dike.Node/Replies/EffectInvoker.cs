@@ -95,7 +95,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         // A task of its own, so that the timeout also holds for an effect that blocks, or ignores its token.
         Task body = _platform.RunEffectAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(true), token);
-        Task wait = Task.WhenAny(body, cancelled).WaitAsync(isForgiven ? ClientSettings.LongestPause : attempt.Policy.Timeout, _platform.Time, stopping);
+        TimeSpan limit = isForgiven ? ClientSettings.LongestPause : attempt.Policy.Timeout;
+        Task wait = Task.WhenAny(body, cancelled).WaitAsync(limit, _platform.Time, stopping);
         Exception? inCallback = null;
         if (await Task.WhenAny(wait, interrupted).ConfigureAwait(false) != wait)
         {

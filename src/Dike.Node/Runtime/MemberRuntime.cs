@@ -243,7 +243,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
     {
         RunningHandler[] handlers = [onLoop, .. shard.ApplyShards.Select(one => one.Running)];
         DikeNodeOptions options = parts.Options;
-        return new HandlerPatrol(parts.Files.Identity.Name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger, options.Grace);
+        return new HandlerPatrol(
+            parts.Files.Identity.Name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger, options.Grace);
     }
 
     private static MemberRuntime Make(

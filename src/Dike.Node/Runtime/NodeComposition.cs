@@ -32,11 +32,7 @@ internal static class NodeComposition
         RunningHandler running = watch();
         ImmutableArray<ApplyShard> shards = [.. Enumerable.Range(0, options.ShardCount).Select(index => new ApplyShard(index, watch()))];
         var telemetry = new NodeTelemetry(name, options.Platform.Time);
-        var replies = new ReplyRunner(name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)
-        {
-            Platform = options.Platform,
-            Telemetry = telemetry,
-        };
+        ReplyRunner replies = MakeReplies(options, host, logger, telemetry);
         var invoker = new EffectInvoker(options, host.Loggers, logger, host.Stopping);
         var effects = new EffectRunner(invoker, options, host.Queue, telemetry, host.Stopping);
         options.StateMachines.LimitCaches(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, options.EvictsNow);
@@ -95,6 +91,13 @@ internal static class NodeComposition
         GroupOptions wired = setup.GroupOptions with { Routes = () => control.Routes, IsDeleting = group => control.Map?.IsDeleting(group) == true };
         return new Shard(setup with { GroupOptions = wired }, groups, control);
     }
+
+    private static ReplyRunner MakeReplies(DikeNodeOptions options, MemberEnvironment host, ILogger logger, NodeTelemetry telemetry) =>
+        new(host.Identity.Name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)
+        {
+            Platform = options.Platform,
+            Telemetry = telemetry,
+        };
 
     /// <summary>Each shard has its own watch, but a node reports each finding once.</summary>
     private static Func<RunningHandler> WatchHandlers(DikeNodeOptions options, string name, ILogger logger)

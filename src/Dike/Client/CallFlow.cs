@@ -162,16 +162,10 @@ internal sealed class CallFlow(
         }
 
         answer = call.IsTranslated && answer is CallResult { Status: CallStatus.Done } done ? TranslateBack(call, link, done) : answer;
-        if (answer is CallResult { Status: CallStatus.Aborted })
-        {
-            // A pause aborts the transactions that wait for locks. They need time to run again.
-            _ = TryExtend(call, now);
-        }
-
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
         {
-            case VerdictKind.End when AnswerJudge.RetriesAbort(call, answer, now):
+            case VerdictKind.End when RetriesAbort(call, answer, now):
                 _releases.Note(call.StartOver());
                 Pause(call, now);
                 break;
@@ -286,7 +280,8 @@ internal sealed class CallFlow(
 
     /// <summary>Such a call tells the node a later deadline than its own, so it must be withdrawn when it times out.</summary>
     private bool MayBeExtended(PendingCall call) =>
-        settings is { ExcusesDelay: not null, HasDefaultTimeout: true } && call.Request is KeyedRequest { HasClientTimeout: true, AwaitsChange: false };
+        settings is { ExcusesDelay: not null, HasDefaultTimeout: true }
+        && call.Request is KeyedRequest { HasClientTimeout: true, AwaitsChange: false };
 
     /// <summary>The call stays in flight. A second attempt of a query would run its handler, and stop at the breakpoint, again.</summary>
     private bool TryExtend(PendingCall call, TimeSpan now)
@@ -301,6 +296,17 @@ internal sealed class CallFlow(
         call.Extend(now, settings.Timeout);
         _calls.Add(call);
         return true;
+    }
+
+    private bool RetriesAbort(PendingCall call, Frame answer, TimeSpan now)
+    {
+        if (answer is CallResult { Status: CallStatus.Aborted })
+        {
+            // A pause aborts the transactions that wait for locks. They need time to run again.
+            _ = TryExtend(call, now);
+        }
+
+        return AnswerJudge.RetriesAbort(call, answer, now);
     }
 
     private void Withdraw(PendingCall call)

@@ -39,9 +39,17 @@ public sealed class DeployProgressTests
 
     private static NodeStatus Node(params GroupStatus[] replicas) => new("dike-0", "") { Groups = [.. replicas] };
 
-    private int? FirstStuckSecond(Func<int, NodeStatus[]> statuses, double coreShare) => Enumerable.Range(0, 3600).Cast<int?>().FirstOrDefault(second =>
+    private int? FirstStuckSecond(Func<int, NodeStatus[]> statuses, double coreShare)
     {
-        var now = TimeSpan.FromSeconds(second!.Value);
-        return _progress.IsStuck(now, statuses(second.Value), [new NodeProcess("dike-0", now * coreShare, HasStarted: true)]);
-    });
+        for (int second = 0; second < 3600; second++)
+        {
+            var now = TimeSpan.FromSeconds(second);
+            if (_progress.IsStuck(now, statuses(second), [new NodeProcess("dike-0", now * coreShare, HasStarted: true)]))
+            {
+                return second;
+            }
+        }
+
+        return null;
+    }
 }

@@ -142,7 +142,7 @@ public sealed class BreakpointTests
     private static Task RunAsync(int nodes, Func<DeployScript, Session, Task> script, Action<DikeNodeOptions>? configure = null) =>
         DeployScript.RunAsync(nodes, async run =>
         {
-            var session = new Session(new VirtualClock(run.Cluster.Loop));
+            var session = new Session(run.Cluster.Loop);
             run.Cluster.Services = session;
             run.Configure = (node, settings) =>
             {
@@ -181,7 +181,7 @@ public sealed class BreakpointTests
     ];
 
     /// <summary>The services of effects, and the switch that blocks a shard.</summary>
-    internal sealed class Session(TimeProvider time) : IServiceProvider
+    internal sealed class Session(EventLoop loop) : IServiceProvider
     {
         /// <summary>The node whose next round of handlers takes five minutes.</summary>
         public VirtualNode? Blocked { get; set; }
@@ -193,7 +193,7 @@ public sealed class BreakpointTests
         public Task WaitAsync()
         {
             Attempts++;
-            return Task.Delay(Break, time, None);
+            return loop.DelayAsync(Break);
         }
 
         public TimeSpan TakeRoundTime(VirtualNode node)

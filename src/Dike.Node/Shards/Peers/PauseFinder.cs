@@ -6,7 +6,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
-/// <summary>In Development, looks at each tick for what a breakpoint would cause, and tells the peers and the <see cref="BreakpointWatch"/>.</summary>
+/// <summary>In Development, looks for signs of a breakpoint at each tick, and tells the peers and the <see cref="BreakpointWatch"/>.</summary>
 internal sealed class PauseFinder(ShardSetup setup, BreakpointWatch watch, NodeCore core, NodePlaces places)
 {
     /// <summary>A shorter pause is not worth a line in the log. It is below the timeout of a call, which the line explains.</summary>
