@@ -77,5 +77,8 @@ internal static class FeatureLevels
     /// <summary>A key does not expire while it waits for an effect or a reply.</summary>
     public const int PatientExpiry = 7;
 
+    /// <summary>A heartbeat may say that its sender waits for a handler or effect, as for a breakpoint.</summary>
+    public const int Pauses = 7;
+
     public const int Newest = KeyedIds;
 }
