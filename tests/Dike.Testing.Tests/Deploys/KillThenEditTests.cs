@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dike.Node;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
@@ -165,6 +166,27 @@ public sealed class KillThenEditTests
         Assert.Equal((513, 300), await run.BalancesAsync());
         await Task.WhenAny(crashing);
         await run.Cluster.VerifyReplicasAsync();
+    });
+
+    [Fact]
+    public Task Hotfix_ThatIsRefused_NamesTheSkipThatLetsItIn() => RunAsync(1, async run =>
+    {
+        run.Cluster.AllowHalts();
+        Task<int> crashing = run.In(First).DepositAsync(13);
+        for (int restarts = 0; run.Nodes[0].ReplicaOf(First)?.QuarantineReason is null; restarts++)
+        {
+            Assert.InRange(restarts, 0, 30);
+            await run.WaitAsync(0.3);
+            await run.StartAsync(Old, run.Nodes);
+            await run.WaitAsync(2);
+        }
+
+        // This edit misses the command that crashes.
+        string skip = Regex.Match(run.Nodes[0].ReplicaOf(First)!.QuarantineReason!, @"dike skip --node \S+ \d+ \d+").Value;
+        await run.StartAsync(machines => machines.Add<Wallet>().Add(EditedBuild.Of<Kitty, CappedKitty>("Withdraw")), run.Nodes);
+
+        Assert.Contains($"run '{skip}' under the previous build", await run.RefusalAsync(First), StringComparison.Ordinal);
+        await Task.WhenAny(crashing);
     });
 
     [Theory]

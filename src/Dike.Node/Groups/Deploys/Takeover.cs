@@ -60,6 +60,10 @@ internal sealed class Takeover(
 
     private bool IsAccepted => AcceptsReplay || peers.Members.Any(one => one.Build == Own.Id && one.AcceptsReplay);
 
+    /// <summary>A slot that has crashed the previous build here or on another member, or none.</summary>
+    private Slot Quarantined =>
+        loop.Accused != Slot.None ? loop.Accused : peers.Members.Select(one => one.Quarantined).FirstOrDefault(slot => slot > Applied);
+
     private bool NeedsReplay => Applied < loop.Taken && !(loop.Gate.IsUniform && HasAllReports && peers.Members.All(one => one.IsClean));
 
     /// <summary>Closes the barrier before any group has a leader. The gate does not know yet of a revision in an undecided part of the log.</summary>
@@ -100,9 +104,7 @@ internal sealed class Takeover(
         _wantsTrial = NeedsReplay && peers.Own?.Role == DeployRole.Waits && hasBestState && (isLevel || _stuckTicks >= _graceTicks);
         if (_wantsTrial)
         {
-            bool isHotfix = loop.Accused != Slot.None;
-            Slot quarantined = isHotfix ? loop.Accused : peers.Members.Select(one => one.Quarantined).FirstOrDefault(slot => slot > Applied);
-            Trial.Begin(new TrialScope(quarantined, isHotfix, IsAccepted), outputs);
+            Trial.Begin(new TrialScope(Quarantined, IsHotfix: loop.Accused != Slot.None, IsAccepted), outputs);
         }
 
         // The leader trusts only its own trial, because another member's log may be shorter.
@@ -146,7 +148,8 @@ internal sealed class Takeover(
         if (NeedsReplay && RisksResults && (trial?.Refusal is not null || !IsAccepted))
         {
             bool isFinal = _stuckTicks >= _graceTicks || peers.Members.Count(one => one.Applied == Applied) == replica.Members.Length;
-            return DeployStatus.NeedsOldCode(loop.Gate.Rescuer!, Own, trial, isFinal ? DeployStage.Refused : DeployStage.Switching);
+            string skip = DeployStatus.SkipOf(loop.Applier.Description, Quarantined);
+            return DeployStatus.NeedsOldCode(loop.Gate.Rescuer!, Own, trial, isFinal ? DeployStage.Refused : DeployStage.Switching, skip);
         }
 
         return standby.HasMajority ? DeployStatus.Switching : HasAllReports ? DeployStatus.NoMajority : DeployStatus.NoSpare;

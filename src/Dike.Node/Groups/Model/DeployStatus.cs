@@ -1,4 +1,5 @@
 using Dike.Node.Replicated;
+using Dike.Paxos;
 
 namespace Dike.Node.Groups;
 
@@ -43,12 +44,19 @@ internal sealed record DeployStatus(DeployStage Stage, string Text)
         DeployStage.Refused,
         $"Replicas of this build of {own.Sheet.Machine} migrate one state to different results. Make its migration and initial values deterministic");
 
-    public static DeployStatus NeedsOldCode(Revision logged, Revision own, ReplayVerdict? trial, DeployStage stage) => new(
+    /// <summary>The command line that rejects a quarantined command, with placeholders while no slot is known.</summary>
+    public static string SkipOf(GroupDescription group, Slot quarantined) =>
+        quarantined == Slot.None
+            ? "dike skip GROUP SLOT"
+            : FormattableString.Invariant($"dike skip --node {group.Address} {group.Group} {quarantined}");
+
+    public static DeployStatus NeedsOldCode(Revision logged, Revision own, ReplayVerdict? trial, DeployStage stage, string skip) => new(
         stage,
         $"The log has commands of another build of {own.Sheet.Machine} (revision {logged}), and no running member has their results. "
         + (trial?.FirstChange is { } change ? $"The edit reaches {change}. " : "")
         + "The data is kept. Start any member that is down, or start the previous build once and stop it cleanly. "
         + "If a command crashes that build, restart it until the command is quarantined. "
+        + $"If the fix is still refused then, run '{skip}' under the previous build, which rejects that command. "
         + (trial?.Refusal is { } refusal
             ? $"This build cannot run those commands again, even with AcceptReplay. {refusal}"
             : "To run those commands again with this build, which may change their results, "
