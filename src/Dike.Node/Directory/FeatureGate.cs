@@ -15,6 +15,10 @@ internal sealed class FeatureGate(int? maxLevel = null)
     private volatile bool _isKnown;
     private volatile (string Node, int? Level)[] _offers = [];
 
+    // The level that this node offers while it waits after an upgrade; 0 otherwise.
+    private volatile int _waitLevel;
+    private DateTimeOffset _waitEnd;
+
     public int Active => _active;
 
     /// <summary>Whether the cluster is known to be below a level. A node that has just joined has to ask its peers first.</summary>
@@ -32,11 +36,32 @@ internal sealed class FeatureGate(int? maxLevel = null)
     /// <summary>Whether a build or a setting keeps the cluster below a level, so that waiting does not help.</summary>
     public bool IsHeldBelow(int level) => level > _active && _offers.Any(offer => offer.Level < level);
 
-    /// <summary>The report for this node's heartbeats, which offers no level above the configured limit.</summary>
+    /// <summary>The report for this node's heartbeats, which offers no level above the configured limit, and no new one while it waits.</summary>
     public BuildReport Limit(BuildReport build)
     {
         MachineBuild directory = build.Find(DirectoryMachine.WireName)!.Value;
-        return maxLevel < directory.Version ? new(build.Machines.Replace(directory, directory with { Version = maxLevel.Value })) : build;
+        int limit = Math.Min(maxLevel ?? int.MaxValue, _waitLevel > 0 ? _waitLevel : int.MaxValue);
+        return limit < directory.Version ? new(build.Machines.Replace(directory, directory with { Version = limit })) : build;
+    }
+
+    /// <summary>Keeps the cluster at its level until a time, so that the previous release can return. Call it before the shard starts.</summary>
+    public void WaitUntil(DateTimeOffset end)
+    {
+        _waitEnd = end;
+        _waitLevel = _active;
+    }
+
+    /// <summary>Ends the wait when it is over, and follows the active level until then.</summary>
+    /// <returns>Whether <see cref="Limit"/> gives another report now.</returns>
+    public bool FollowWait(long utcTicks)
+    {
+        int before = _waitLevel;
+        if (before > 0)
+        {
+            _waitLevel = utcTicks < _waitEnd.UtcTicks ? _active : 0;
+        }
+
+        return _waitLevel != before;
     }
 
     /// <summary>Takes the builds of all nodes of the cluster; null for a node that is not connected.</summary>
@@ -67,6 +92,12 @@ internal sealed class FeatureGate(int? maxLevel = null)
 
     private string PendingReason(int level)
     {
+        if (_waitLevel > 0)
+        {
+            return FormattableString.Invariant($"Feature level {level} is not active: Dike:Strict keeps the way back to the previous Dike ")
+                + FormattableString.Invariant($"until {_waitEnd:u}. To end that now, set Dike:Cluster:MaxFeatureLevel to {level} on every node.");
+        }
+
         IEnumerable<string> reasons = _offers
             .Where(offer => offer.Level is null || offer.Level < level)
             .Select(offer => offer.Level is null

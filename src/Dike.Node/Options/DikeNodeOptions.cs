@@ -124,6 +124,9 @@ public sealed class DikeNodeOptions
     /// <summary>Set when the node starts, which may be after its clients were created.</summary>
     internal InProcessPort? InProcessPort { get; set; }
 
+    /// <summary>The release of Dike that the node runs. Tests of upgrades set an earlier one.</summary>
+    internal Version Release { get; set; } = Migration.ReleaseRule.Of(typeof(DikeNodeOptions).Assembly.GetName().Version!);
+
     /// <summary>What the node runs on.</summary>
     internal NodePlatform Platform { get; set; } = NodePlatform.Default;
 

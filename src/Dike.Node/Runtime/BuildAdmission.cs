@@ -31,11 +31,16 @@ internal sealed class BuildAdmission(NodeParts parts)
             parts.Local.Features.Applied(revisions.HasAny ? FeatureLevels.Revisions : FeatureLevels.Initial);
         }
 
+        var upgrade = new ReleaseUpgrade(parts);
         var contracts = new StoredContracts(
-            directory, node, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, logs), parts.Logger);
+            directory, node, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, logs), parts.Logger)
+        {
+            Release = upgrade.Note,
+        };
         try
         {
             // First what notes nothing: a build that is refused leaves no trace.
+            upgrade.Admit(revisions.ChangedMachines);
             revisions.Admit(directory.Location, cancellationToken);
             _checks.Admit(logs.ExceptBy(revisions.Foreign, log => log.Key).ToDictionary(), snapshots, cancellationToken);
             contracts.Admit(parts.Local.Features.IsBelow(FeatureLevels.Revisions) ? null : revisions.Guards);
@@ -46,6 +51,7 @@ internal sealed class BuildAdmission(NodeParts parts)
             throw;
         }
 
+        upgrade.GuardLevel();
         IsRescue = revisions.IsRescue;
         _stops.Write(parts.Options.SavesBeforeAnswering ? CleanStops.WithOutputGates(Stops, logs) : revisions.Lasting(Stops));
         foreach (string guess in revisions.Guesses)

@@ -24,6 +24,9 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
 
     private const byte Format = 1;
 
+    /// <summary>See <see cref="ReleaseUpgrade.Note"/>. Empty for no such comment.</summary>
+    public string Release { get; init; } = "";
+
     /// <summary>Notes the contracts of this build, durably, unless one of them does not fit.</summary>
     /// <param name="isGuarded">Whether revisions guard all data of a machine, so that its earlier contracts do not matter.</param>
     /// <exception cref="DikeConfigurationException">One does not fit; the document is as it was.</exception>
@@ -87,7 +90,12 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         }
     }
 
-    private string TextOf(string machine) => machines.Find(machine)!.Contract.Text + SubclassHistory.NoteOf(machines.Find(machine)!);
+    private string TextOf(string machine)
+    {
+        MachineType type = machines.Find(machine)!;
+        string text = type.Contract.Text + SubclassHistory.NoteOf(type);
+        return text.Length == 0 || Release.Length == 0 ? text : text + new SchemaNote(ReleaseUpgrade.NoteKind, "", Release).ToLine(machine);
+    }
 
     private void Write(Stored[] all) => Documents.Write(directory, DocumentName, writer =>
     {

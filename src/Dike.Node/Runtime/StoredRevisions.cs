@@ -53,6 +53,12 @@ internal sealed class StoredRevisions
     /// <summary>The groups whose logs this build will not apply.</summary>
     public IEnumerable<GroupId> Foreign => _groups.Where(stored => stored.IsForeign).Select(stored => stored.Group);
 
+    /// <summary>The machines that this build must take over from another. None if some group still needs this build.</summary>
+    public string[] ChangedMachines => IsRescue ? [] : [.. Changed.Select(machine => machine.Key.Contract.Name).Order(StringComparer.Ordinal)];
+
+    private IEnumerable<IGrouping<MachineType, Stored>> Changed =>
+        _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign));
+
     /// <inheritdoc cref="BuildComparison.Guesses"/>
     public IEnumerable<string> Guesses =>
         from stored in _groups.Where(one => !one.Revision.IsStrict).DistinctBy(one => one.Revision)
@@ -80,7 +86,7 @@ internal sealed class StoredRevisions
             return;
         }
 
-        foreach (Stored stored in _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all))
+        foreach (Stored stored in Changed.SelectMany(all => all))
         {
             cancellationToken.ThrowIfCancellationRequested();
 

@@ -30,9 +30,10 @@ internal sealed class DeployScript
     public int Switches => Log.Count(line => line.Contains("switches to revision", StringComparison.Ordinal));
 
     /// <summary>Runs a script on a wallet that has just spent 1001.</summary>
-    public static async Task RunAsync(int nodes, Func<DeployScript, Task> script, int? replicas = null)
+    public static async Task RunAsync(
+        int nodes, Func<DeployScript, Task> script, int? replicas = null, Action<VirtualNode, DikeNodeOptions>? configure = null)
     {
-        var run = new DeployScript();
+        var run = new DeployScript { Configure = configure };
         var options = new DikeTestClusterOptions { Nodes = nodes, Log = run.Log.Add, ConfigureNode = Install };
         using var cluster = new VirtualCluster(options, 1, TimeSpan.FromMilliseconds(1));
         run.Cluster = cluster;

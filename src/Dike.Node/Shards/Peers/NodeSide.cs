@@ -25,6 +25,7 @@ internal sealed class NodeSide
     private readonly List<PeerOutbox> _outboxes;
     private readonly NodeOutputs _outputs = new();
     private readonly PeerBriefing _briefing;
+    private readonly BuildReport _build;
     private readonly (LinkReader? Reader, long AwayMs)[] _readers;
     private readonly HashSet<int> _met = [];
     private readonly Dictionary<int, ImmutableArray<int>> _halted = [];
@@ -43,7 +44,8 @@ internal sealed class NodeSide
         _readers = new (LinkReader?, long)[ClusterLayout.MaxNodes];
         Core = new NodeCore(self, members, setup.Identity.Boot, (long)setup.ElectionTimeout.TotalMilliseconds, JumpMs(setup.GroupOptions.Paxos));
         IEnumerable<MachineContract> contracts = setup.Machines.Names.Select(name => setup.Machines.Find(name)!.Contract);
-        Core.SetBuild(setup.Features.Limit(BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract))));
+        _build = BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract));
+        Core.SetBuild(setup.Features.Limit(_build));
         _briefing = new PeerBriefing(places, self, Core, setup.Features);
         Disk = new DiskWatch((long)setup.DiskProbeInterval.TotalMilliseconds);
     }
@@ -78,6 +80,15 @@ internal sealed class NodeSide
         if (_outputs.ClockJumped)
         {
             _groups.StepAll(static (core, _, _, _) => core.DropLeases(), 0, shared);
+        }
+
+        if (_setup.Features.FollowWait(now.UtcTicks))
+        {
+            Core.SetBuild(_setup.Features.Limit(_build));
+            if (_groups.Directory is { } directory)
+            {
+                _briefing.TellVersions(directory, now);
+            }
         }
 
         CarryOut(now);
