@@ -5,30 +5,38 @@ namespace Dike.Cli.Contracts;
 /// <summary>What <c>contract diff</c> reports, for two output directories whose machines may be in any assembly.</summary>
 internal static class BuildChanges
 {
+    private const string Lacks = "the new build lacks this machine";
+
     public static IEnumerable<string> Between(string olderFolder, string newerFolder)
     {
         Dictionary<string, BuiltMachine> older = MachinesIn(olderFolder);
         Dictionary<string, BuiltMachine> newer = MachinesIn(newerFolder);
+        bool hasNew = newer.Keys.Except(older.Keys).Any();
         return from machine in older.Keys.Union(newer.Keys).Order(StringComparer.Ordinal)
-               from change in ChangesOf(machine, older.GetValueOrDefault(machine), newer.GetValueOrDefault(machine))
+               from change in ChangesOf(machine, older.GetValueOrDefault(machine), newer.GetValueOrDefault(machine), hasNew)
                select $"{machine}: {change}";
     }
 
-    private static IEnumerable<string> ChangesOf(string machine, BuiltMachine? older, BuiltMachine? newer)
+    private static IEnumerable<string> ChangesOf(string machine, BuiltMachine? older, BuiltMachine? newer, bool hasNew)
     {
-        if (older is null || newer is null)
+        if (older is null)
         {
-            return [older is null ? "the machine is new" : "the new build lacks this machine"];
+            return ["the machine is new"];
+        }
+
+        if (newer is null)
+        {
+            return hasNew ? [Lacks, $"=> {DeployForecast.OfLost(machine)}"] : [Lacks];
         }
 
         // The forecast repeats the lines about migration.
         string[] changes =
         [
-            .. ContractDiff.Of(older.Schema.Sheet, newer.Schema.Sheet).Select(change => change.Text),
+            .. ContractDiff.OfBuilds(older.Schema.Sheet, newer.Schema.Sheet).Select(change => change.Text),
             .. BuildDiff.Of(machine, older, newer).Where(one => one.Verdict != BuildDiff.Migration).Select(one => one.Change),
         ];
         var forecast = new DeployForecast(older, newer);
-        return changes.Length + forecast.Refusals.Length == 0 ? [] : [.. changes, .. forecast.Lines.Select(line => $"=> {line}")];
+        return changes.Length == 0 && !forecast.HasNews ? [] : [.. changes, .. forecast.Lines.Select(line => $"=> {line}")];
     }
 
     private static Dictionary<string, BuiltMachine> MachinesIn(string folder) => Directory.GetFiles(folder, "*.dll")

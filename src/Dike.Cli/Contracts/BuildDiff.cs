@@ -8,15 +8,17 @@ internal static class BuildDiff
 {
     public const string Migration = "migration";
 
+    private const string Index = "index";
+
     public static IEnumerable<ChangeDocument> Of(string machine, BuiltMachine older, BuiltMachine newer)
     {
         string[] unguarded = newer.Unguarded(older);
         IEnumerable<ChangeDocument> ofCode =
-            from part in older.Code.Keys.Order(StringComparer.Ordinal)
-            where newer.Code.TryGetValue(part, out string? hash) && hash != older.Code[part]
+            from part in newer.Changed(older)
             let verdict = unguarded.Contains(part) ? ChangeVerdict.Behaviour : ChangeVerdict.Compatible
             select new ChangeDocument(verdict.ToString().ToLowerInvariant(), machine, Describe(part));
-        return ofCode.Concat(OfState(older, newer).Select(text => new ChangeDocument(Migration, machine, text)));
+        return ofCode.Concat(OfIndexes(older.Indexes, newer.Indexes).Select(text => new ChangeDocument(Index, machine, text)))
+            .Concat(OfState(older, newer).Select(text => new ChangeDocument(Migration, machine, text)));
     }
 
     private static string Describe(string part) => part switch
@@ -26,6 +28,28 @@ internal static class BuildDiff
             $"the declaration, initial value or types of state member {part[CodePart.StatePrefix.Length..]} have changed",
         _ => $"the code of {part} has changed",
     };
+
+    private static IEnumerable<string> OfIndexes(IndexDefinition[] older, IndexDefinition[] newer)
+    {
+        foreach (IndexDefinition gone in older.ExceptBy(newer.Select(index => index.Name), index => index.Name))
+        {
+            yield return $"index {gone} is removed, so look-ups by it fail";
+        }
+
+        foreach (IndexDefinition index in newer)
+        {
+            IndexDefinition? was = Array.Find(older, one => one.Name == index.Name);
+            if (was is null)
+            {
+                yield return $"index {index} is new, and each node builds it in the background";
+            }
+            else if (!index.Agrees(was.Text))
+            {
+                string change = was.ToString() == index.ToString() ? "has other types or enum values" : $"changes to {index}";
+                yield return $"index {was} {change}; nodes rebuild it, and look-ups between the two builds fail";
+            }
+        }
+    }
 
     private static IEnumerable<string> OfState(BuiltMachine older, BuiltMachine newer) => ValueConverter.ForState(older.Schema, newer.Schema) switch
     {

@@ -31,19 +31,21 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
         string shipped = Path.Combine(olderPath, ContractSet.ShippedFile);
         ContractSet older = newerPath is not null ? ContractSource.Read(olderPath) : File.Exists(shipped) ? ContractSource.Read(shipped) : new ContractSet();
         ContractSet newer = ContractSource.Read(newerPath ?? olderPath);
-        (string Machine, ContractChange Change)[] changes =
-        [
-            .. from machine in older.Sheets.Concat(newer.Sheets).Select(sheet => sheet.Machine).Distinct().Order(StringComparer.Ordinal)
-               from change in ContractDiff.Of(older.Find(machine), newer.Find(machine))
-               select (machine, change),
-        ];
-        ChangeDocument[] documents = [.. changes.Select(one => new ChangeDocument(one.Change.Verdict.ToString().ToLowerInvariant(), one.Machine, one.Change.Text))];
         (string Machine, BuiltMachine Was, BuiltMachine Now)[] builds =
         [
             .. from was in BuiltMachine.AllIn(olderPath, older)
                join now in BuiltMachine.AllIn(newerPath ?? olderPath, newer) on was.Key equals now.Key
                select (was.Key, was.Value, now.Value),
         ];
+        (string Machine, ContractChange Change)[] changes =
+        [
+            .. from machine in older.Sheets.Concat(newer.Sheets).Select(sheet => sheet.Machine).Distinct().Order(StringComparer.Ordinal)
+               from change in builds.Any(one => one.Machine == machine)
+                   ? ContractDiff.OfBuilds(older.Find(machine)!, newer.Find(machine)!)
+                   : ContractDiff.Of(older.Find(machine), newer.Find(machine))
+               select (machine, change),
+        ];
+        ChangeDocument[] documents = [.. changes.Select(one => new ChangeDocument(one.Change.Verdict.ToString().ToLowerInvariant(), one.Machine, one.Change.Text))];
         bool hasNew = newer.Sheets.Any(sheet => older.Find(sheet.Machine) is null);
         string[] lost = [.. BuiltMachine.AllIn(olderPath, older).Keys.Where(machine => hasNew && newer.Find(machine) is null)];
         if (judgesDeploy && builds.Length + lost.Length == 0)
@@ -57,7 +59,7 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
         [
             .. documents,
             .. from forecast in forecasts
-               where forecast.Deploy.Refusals.Length > 0 || documents.Any(one => one.Machine == forecast.Machine)
+               where forecast.Deploy.HasNews || documents.Any(one => one.Machine == forecast.Machine)
                from line in forecast.Deploy.Lines
                select new ChangeDocument("deploy", forecast.Machine, line),
             .. lost.Select(machine => new ChangeDocument("deploy", machine, DeployForecast.OfLost(machine))),

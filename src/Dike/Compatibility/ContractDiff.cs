@@ -20,6 +20,7 @@ internal sealed class ContractDiff
     private readonly HashSet<(string, string)> _compared = [];
     private string _subject = "";
     private bool _isOlderRecord;
+    private bool _pairsByName;
 
     private ContractDiff(ContractSheet older, ContractSheet newer) => (_older, _newer) = (older, newer);
 
@@ -36,6 +37,13 @@ internal sealed class ContractDiff
         (null, { } head) => [older?.IsRetired(head) == true ? new(Incompatible, "the machine has a retired name", "") : new(Addition, "the machine is new", "")],
         _ => Run(older!, newer!, diff => diff.CompareAll(isOlderRecord)),
     };
+
+    /// <summary>All changes between two builds of one machine. Their ids may come from the order of the names, so the texts show none.</summary>
+    public static IReadOnlyList<ContractChange> OfBuilds(ContractSheet older, ContractSheet newer) => Run(older, newer, diff =>
+    {
+        diff._pairsByName = true;
+        diff.CompareAll(isOlderRecord: false);
+    });
 
     /// <summary>The changes of the arguments of a method that both have.</summary>
     public static IReadOnlyList<ContractChange> OfArguments(ContractSheet older, ContractSheet newer, string method) => Run(older, newer, diff => diff.CompareMethod(method, withResult: false));
@@ -194,6 +202,12 @@ internal sealed class ContractDiff
 
     private void CompareParts(IReadOnlyList<ContractPart> older, IReadOnlyList<ContractPart> newer, Func<string, string> enter, int depth, bool isTagged = false)
     {
+        if (_pairsByName && older.Any(was => newer.Any(now => now.Name == was.Name && now.Id != was.Id)))
+        {
+            CompareByName(older, newer, enter, depth);
+            return;
+        }
+
         // What has moved is all there is to say: every other part would seem changed by it.
         if (FindMoved(older, newer, enter))
         {
@@ -215,7 +229,39 @@ internal sealed class ContractDiff
         foreach (ContractPart now in newer.Where(now => older.All(was => was.Id != now.Id)))
         {
             bool isAppended = isTagged || (now.Absent is not null && older.All(was => was.Id < now.Id));
+            if (_pairsByName && !isAppended)
+            {
+                Note(Incompatible, $"{enter(now.Name)} is new");
+                continue;
+            }
+
             Note(isAppended ? Addition : Incompatible, enter(now.Name) + (isAppended ? " is appended" : " is new, and has no value in what was written without it (give it a constant default, or make it nullable, and put it last)"));
+        }
+    }
+
+    /// <summary>Names what has made parts change their ids, which is incompatible.</summary>
+    private void CompareByName(IReadOnlyList<ContractPart> older, IReadOnlyList<ContractPart> newer, Func<string, string> enter, int depth)
+    {
+        (ContractPart Was, ContractPart Now)[] kept = [.. older.Join(newer, part => part.Name, part => part.Name, (was, now) => (was, now))];
+        foreach (ContractPart gone in older.Except(kept.Select(pair => pair.Was)))
+        {
+            Note(Incompatible, $"{enter(gone.Name)} is removed or renamed");
+        }
+
+        foreach (ContractPart added in newer.Except(kept.Select(pair => pair.Now)))
+        {
+            Note(Incompatible, $"{enter(added.Name)} is new");
+        }
+
+        bool hasSameNames = kept.Length == older.Count && kept.Length == newer.Count;
+        if (hasSameNames || !kept.SequenceEqual(kept.OrderBy(pair => pair.Now.Id)))
+        {
+            Note(Incompatible, $"{enter(kept.First(pair => pair.Was.Id != pair.Now.Id).Was.Name)} changes its place");
+        }
+
+        foreach ((ContractPart was, ContractPart now) in kept)
+        {
+            ComparePart(was, now, enter(now.Name), depth);
         }
     }
 

@@ -13,12 +13,16 @@ namespace Dike;
 /// </summary>
 internal static class LoadedCode
 {
-    public static string HashOf(CodePart part, Assembly owner)
+    public static string HashOf(CodePart part, Assembly owner) => HashOf(part, name => Find(name, owner));
+
+    /// <param name="part">What the generator has hashed.</param>
+    /// <param name="find">Finds a library by its name. A node loads it, and a tool reads its file.</param>
+    public static string HashOf(CodePart part, Func<string, DeployedLibrary?> find)
     {
         var modules = new SortedSet<Guid>();
         foreach ((string name, Guid hashed) in part.Libraries)
         {
-            if (Load(name, owner) is { } library && library.ManifestModule.ModuleVersionId != hashed)
+            if (find(name) is { } library && library.Module != hashed)
             {
                 AddModules(library, modules);
             }
@@ -29,16 +33,20 @@ internal static class LoadedCode
             : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(part.Hash + string.Concat(modules))))[..CodePart.HashDigits];
     }
 
-    private static void AddModules(Assembly assembly, SortedSet<Guid> modules)
+    private static void AddModules(DeployedLibrary library, SortedSet<Guid> modules)
     {
-        foreach (AssemblyName name in modules.Add(assembly.ManifestModule.ModuleVersionId) ? ReferencesOf(assembly) : [])
+        foreach (AssemblyName name in modules.Add(library.Module) ? library.ListReferences() : [])
         {
-            if (!CodePart.IsPlatform(name.Name!, name.GetPublicKeyToken() ?? []) && Load(name.Name!, assembly) is { } library)
+            if (!CodePart.IsPlatform(name.Name!, name.GetPublicKeyToken() ?? []) && library.Find(name.Name!) is { } referenced)
             {
-                AddModules(library, modules);
+                AddModules(referenced, modules);
             }
         }
     }
+
+    private static DeployedLibrary? Find(string name, Assembly owner) => Load(name, owner) is { } library
+        ? new(library.ManifestModule.ModuleVersionId, () => ReferencesOf(library), referenced => Find(referenced, library))
+        : null;
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "A reference that was trimmed has no code that runs.")]
     private static AssemblyName[] ReferencesOf(Assembly assembly)
@@ -69,3 +77,9 @@ internal static class LoadedCode
         }
     }
 }
+
+/// <summary>An assembly of a deployed build.</summary>
+/// <param name="Module">The id of its module.</param>
+/// <param name="ListReferences">Lists the assemblies that it references.</param>
+/// <param name="Find">Finds one of those. Null if it is not deployed.</param>
+internal sealed record DeployedLibrary(Guid Module, Func<AssemblyName[]> ListReferences, Func<string, DeployedLibrary?> Find);

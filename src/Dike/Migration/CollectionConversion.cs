@@ -6,6 +6,8 @@ namespace Dike.Migration;
 /// <summary>Converts the entries of a collection. Sets and dictionaries stay sorted by the bytes of their keys.</summary>
 internal sealed class CollectionConversion(Layout from, Conversion[] parts, Site site)
 {
+    private const string EqualKeys = "holds two keys that would become equal";
+
     /// <summary>Null for collections of different kinds, because order or duplicates would be lost or invented.</summary>
     public static Conversion? Plan(Layout from, Layout to, Site site, ConversionPlanner planner)
     {
@@ -17,6 +19,11 @@ internal sealed class CollectionConversion(Layout from, Conversion[] parts, Site
         Conversion[] parts = [.. from.Parts.Zip(to.Parts, (was, now) => planner.Plan(was, now, site))];
         var conversion = new Conversion { Rewrite = new CollectionConversion(from, parts, site).Rewrite };
         conversion.Parts.AddRange(parts);
+        if (from.Kind is "set" or "map" && from.Parts[0].Form != LayoutForm.Scalar)
+        {
+            conversion.Parts.Add(new Conversion { Doubt = $"{site.Name} {EqualKeys}.", Parts = { parts[0] } });
+        }
+
         return conversion;
     }
 
@@ -61,7 +68,7 @@ internal sealed class CollectionConversion(Layout from, Conversion[] parts, Site
         {
             if (index > 0 && Compare(entries[index - 1], entries[index]) == 0)
             {
-                throw new MigrationException(site.Refusal("holds two keys that would become equal"));
+                throw new MigrationException(site.Refusal(EqualKeys));
             }
 
             bytes.AsSpan(entries[index].Start, entries[index].Length).CopyTo(target);

@@ -19,6 +19,15 @@ internal sealed class Conversion
     /// <summary>Why ordinary calls between the two builds would fail here, or null. A value that only one build knows is not ordinary.</summary>
     public string? Conflict { get; set; }
 
+    /// <summary>Which ordinary values a node of the target build refuses here, for tools that have no data to try; or null.</summary>
+    public string? Limit { get; set; }
+
+    /// <summary>The same for values that no schema can rule out, such as those for which the user's code throws. It counts if it changes.</summary>
+    public string? Doubt { get; set; }
+
+    /// <summary>The members of a class or struct that only the target has, as <c>Item.Note</c>.</summary>
+    public string[] Added { get; set; } = [];
+
     public List<Conversion> Parts { get; } = [];
 
     /// <summary>Why it refuses every value, or null.</summary>

@@ -40,6 +40,9 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     /// <summary>Those of all conversions, after <see cref="Complete"/>.</summary>
     public string[] Gather(Func<Conversion, string?> text) => [.. _all.Select(text).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
 
+    /// <inheritdoc cref="Gather"/>
+    public string[] GatherAll(Func<Conversion, string[]> texts) => [.. _all.SelectMany(texts).Distinct().Order(StringComparer.Ordinal)];
+
     /// <summary>Whether a change of a number's type may be a change of its unit. Earlier releases had no way to say so of a call.</summary>
     public bool DoubtsUnit(string from, string to, bool crossesIntegers) => (IsStrict && crossesIntegers)
         || ((IsStrict || IsCall) && (Retypes(target, source, from, to) || Retypes(source, target, to, from)));
@@ -54,17 +57,22 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
     }
 
     /// <summary>Writes null as <paramref name="targetNull"/>, or refuses it if that is empty.</summary>
-    public static Conversion AroundNull(Layout from, byte[] targetNull, Rewrite notNull, Site site) => Conversion.Of((value, output) =>
+    public static Conversion AroundNull(Layout from, byte[] targetNull, Rewrite notNull, Site site)
     {
-        if (!value.SequenceEqual(from.Null))
+        string? refusal = targetNull.Length > 0 ? null : site.Refusal("holds null, which this build does not allow");
+        var conversion = Conversion.Of((value, output) =>
         {
-            notNull(value, output);
-            return;
-        }
+            if (!value.SequenceEqual(from.Null))
+            {
+                notNull(value, output);
+                return;
+            }
 
-        output.AddRange(
-            targetNull.Length > 0 ? targetNull : throw new MigrationException(site.Refusal("holds null, which this build does not allow")));
-    });
+            output.AddRange(refusal is null ? targetNull : throw new MigrationException(refusal));
+        });
+        conversion.Limit = refusal;
+        return conversion;
+    }
 
     /// <summary>Whether the target declares that a stored member is deleted.</summary>
     public bool IsRemoved(Layout from, Layout to, LayoutMember member) => Removes(target, from, member) || Removes(target, to, member);
@@ -153,6 +161,12 @@ internal sealed class ConversionPlanner(MachineSchema source, MachineSchema targ
         };
         Conversion outer = from.Null.IsEmpty ? Conversion.Of(rewrite) : AroundNull(from, to.Null.ToArray(), rewrite, site);
         outer.Changes = was != now || (!from.Null.IsEmpty && !from.Null.SequenceEqual(to.Null));
+        if (inner.Refusal is not null)
+        {
+            // The refusal of every value says all that a forecast needs.
+            outer.Limit = null;
+        }
+
         outer.Parts.Add(inner);
         return outer;
     }

@@ -73,6 +73,13 @@ internal sealed class EnumConversion
         LayoutMember? lost = from.Members.FirstOrDefault(one =>
             names._numbers.ContainsKey((BigInteger)one.Id) && MemberPairs.Successors(one, from.Members, to.Members) is []);
         conversion.Obstacle = lost is not null && names._numbers[(BigInteger)lost.Id] is null ? names.Lost(lost.Name).Message : null;
+        LayoutMember? unmapped = Array.Find(from.Members, one => names._numbers.GetValueOrDefault((BigInteger)one.Id, 0) is null);
+        conversion.Limit = conversion.Obstacle is null && unmapped is not null ? names.Lost(unmapped.Name).Message : null;
+        if (names._taken.Count > 0 || from.Kind != to.Kind)
+        {
+            conversion.Doubt = $"{site.Name} holds a number that has no name in {from.Label}, and that does not fit or has another meaning now.";
+        }
+
         bool mayBeRenamed = lost is not null && to.Members.Except(from.Members.SelectMany(Successors)).Any();
         conversion.Conflict = mayBeRenamed ? names.Lost(lost!.Name).Message : null;
         return conversion;

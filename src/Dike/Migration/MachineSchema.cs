@@ -82,6 +82,17 @@ internal sealed class MachineSchema
         + $"\"{SchemaNote.MethodPrefix}{method}\" to [StateMachine(Removed = [...])], "
         + $"or for a rollback to Dike:StateMachines:{Sheet.Machine}:DropMembers on every node.";
 
+    /// <summary>The ways out for a build that lacks a type of retained events.</summary>
+    public string AdviceOnMissingEvent(string method) =>
+        $"If the type was renamed, write [Publishes<NewType>(Name = \"{method[(method.IndexOf(':', StringComparison.Ordinal) + 1)..]}\")]. "
+        + $"To delete these events, add \"{method}\" to [StateMachine(Removed = [...])], "
+        + $"or for a rollback to Dike:StateMachines:{Sheet.Machine}:DropMembers on every node.";
+
+    /// <summary>Why this build cannot run the pending calls of an effect that has become a command, or the reverse.</summary>
+    public string RefuseOtherKind(string method, bool wasEffect) =>
+        $"{Sheet.Machine}.{method} has pending calls as {(wasEffect ? "an effect" : "a command")}, but is not one here. "
+        + "Keep it until none is pending, and give the new method another name.";
+
     /// <summary>The lines and notes of a method, and of the types that it reaches.</summary>
     public string Excerpt(string method) => _excerpts.GetOrAdd(method, SchemaExcerpt.Of, this);
 

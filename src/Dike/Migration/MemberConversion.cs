@@ -85,6 +85,14 @@ internal sealed class MemberConversion
         bool losesAlways = Added.Any() || _vanished.Any(index => _from.Form == LayoutForm.Arguments && !_from.Members[index].HasDefault);
         Target? unknown = Array.Find(_targets, one => one is { Source: < 0, Initial: null, Member: { IsAppended: false, HasDefault: false } });
         conversion.Conflict = _unreversed ?? (losesAlways ? conversion.Obstacle : null) ?? (unknown is null ? null : NoInitialValue(unknown.Member));
+
+        // A tool cannot export a new machine, which gives every member of the state its initial value.
+        conversion.Limit = unknown is null || _to.Form == LayoutForm.State ? null : NoInitialValue(unknown.Member);
+        if (_to.Form is LayoutForm.Class or LayoutForm.Struct)
+        {
+            conversion.Added = [.. Added.Select(member => SchemaNote.MemberOf(_to.Label, member.Name))];
+        }
+
         conversion.Parts.AddRange([.. _targets.Select(target => target.Conversion), .. _methods.Select(method => method.Call)]);
         return conversion;
     }

@@ -53,12 +53,14 @@ internal static class MigrationMethods
         planner.Runners.Add(owner);
         string what = $"The migration method {method.Name} of {site.Name}";
         string unread = $"{what} has not read all of its value";
-        return Conversion.Of((value, output) =>
+        var call = Conversion.Of((value, output) =>
         {
             MigrationStep step = method.Step ?? throw new MigrationException($"{what} runs only in its own build. Deploy that build.");
             output.AddRange(step.Run(value, what, out int consumed));
             MigrationException.Assert(consumed == value.Length, unread);
         });
+        call.Doubt = $"the migration method {method.Name} throws for a stored value, or is not deterministic.";
+        return call;
     }
 
     /// <summary>Refuses to give an earlier build what a method has converted.</summary>

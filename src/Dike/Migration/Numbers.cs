@@ -54,12 +54,32 @@ internal static class Numbers
         if (IsFloat(from) && IsFloat(to))
         {
             int size = WireType.SizeOf(to)!.Value;
-            return Conversion.Of((value, output) => Require(TryWriteFloat(ReadFloat(value), size, output), refusal));
+            var floats = Conversion.Of((value, output) => Require(TryWriteFloat(ReadFloat(value), size, output), refusal));
+            floats.Limit = size < WireType.SizeOf(from) ? refusal : null;
+            return floats;
         }
 
-        return (IsInteger(from) || IsInteger(to)) && ReaderOf(from) is { } read && WriterOf(to) is { } write
-            ? Conversion.Of((value, output) => Require(read(value, out BigInteger number) && write(number, output), refusal))
-            : null;
+        if (!(IsInteger(from) || IsInteger(to)) || ReaderOf(from) is not { } read || WriterOf(to) is not { } write)
+        {
+            return null;
+        }
+
+        var conversion = Conversion.Of((value, output) => Require(read(value, out BigInteger number) && write(number, output), refusal));
+        conversion.Limit = TakesAll(from, write) ? null : refusal;
+        return conversion;
+    }
+
+    /// <summary>The largest integer of a type has all its bits set, so a target that holds both extremes holds every value between.</summary>
+    private static bool TakesAll(string from, IntegerWriter write)
+    {
+        if (!IsInteger(from) || from == "BigInteger")
+        {
+            return false;
+        }
+
+        int bits = 8 * WireType.SizeOf(from)!.Value;
+        BigInteger end = BigInteger.One << (IsUnsigned(from) ? bits : bits - 1);
+        return write(end - 1, []) && (IsUnsigned(from) || write(-end, []));
     }
 
     private static bool IsFloat(string type) => type is "Half" or "Single" or "Double";

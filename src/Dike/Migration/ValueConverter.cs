@@ -19,6 +19,15 @@ internal sealed class ValueConverter
     /// <summary>The refusals that are certain wherever the changed part holds data. Others depend on the values.</summary>
     public string[] Obstacles { get; private init; } = [];
 
+    /// <inheritdoc cref="Conversion.Limit"/>
+    public string[] Limits { get; private init; } = [];
+
+    /// <inheritdoc cref="Conversion.Doubt"/>
+    public string[] Doubts { get; private init; } = [];
+
+    /// <inheritdoc cref="Conversion.Added"/>
+    public string[] Added { get; private init; } = [];
+
     /// <inheritdoc cref="Conversion.Conflict"/>
     public string[] Conflicts { get; private init; } = [];
 
@@ -113,6 +122,9 @@ internal sealed class ValueConverter
         {
             HasRefusal = planner.HasRefusal,
             Obstacles = planner.Gather(one => one.Obstacle),
+            Limits = planner.Gather(one => one.Limit),
+            Doubts = planner.Gather(one => one.Changes ? one.Doubt : null),
+            Added = planner.GatherAll(one => one.Added),
             Conflicts = planner.Gather(one => one.Conflict),
             Irreversible = planner.Irreversible,
             Lapses = [.. planner.Lapses],

@@ -24,6 +24,8 @@ internal abstract class MachineProbe
 
     public abstract void Register();
 
+    public abstract void AddTo(StateMachineCollection machines);
+
     public abstract byte[] Export(object machine);
 
     public abstract object Import(byte[] bytes);
@@ -70,6 +72,8 @@ internal sealed class MachineProbe<T> : MachineProbe
     public override object Create() => T.Create();
 
     public override void Register() => new StateMachineCollection().Add<T>();
+
+    public override void AddTo(StateMachineCollection machines) => machines.Add<T>(ring => ring.Partitions = 1);
 
     public override byte[] Export(object machine)
     {

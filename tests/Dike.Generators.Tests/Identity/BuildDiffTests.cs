@@ -33,7 +33,7 @@ public sealed class BuildDiffTests : IDisposable
     public void A_changed_layout_keeps_its_exit_code_and_says_how_it_migrates(string member, int exitCode, string line)
     {
         (int code, string output) = Diff(Build(Source()), Build(Source(member)));
-        Assert.StartsWith(line, output.Split('\n')[^2], StringComparison.Ordinal);
+        Assert.StartsWith(line, output.Split('\n').Last(one => !one.StartsWith("deploy:", StringComparison.Ordinal)), StringComparison.Ordinal);
         Assert.Equal(exitCode, code);
     }
 
@@ -46,6 +46,7 @@ public sealed class BuildDiffTests : IDisposable
     [InlineData("[Command] public void Sell(int p) { }", "[Command] public void Sell(decimal p) { }", "refuse, unless all nodes stop first", 1)]
     [InlineData("[Command] public void Tick() { }", "", "refuse, if such a call or event is stored: This build lacks Tick", 1)]
     [InlineData("long _a; [Migrate(nameof(_a))] static long F(int old) => old * 2;", "long _a;", "refuse: _a has no method", 1)]
+    [InlineData("long _a;", "int _a;", "refuse, if the state has such data: _a holds a value of type long that does not fit int", 1)]
     public void The_last_line_says_what_the_deploy_does(string before, string after, string action, int exitCode)
     {
         (int code, string output) = Diff(Build(Source(before)), Build(Source(after)), judgesDeploy: true);
@@ -59,12 +60,76 @@ public sealed class BuildDiffTests : IDisposable
     public void A_raised_version_counts_only_where_the_code_reads_it(string fee, string action) => Assert.StartsWith(
         $"deploy: M: {action}", Diff(Build(Source()), Build(Source(fee: fee, version: 2))).Output.Split('\n')[^1], StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("int _a;", "int _a, _b;", "incompatible: M: state member _b is new\n")]
+    [InlineData("int _a;", "int _a, _z;", "incompatible: M: state member _z is new\n")]
+    [InlineData("int _a;", "", "incompatible: M: state member _a is removed or renamed\n")]
+    [InlineData("record R(int B); R? _r;", "record R(int A, int B); R? _r;", "incompatible: M: member {M.R}.A is new\n")]
+    [InlineData("[Command] public void S(int a, int b) { }", "[Command] public void S(int b, int a) { }", "parameter a of S changes its place")]
+    public void Members_are_named_and_not_numbered(string before, string after, string line)
+    {
+        string output = Diff(Build(Source(before)), Build(Source(after))).Output;
+        Assert.Contains(line, output, StringComparison.Ordinal);
+        Assert.DoesNotContain("number", output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "\"_a\"", "index: M: index By(_a) is new")]
+    [InlineData("\"_a\"", "", "index: M: index By(_a) is removed")]
+    [InlineData("\"_a\"", "\"_a\", \"_n\"", "index: M: index By(_a) changes to By(_a, _n)")]
+    public void Indexes_are_named(string before, string after, string line)
+    {
+        (int code, string output) = Diff(Build(Indexed(before)), Build(Indexed(after)), judgesDeploy: true);
+        Assert.StartsWith(line, output, StringComparison.Ordinal);
+        Assert.EndsWith("nothing: the new build takes over without a pause", output, StringComparison.Ordinal);
+        Assert.Equal(0, code);
+
+        static string Indexed(string members) => (members.Length > 0 ? $"[StateIndex(\"By\", {members})]" : "") + Source();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_that_an_old_caller_would_reset_is_named(bool isRead)
+    {
+        string calls = "[Command] public void Put(R r) { }" + (isRead ? "[Query] public R? Get() => null;" : "");
+        (int code, string output) =
+            Diff(Build(Source(calls + "public record R(int A);")), Build(Source(calls + "public record R(int A, int B = 0);")), judgesDeploy: true);
+        Assert.Equal((0, isRead), (code, output.Contains("warn: A caller of the previous build resets R.B", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_command_that_nodes_trust_is_named() => Assert.Contains(
+        "warn: Nodes trust the changed command Pay to keep its results and state under version 1",
+        Diff(Build(Source()), Build(Source(fee: "context.Version >= 2 ? 2 : 1", version: 2))).Output,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void A_name_that_is_forgotten_is_named()
+    {
+        string older = Source("[RenamedFrom(\"_s\")] int _a;").Replace("Version = 1", "Removed = [\"_x\"]", StringComparison.Ordinal);
+        (int code, string output) = Diff(Build(older), Build(Source()), judgesDeploy: true);
+        Assert.Matches("(?s)warn: _a has lost \\[RenamedFrom\\(\"_s\"\\)].*warn: Removed no longer lists _x", output);
+        Assert.Equal(0, code);
+    }
+
     [Fact]
     public void A_renamed_class_is_told_to_keep_its_wire_name()
     {
         (int code, string output) = Diff(Build(Source()), Build(Source().Replace("class M", "class N", StringComparison.Ordinal)), judgesDeploy: true);
         Assert.Contains("[StateMachine(\"M\")]", output, StringComparison.Ordinal);
         Assert.Equal(1, code);
+    }
+
+    [Fact]
+    public void Dike_dev_says_that_of_a_renamed_class_too()
+    {
+        string older = Save(Build(Source()), Path.Combine(_folder.CreateSubdirectory("a").Name, "App.dll"));
+        string renamed = Source().Replace("class M", "class N", StringComparison.Ordinal);
+        string newer = Save(Build(renamed), Path.Combine(_folder.CreateSubdirectory("b").Name, "App.dll"));
+        Assert.Contains(
+            BuildChanges.Between(Path.GetDirectoryName(older)!, Path.GetDirectoryName(newer)!),
+            line => line.StartsWith("M: => refuse a ring", StringComparison.Ordinal));
     }
 
     [Fact]

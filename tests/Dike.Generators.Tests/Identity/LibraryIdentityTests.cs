@@ -1,3 +1,5 @@
+using Dike.Cli;
+using Dike.Cli.Contracts;
 using Dike.Generators.Tests.Consumers;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -59,12 +61,34 @@ public sealed class LibraryIdentityTests : IDisposable
         Assert.Equal("command Pay", BuiltCode.Changed(BuiltCode.Load(project, libraries), BuiltCode.Load(project, edited, libraries[1])));
     }
 
-    private (byte[] Project, byte[][] Libraries) Build(string source, string folder)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_forecast_names_the_code_of_a_workflow_whose_library_has_changed(bool isRebuilt)
+    {
+        const string Workflow = """
+            using Dike.Workflows;
+            [StateMachine] public partial class M { [Workflow] static async WorkflowTask<int> Go(WorkflowContext flow) => Fees.Get(); }
+            """;
+        (byte[] older, byte[][] libraries) = Build(Rates, "a", Workflow);
+        byte[] newer = Build(Rates.Replace("77", "78", StringComparison.Ordinal), "b", Workflow).Project;
+        (string was, string now) = (Path.Combine(_folder.FullName, "a", "App.dll"), Path.Combine(_folder.FullName, "b", "App.dll"));
+        File.WriteAllBytes(was, older);
+        File.WriteAllBytes(now, isRebuilt ? newer : older);
+        string pin = BuiltCode.Load(older, libraries).Split("workflow Go ")[1][..8];
+
+        using var output = new StringWriter();
+        var job = new ContractJob(new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), isJson: false);
+        Assert.Equal(1, job.Diff(was, now, judgesDeploy: true));
+        Assert.Matches($"if a workflow is running on code {pin}: Go .* all code of Fees, Rates.*Continues = \"{pin}\"", output.ToString());
+    }
+
+    private (byte[] Project, byte[][] Libraries) Build(string source, string folder, string machine = Machine)
     {
         string path = _folder.CreateSubdirectory(folder).FullName;
         PortableExecutableReference rates = Library(path, "Rates", source);
         PortableExecutableReference fees = Library(path, "Fees", "public static class Fees { public static int Get() => Rates.Get(); }", rates);
-        byte[] project = BuiltCode.Emit(BuiltCode.Generate(Consumer.Compile(Machine).AddReferences(fees, rates)));
+        byte[] project = BuiltCode.Emit(BuiltCode.Generate(Consumer.Compile(machine).AddReferences(fees, rates)));
         return (project, [File.ReadAllBytes(rates.FilePath!), File.ReadAllBytes(fees.FilePath!)]);
     }
 

@@ -24,6 +24,21 @@ public sealed class RecordedMigrationTests
         AssertOutcome(Converts, appended, Recorded);
     }
 
+    /// <summary>The build cannot see these defaults. Nodes compare the values that each build makes.</summary>
+    [Theory]
+    [InlineData("int _a = Limit.Value; void Fill() => _a = 5;", "")]
+    [InlineData("class I { public int X, A = Limit.Value; } I? _i; void Fill() => _i = new() { A = 5 };", "class I { public int X; } I? _i;")]
+    public void ChangedDefaultOfAnotherProject_LeavesStoredValuesAsTheyWere(string members, string recorded)
+    {
+        string lines = Build("int _first;" + recorded).Contract.Text;
+
+        AssertOutcome(Converts, With(5), With(7));
+
+        MachineProbe With(int limit) => MachineProbe.Of(
+            Consumer.LoadWithProject(Source("int _first;" + members), $"public static class Limit {{ public static int Value => {limit}; }}", lines),
+            "M");
+    }
+
     [Fact]
     public void RenameInTheFile_DecidesOnlyForDataOfEarlierReleases()
     {

@@ -58,9 +58,7 @@ internal sealed class CallMigration
         {
             if (table.Type.Contract.Find(tag) is { } method && method.IsEffect != isEffect)
             {
-                throw new MigrationException(
-                    $"{table.Type.Contract.Name}.{method.Name} has pending calls as {(isEffect ? "an effect" : "a command")}, but is not one here. "
-                    + "Keep it until none is pending, and give the new method another name.");
+                throw new MigrationException(table.Type.Schema.RefuseOtherKind(method.Name, isEffect));
             }
         }
     }

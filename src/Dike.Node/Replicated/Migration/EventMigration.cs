@@ -42,9 +42,7 @@ internal sealed class EventMigration(MachineCalls stored, MachineType type)
             }
 
             return type.Schema.Notes(SchemaNote.Removed).Contains(method) ? default(ReadOnlyMemory<byte>?) : throw new MigrationException(
-                $"This build does not declare it. If the type was renamed, write [Publishes<NewType>(Name = \"{NameOf(method)}\")]. "
-                + $"To delete these events, add \"{method}\" to [StateMachine(Removed = [...])], "
-                + $"or for a rollback to Dike:StateMachines:{type.Contract.Name}:DropMembers on every node.");
+                "This build does not declare it. " + type.Schema.AdviceOnMissingEvent(method));
         }
         catch (MigrationException refusal)
         {

@@ -7,8 +7,6 @@ namespace Dike.Workflows;
 internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>[] methods)
     where T : class, IStateMachine<T>
 {
-    private const int ShownDigits = 8;
-
     public WorkflowMethod<T> Current => methods[0];
 
     public WorkflowHistory Read(T machine) => HistoryCodec.Read(catalog.HistoryOf(machine));
@@ -76,18 +74,17 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
             return null;
         }
 
-        string code = pin[..ShownDigits];
-        string continues = $"Continues = \"{string.Join(", ", Current.Continued.Union([code]))}\"";
+        string code = WorkflowPins.Shorten(pin);
+        string continues = WorkflowPins.AttributeFor(Current.Continued, pin);
         string opening = $"The workflow {T.Contract.Name} '{PlainText.Escape(key)}' is running on code {code}, and this build cannot continue it. ";
         if (methods.Skip(1).FirstOrDefault(method => FindMismatch(method, machine, key) is null) is { } retired)
         {
             opening += $"If {retired.Name} is that code, then it or something that it uses has changed: add \"{code}\" to its Continues. ";
         }
 
-        string keep = "Keep the old method under another name as [Workflow(Retired = true)], so that its instances end on it. ";
-        return opening + keep + (FindMismatch(Current, machine, key) is { } mismatch
-            ? $"[Workflow({continues})] on {Current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}."
-            : $"Or continue on {Current.Name} with [Workflow({continues})]; this instance's recorded steps match it.");
+        return opening + WorkflowPins.KeepRetired + (FindMismatch(Current, machine, key) is { } mismatch
+            ? $"{continues} on {Current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}."
+            : $"Or continue on {Current.Name} with {continues}; this instance's recorded steps match it.");
     }
 
     /// <summary>The method may change the objects that it is given, and the next replay must get them as they were.</summary>

@@ -22,5 +22,5 @@ public sealed class WorkflowMethod<T>(string name, string[] continues, Func<Work
     internal string Pin => field ??=
         LoadedCode.HashOf(CodePart.Parse(T.CodeHashes).Parts.Single(part => part.Name == CodePart.WorkflowPrefix + name), typeof(T).Assembly);
 
-    internal bool Continues(string pin) => Array.Exists(continues, one => one == "*" || pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
+    internal bool Continues(string pin) => WorkflowPins.Continue(continues, pin);
 }

@@ -1,0 +1,22 @@
+namespace Dike.Workflows;
+
+/// <summary>The rules for the hash of the code that an instance runs on, shared by nodes and the forecast of a deploy.</summary>
+internal static class WorkflowPins
+{
+    public const string Any = "*";
+
+    public const string KeepRetired = "Keep the old method under another name as [Workflow(Retired = true)], so that its instances end on it. ";
+
+    private const int ShownDigits = 8;
+
+    /// <summary>A pin as messages show it.</summary>
+    public static string Shorten(string pin) => pin[..Math.Min(pin.Length, ShownDigits)];
+
+    /// <summary>Whether the values of <see cref="WorkflowAttribute.Continues"/> name a pin.</summary>
+    public static bool Continue(string[] continued, string pin) =>
+        Array.Exists(continued, one => one == Any || pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>The attribute that continues one more pin.</summary>
+    public static string AttributeFor(string[] continued, string pin) =>
+        $"[Workflow(Continues = \"{string.Join(", ", continued.Union([Shorten(pin)]))}\")]";
+}
