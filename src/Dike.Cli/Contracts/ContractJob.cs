@@ -45,7 +45,8 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
                    : ContractDiff.Of(older.Find(machine), newer.Find(machine))
                select (machine, change),
         ];
-        ChangeDocument[] documents = [.. changes.Select(one => new ChangeDocument(one.Change.Verdict.ToString().ToLowerInvariant(), one.Machine, one.Change.Text))];
+        ChangeDocument[] documents =
+            [.. changes.Select(one => new ChangeDocument(one.Change.Verdict.ToString().ToLowerInvariant(), one.Machine, one.Change.Text))];
         bool hasNew = newer.Sheets.Any(sheet => older.Find(sheet.Machine) is null);
         string[] lost = [.. BuiltMachine.AllIn(olderPath, older).Keys.Where(machine => hasNew && newer.Find(machine) is null)];
         if (judgesDeploy && builds.Length + lost.Length == 0)

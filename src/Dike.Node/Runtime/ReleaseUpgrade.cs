@@ -64,7 +64,7 @@ internal sealed class ReleaseUpgrade
         DeployLog.UpgradeChangesMachines(_parts.Logger, Node, string.Join(", ", changed), Options.Release.ToString());
     }
 
-    /// <summary>Delays the feature level or warns that it will rise, unless the operator has set a limit. Call it once the build is admitted.</summary>
+    /// <summary>Delays the feature level or warns that it will rise, unless the operator has set a limit.</summary>
     public void GuardLevel()
     {
         if (_upgradedAt is not { } upgradedAt || Options.Cluster.MaxFeatureLevel is not null || Options.IsDevelopment)
