@@ -26,6 +26,7 @@ internal sealed class NodeSide
     private readonly NodeOutputs _outputs = new();
     private readonly PeerBriefing _briefing;
     private readonly PauseFinder? _pauses;
+    private readonly BuildReport _build;
     private readonly (LinkReader? Reader, long AwayMs)[] _readers;
     private readonly HashSet<int> _met = [];
     private readonly Dictionary<int, ImmutableArray<int>> _halted = [];
@@ -47,7 +48,8 @@ internal sealed class NodeSide
             (long)setup.Grace.TotalMilliseconds);
         _pauses = setup.Breakpoints is { } watch ? new PauseFinder(setup, watch, Core, places) : null;
         IEnumerable<MachineContract> contracts = setup.Machines.Names.Select(name => setup.Machines.Find(name)!.Contract);
-        Core.SetBuild(setup.Features.Limit(BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract))));
+        _build = BuildReport.Of(contracts.Append(new MachineType<DirectoryMachine>().Contract));
+        Core.SetBuild(setup.Features.Limit(_build));
         _briefing = new PeerBriefing(places, self, Core, setup.Features);
         Disk = new DiskWatch((long)setup.DiskProbeInterval.TotalMilliseconds);
     }
@@ -82,6 +84,15 @@ internal sealed class NodeSide
         if (_outputs.ClockJumped)
         {
             _groups.StepAll(static (core, _, _, _) => core.DropLeases(), 0, shared);
+        }
+
+        if (_setup.Features.FollowWait(now.UtcTicks))
+        {
+            Core.SetBuild(_setup.Features.Limit(_build));
+            if (_groups.Directory is { } directory)
+            {
+                _briefing.TellVersions(directory, now);
+            }
         }
 
         CarryOut(now);
