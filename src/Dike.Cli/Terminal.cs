@@ -45,6 +45,9 @@ internal sealed class Terminal
     /// <summary>Progress bars.</summary>
     public IAnsiConsole Progress { get; }
 
+    /// <summary>What a person types in reply to a question. Null unless all three streams are a terminal.</summary>
+    public TextReader? Answers { get; init; }
+
     private bool IsOfProcess { get; init; }
 
     /// <summary>The process's own streams.</summary>
@@ -60,7 +63,12 @@ internal sealed class Terminal
 
         TextWriter output = isOutputWide ? Console.Out : new StreamWriter(Console.OpenStandardOutput(), Utf8) { AutoFlush = true };
         TextWriter error = isErrorWide ? Console.Error : new StreamWriter(Console.OpenStandardError(), Utf8) { AutoFlush = true };
-        return new Terminal(output, error, !Console.IsOutputRedirected, !Console.IsErrorRedirected) { IsOfProcess = true };
+        bool isAttended = !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+        return new Terminal(output, error, !Console.IsOutputRedirected, !Console.IsErrorRedirected)
+        {
+            IsOfProcess = true,
+            Answers = isAttended ? Console.In : null,
+        };
     }
 
     /// <summary>Writes a document or its lines, in which no key or error can begin another line.</summary>

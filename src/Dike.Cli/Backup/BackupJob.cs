@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Dike.Cli.Log;
 using Dike.Cli.Simulation;
@@ -11,9 +12,10 @@ namespace Dike.Cli.Backup;
 /// <summary>Runs <see cref="DikeBackup"/> on a <see cref="BackupLocation"/>, and reports.</summary>
 internal sealed class BackupJob(Terminal terminal, string path, bool json)
 {
-    public async Task<int> CreateAsync(IDikeClient client, string[] rings, long? maxNodeMemory, CancellationToken cancellationToken)
+    public async Task<int> CreateAsync(
+        IDikeClient client, string[] rings, bool isConfirmed, long? maxNodeMemory, CancellationToken cancellationToken)
     {
-        var options = new BackupOptions { Progress = new ProgressLines(terminal.Error) };
+        var options = new BackupOptions { Progress = new ProgressLines(terminal.Error), AcceptWarnings = isConfirmed };
         options.MaxNodeMemoryBytes = maxNodeMemory ?? options.MaxNodeMemoryBytes;
         Array.ForEach(rings, options.Rings.Add);
         BackupInfo info = BackupLocation.IsFolder(path) || S3Location.IsUrl(path)
@@ -28,18 +30,25 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         return Report(await DikeBackup.VerifyAsync(file, new ProgressLines(terminal.Error), cancellationToken), "is complete and undamaged");
     }
 
-    public async Task<int> RestoreAsync(IDikeClient client, int? replicas, Dictionary<string, int> partitions, CancellationToken cancellationToken)
+    public async Task<int> RestoreAsync(IDikeClient client, RestoreOptions options, CancellationToken cancellationToken)
     {
         await using FileStream file = await BackupLocation.OpenAsync(path, terminal, cancellationToken);
-        var options = new RestoreOptions { Replicas = replicas, Progress = new ProgressLines(terminal.Error) };
-        foreach (KeyValuePair<string, int> count in partitions)
+        if (!file.CanSeek)
         {
-            options.Partitions.Add(count);
+            throw new UsageException("A restore reads the backup twice, so it needs a file and not a pipe.");
         }
 
-        return file.CanSeek
-            ? Report(await DikeBackup.RestoreAsync(client, file, options, cancellationToken), "is restored")
-            : throw new UsageException("A restore reads the backup twice, so it needs a file and not a pipe.");
+        // A person who answers has seen the warnings, and any answer but yes ends the restore.
+        TextReader? answers = options.DryRun || options.AcceptWarnings ? null : terminal.Answers;
+        options.AcceptWarnings |= answers is not null;
+        options.Progress = new ProgressLines(terminal.Error);
+        options.OnForecast = async (forecast, token) =>
+        {
+            WriteForecast(forecast);
+            await (answers is null ? Task.CompletedTask : AskAsync(answers, token));
+        };
+        BackupInfo info = await DikeBackup.RestoreAsync(client, file, options, cancellationToken);
+        return Report(info, options.DryRun ? "can be restored. This was a dry run, so nothing was written" : "is restored");
     }
 
     private static async Task RequireNewAsync(IBackupStore store, string name, CancellationToken cancellationToken)
@@ -107,6 +116,44 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         return info;
     }
 
+    private void WriteForecast(DikeRestoreForecast forecast)
+    {
+        TextWriter output = json ? terminal.Error : terminal.Output;
+        if (!json)
+        {
+            WriteRings(forecast.Rings, "after the restore");
+        }
+
+        output.WriteLine("What the restore will do:");
+        foreach (string line in forecast.Warnings.Select(warning => $"Warning: {warning}").Concat(forecast.Notes))
+        {
+            output.WriteLine($"- {PlainText.Escape(line)}");
+        }
+    }
+
+    private async Task AskAsync(TextReader answers, CancellationToken cancellationToken)
+    {
+        await terminal.Error.WriteAsync("Restore? [y/N] ");
+
+        // The console's own reads cannot be cancelled.
+        string? answer = await Task.Run(answers.ReadLine, cancellationToken).WaitAsync(cancellationToken);
+        if (answer?.Trim().ToUpperInvariant() is not ("Y" or "YES"))
+        {
+            throw new DikeConfigurationException("Nothing was restored.", CommandId.None);
+        }
+    }
+
+    private void WriteRings(ImmutableArray<BackupRing> rings, string place)
+    {
+        new RowTables(terminal, int.MaxValue).Write(
+            $"{(rings.Length == 1 ? "ring" : "rings")} {place}",
+            rings,
+            ["ring", "machine", "partitions", "replicas", "keys", "timers"],
+            ring => [ring.Name, ring.Machine, Number(ring.Partitions), Number(ring.Replicas), Number(ring.Keys), Number(ring.Timers)]);
+
+        static string Number(long value) => Invariant($"{value:N0}");
+    }
+
     private int Report(BackupInfo info, string verdict)
     {
         if (json)
@@ -115,11 +162,11 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
             return ExitCode.Done;
         }
 
-        new RowTables(terminal, int.MaxValue).Write(
-            info.Rings.Length == 1 ? "ring in the backup" : "rings in the backup",
-            info.Rings,
-            ["ring", "machine", "partitions", "replicas", "keys", "timers"],
-            ring => [ring.Name, ring.Machine, Number(ring.Partitions), Number(ring.Replicas), Number(ring.Keys), Number(ring.Timers)]);
+        if (info.Forecast is null)
+        {
+            WriteRings(info.Rings, "in the backup");
+        }
+
         terminal.Output.WriteLine(Invariant($"Backup {info.Id} of {info.CreatedAt:u} ({info.Bytes:N0} bytes) {verdict}."));
         foreach (BackupRing ring in info.Rings.Where(ring => ring.Messages + ring.Effects + ring.DeadLetters + ring.Events > 0))
         {
@@ -128,9 +175,8 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
                 + (ring.Events > 0 ? Invariant($", events {ring.Events:N0}.") : "."));
         }
 
-        Array.ForEach([.. info.Notices], terminal.Output.WriteLine);
+        string[] shown = info.Forecast is { } forecast ? [.. forecast.Warnings, .. forecast.Notes] : [];
+        Array.ForEach([.. info.Notices.Except(shown)], terminal.Output.WriteLine);
         return ExitCode.Done;
-
-        static string Number(long value) => Invariant($"{value:N0}");
     }
 }

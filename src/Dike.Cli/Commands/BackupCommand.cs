@@ -1,6 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
-using System.Globalization;
 using Dike.Cli.Backup;
 using Dike.Node.Backups;
 using Dike.Settings;
@@ -14,7 +12,8 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
 
     public Command Command { get; } = new("backup", "Backs up a running cluster, and restores into a new one.")
     {
-        Create(terminal), List(terminal), Verify(terminal), Restore(terminal),
+        Create(terminal), List(terminal), Verify(terminal),
+        new RestoreCommand(terminal, ExistingFile(), NewJson(), TimeoutSeconds).Command,
     };
 
     private static Option<bool> NewJson() => new("--json") { Description = "Writes what the backup holds as a JSON document." };
@@ -64,13 +63,14 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
             HelpName = "NAME",
             Description = "Backs up only this ring, even if others are unavailable. Repeat it for more rings. By default all rings.",
         };
+        var yes = new Option<bool>("--yes") { Description = "Confirms that --ring may leave out rings. Nodes with Dike:Strict need it." };
         var command = new Command("create", "Writes the rings' states and timers to a file, while the cluster serves.")
         {
-            file, rings, memory, json,
+            file, rings, yes, memory, json,
         };
         return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
             new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json))
-                .CreateAsync(client, parsed.GetValue(rings) ?? [], parsed.GetValue(memory), token));
+                .CreateAsync(client, parsed.GetValue(rings) ?? [], parsed.GetValue(yes), parsed.GetValue(memory), token));
     }
 
     private static Command List(Terminal terminal)
@@ -92,45 +92,5 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
         command.SetAction((parsed, token) => ClusterVerb.ReportAsync(
             terminal, () => new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).VerifyAsync(token)));
         return command;
-    }
-
-    private static Command Restore(Terminal terminal)
-    {
-        Argument<string> file = ExistingFile();
-        var replicas = new Option<int?>("--replicas")
-        {
-            Description = "Replicas of the rings that the restore creates. By default as in the backup, or fewer if the cluster is too small.",
-        };
-        replicas.AcceptOnlyFromAmong("1", "3", "5");
-        var partitions = new Option<Dictionary<string, int>>("--partitions")
-        {
-            HelpName = "RING=COUNT",
-            Description = "Raises a ring's partition count to a multiple of that in the backup. Repeat it for more rings.",
-            Arity = ArgumentArity.OneOrMore,
-            CustomParser = ParseCounts,
-        };
-        Option<bool> json = NewJson();
-        var command = new Command("restore", "Loads a backup into an empty cluster, or continues an interrupted restore.")
-        {
-            file, replicas, partitions, json,
-        };
-        return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
-            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json))
-                .RestoreAsync(client, parsed.GetValue(replicas), parsed.GetValue(partitions) ?? [], token));
-    }
-
-    private static Dictionary<string, int> ParseCounts(ArgumentResult result)
-    {
-        Dictionary<string, int> counts = [];
-        foreach (string pair in result.Tokens.Select(token => token.Value))
-        {
-            int sign = pair.LastIndexOf('=');
-            if (sign < 1 || !int.TryParse(pair.AsSpan(sign + 1), CultureInfo.InvariantCulture, out int count) || !counts.TryAdd(pair[..sign], count))
-            {
-                result.AddError($"--partitions {SettingText.Quote(pair)}: expected RING=COUNT, such as Account=64, once for each ring.");
-            }
-        }
-
-        return counts;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, IC
     {
         PublishedMachine machine = await PublishedMachine.FindAsync(client, new() { Ring = ring }, cancellationToken);
         await using FileStream backup = RowSpool.Scratch(path is null ? Path.GetTempPath() : Path.GetDirectoryName(Path.GetFullPath(path))!);
-        await DikeBackup.CreateAsync(client, backup, new BackupOptions { Rings = { machine.Ring } }, cancellationToken);
+        await DikeBackup.CreateAsync(client, backup, new BackupOptions { Rings = { machine.Ring }, AcceptWarnings = true }, cancellationToken);
         backup.Position = 0;
         return await FromBackupAsync(backup);
     }

@@ -30,6 +30,11 @@ internal static class RecoverText
             output.WriteLine($"  {Count(same.Count())} ({Join(same.Select(group => Text($"{group.Group}")))}): {same.Key}");
         }
 
+        if (report.IsNeeded)
+        {
+            output.WriteLine("  A transaction of which one partition has lost its part stays applied in the others.");
+        }
+
         if (!report.Lost.IsEmpty)
         {
             string future = report.Lost[0].BeginsAnew ? "begin anew with nothing" : "stay closed for good; --empty-lost has them begin anew with nothing";

@@ -160,7 +160,7 @@ internal static partial class NodeLog
     public static partial void MembersChanged(ILogger logger, string node, int group, uint configuration, string members, uint replica, ReplicaRole role);
 
     [LoggerMessage(2409, LogLevel.Warning, "Node {Node}: group {Group} (ring {Ring}, partition {Partition}) goes on with what is left, through slot {Slot}: a majority of its replicas had crashed with entries that were not synced. "
-        + "What was answered just before that may be gone")]
+        + "What was answered just before that may be gone, and a transaction with other partitions may stay applied only in part")]
     public static partial void LossyRestart(ILogger logger, string node, int group, string ring, int partition, long slot);
 
     [LoggerMessage(2410, LogLevel.Critical, "Node {Node} does not serve group {Group} (ring {Ring}, partition {Partition}): {Reason}")]

@@ -79,7 +79,7 @@ public sealed class DikeTestCluster : IAsyncDisposable
         try
         {
             backup.Position = 0;
-            await DikeBackup.RestoreAsync(started.Client, backup).ConfigureAwait(false);
+            await DikeBackup.RestoreAsync(started.Client, backup, new RestoreOptions { AcceptWarnings = true }).ConfigureAwait(false);
             return started;
         }
         catch

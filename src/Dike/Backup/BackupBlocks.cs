@@ -18,7 +18,7 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     /// <summary>As format 3, but items may need <see cref="Wire.FeatureLevels.Background"/>.</summary>
     public const byte FormatWithSchedules = 4;
 
-    /// <summary>As format 4, but items may have origins or be stopped effects, which needs feature level 7.</summary>
+    /// <summary>As format 4, but items may have origins or be stopped effects, and the manifest names the rings that were left out.</summary>
     public const byte FormatWithOrigins = 5;
 
     private const int FirstReadBytes = 4096;

@@ -21,6 +21,9 @@ internal sealed class BackupCut(BackupCalls calls, string[] chosen, UnusedRings 
     /// <summary>The wanted rings that are <see cref="UnusedRings"/>.</summary>
     public RingRoute[] LeftOut { get; private set; } = [];
 
+    /// <summary>The rings that were not chosen.</summary>
+    public string[] Omitted { get; private set; } = [];
+
     public RoutingTable Narrow(RoutingTable table) => table with
     {
         Rings = table.Rings.RemoveAll(ring => (chosen.Length > 0 && !chosen.Contains(ring.Name)) || LeftOut.Any(ring.HasLayoutOf)),
@@ -41,6 +44,7 @@ internal sealed class BackupCut(BackupCalls calls, string[] chosen, UnusedRings 
                 $"There is no ring '{missing}' to back up. The cluster has: {string.Join(", ", names.DefaultIfEmpty("none"))}.", CommandId.None);
         }
 
+        Omitted = chosen.Length == 0 ? [] : [.. names.Except(chosen)];
         RingRoute[] leaderless = [.. Narrow(all).Rings.Where(ring => ring.Partitions.Any(partition => partition.Leader is null))];
         LeftOut = await unused.AmongAsync(leaderless).ConfigureAwait(false);
         RoutingTable table = Narrow(all);

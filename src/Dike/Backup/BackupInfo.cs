@@ -13,6 +13,9 @@ public sealed record BackupInfo(string Id, DateTimeOffset CreatedAt, TimeSpan Tr
     /// <summary>After a restore: the rings whose effects and consumers are paused until an operator resumes them.</summary>
     public ImmutableArray<string> PausedRings { get; init; } = [];
 
+    /// <summary>After a restore or its dry run: what it has said beforehand. Otherwise null.</summary>
+    public DikeRestoreForecast? Forecast { get; init; }
+
     /// <summary>What the operator must know about messages, effects, events and rings that were left out, and what to do.</summary>
     public ImmutableArray<string> Notices { get; init; } = [];
 }

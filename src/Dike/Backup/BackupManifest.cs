@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dike.Compatibility;
+using Dike.Migration;
 using Dike.Wire;
 
 namespace Dike.Backup;
@@ -8,6 +10,9 @@ namespace Dike.Backup;
 internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, ImmutableArray<NodeBuild> Builds, ImmutableArray<ManifestRing> Rings)
 {
     public IEnumerable<PartitionSummary> Partitions => Rings.SelectMany(ring => ring.Partitions);
+
+    /// <summary>The rings that a backup of chosen rings has left out. They end the manifest, and need format 5.</summary>
+    public ImmutableArray<string> Omitted { get; init; } = [];
 
     /// <summary>Whether it needs format 2, which ends the manifest with each partition's number of them.</summary>
     public bool HasIdempotencyKeys => Partitions.Any(partition => partition.IdempotencyKeys > 0);
@@ -35,8 +40,21 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
     public static BackupManifest ReadWithKeys(ref WireReader reader)
     {
         BackupManifest read = Read(ref reader).ReadForEach(ref reader, partition => partition.ReadIdempotencyKeys);
-        return reader.Remaining > 0 ? read.ReadForEach(ref reader, partition => partition.ReadOutbox) : read;
+        read = reader.Remaining > 0 ? read.ReadForEach(ref reader, partition => partition.ReadOutbox) : read;
+        return reader.Remaining > 0 ? read with { Omitted = reader.Strings() } : read;
     }
+
+    public Dictionary<int, string> RingsByGroup() =>
+        Rings.SelectMany(ring => ring.Partitions, (ring, partition) => (partition.Group, ring.Name)).ToDictionary();
+
+    /// <summary>Each schema that a ring was exported with, and the partitions that have it. A backup during a deploy has several.</summary>
+    public IEnumerable<(ManifestRing Ring, MachineSchema Schema, PartitionSummary[] Partitions)> Writers() =>
+        from ring in Rings
+        from written in ring.Partitions.GroupBy(partition => Builds.First(build => build.Node == partition.Node).Contracts)
+        select (ring, MachineSchema.Parse(written.Key, ring.Machine), written.ToArray());
+
+    public bool IsPartitionScoped(ManifestRing ring) =>
+        Builds.Any(build => new ContractSet(build.Contracts).Find(ring.Machine)?.Head?.Scope == "partition");
 
     public void Write(WireWriter writer)
     {
@@ -45,7 +63,7 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
-        bool hasFlags = HasOutbox || HasEvents || Partitions.Any(partition => partition.NeedsFormat4 || partition.NeedsFormat5);
+        bool hasFlags = HasOutbox || HasEvents || !Omitted.IsEmpty || Partitions.Any(one => one.NeedsFormat4 || one.NeedsFormat5);
         foreach (PartitionSummary partition in HasIdempotencyKeys || hasFlags ? Partitions : [])
         {
             writer.Int32(partition.IdempotencyKeys);
@@ -54,6 +72,11 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         foreach (PartitionSummary partition in hasFlags ? Partitions : [])
         {
             partition.WriteOutbox(writer);
+        }
+
+        if (!Omitted.IsEmpty)
+        {
+            writer.List(Omitted, writer.String);
         }
     }
 

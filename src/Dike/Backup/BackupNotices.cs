@@ -1,15 +1,11 @@
 using System.Collections.Immutable;
 using Dike.Client;
-using Dike.Compatibility;
 
 namespace Dike.Backup;
 
 /// <summary>The texts of <see cref="BackupInfo.Notices"/>.</summary>
 internal static class BackupNotices
 {
-    private const string SomeRings = "Only the chosen rings are in this backup. After a restore, messages between them and other rings may be "
-        + "lost or repeated. Back up together the rings that send messages to each other.";
-
     private const string OtherRings = "The cluster has rings that are not in this backup. Messages that they sent to the restored rings after the "
         + "backup are not sent again. Messages that they received stay applied, and a restored timer or effect may send them once more.";
 
@@ -20,24 +16,30 @@ internal static class BackupNotices
         + "it again. It gets a new id, so a service may act twice, if a client sends a lost command or signal again, if arguments on the way hold "
         + "the time or a new GUID or have otherwise changed, or if a release before 0.5 left the work or took the backup.";
 
-    public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, BackupOptions options, IEnumerable<RingRoute> leftOut)
+    public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, IEnumerable<RingRoute> leftOut)
     {
         IEnumerable<string> notices = leftOut.Select(ring =>
             $"Ring '{ring.Name}' is not in this backup, because it is empty and the nodes lack its machine '{ring.Machine}'. "
             + LostRing.HowToDelete(ring.Name));
-        if (manifest.HasOutbox && options.Rings.Count > 0)
+        if (!manifest.Omitted.IsEmpty)
         {
-            notices = notices.Prepend(SomeRings);
+            notices = notices.Prepend(OfOmitted(manifest.Omitted));
         }
 
         return info with { Notices = [.. notices] };
     }
 
-    public static IEnumerable<string> OfExpiry(BackupManifest manifest, NodeBuild target) =>
-        from ring in manifest.Rings
-        where new ContractSet(target.Contracts).Find(ring.Machine)?.Find(LineKind.Command, "DikeExpire") is not null
-        select $"The keys of ring '{ring.Name}' expire, and the time since the backup counts as idle, so some may go at once. "
-            + "To keep them, restore into a build with a longer ExpireAfter.";
+    public static string OfOmitted(IReadOnlyList<string> rings) =>
+        $"The backup leaves out {NamesOf(rings)}. {RiskOf(rings)} Back up together the rings that have such links.";
+
+    public static string NamesOf(IReadOnlyList<string> rings) =>
+        $"{(rings.Count == 1 ? "ring" : "rings")} {string.Join(", ", rings.Select(ring => $"'{ring}'"))}";
+
+    /// <summary>What a restore without these rings breaks.</summary>
+    public static string RiskOf(IReadOnlyList<string> missing) =>
+        "After a restore, a transaction that linked a missing ring with a restored one is applied only in part, and messages between them are "
+        + "lost or repeated."
+        + (missing.Contains(UniqueOwners.Machine) ? " The unique values of the restored keys count as free, so each can get a second owner." : "");
 
     public static BackupInfo OfRestore(BackupInfo info, BackupManifest manifest, RoutingTable before, ImmutableArray<string> paused)
     {

@@ -12,6 +12,9 @@ public sealed class BackupOptions
     /// </summary>
     public IList<string> Rings { get; } = [];
 
+    /// <summary>Whether nodes with <c>Dike:Strict</c> allow <see cref="Rings"/> to leave out rings, which may be linked to those.</summary>
+    public bool AcceptWarnings { get; set; }
+
     /// <summary>Told after each block.</summary>
     public IProgress<BackupProgress>? Progress { get; set; }
 

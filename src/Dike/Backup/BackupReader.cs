@@ -10,12 +10,18 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
     public BackupManifest Manifest => manifest;
 
     /// <summary>The feature level that a restore needs.</summary>
-    public int Level => blocks.Format == BackupBlocks.FormatWithOrigins ? FeatureLevels.Origins
-        : blocks.Format == BackupBlocks.FormatWithSchedules ? FeatureLevels.Background
+    public int Level => manifest.Partitions.Any(one => one.NeedsFormat5) ? FeatureLevels.Origins
+        : manifest.Partitions.Any(one => one.NeedsFormat4) ? FeatureLevels.Background
         : manifest.HasOutbox || manifest.HasEvents ? FeatureLevels.Outbox
-        : blocks.Format == BackupBlocks.FormatWithLayouts ? FeatureLevels.Revisions
+        : blocks.Format >= BackupBlocks.FormatWithLayouts ? FeatureLevels.Revisions
         : manifest.HasIdempotencyKeys ? FeatureLevels.Idempotency
         : FeatureLevels.Restore;
+
+    /// <summary>Whether an empty <see cref="BackupManifest.Omitted"/> means that the backup has all rings.</summary>
+    public bool NamesOmittedRings => blocks.Format >= BackupBlocks.FormatWithOrigins;
+
+    /// <summary>Changes each page before it is passed on.</summary>
+    public PageEditor? Editor { get; set; }
 
     public BackupInfo Info => manifest.ToInfo(blocks.Position);
 
@@ -49,7 +55,11 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
             while (await blocks.ReadAsync(BackupCall.MaxPayloadBytes).ConfigureAwait(false) is { IsEmpty: false } page)
             {
                 tally.Add(page);
-                await take(page).ConfigureAwait(false);
+                if ((Editor?.Edit(page) ?? page) is { IsEmpty: false } edited)
+                {
+                    await take(edited).ConfigureAwait(false);
+                }
+
                 progress?.Report(tally.Progress(stage, blocks.Position));
             }
 

@@ -3,7 +3,7 @@ namespace Dike;
 /// <summary>A ring in a backup.</summary>
 /// <param name="Name">The ring's name.</param>
 /// <param name="Machine">The wire name of its machine.</param>
-/// <param name="Partitions">The number of partitions in the backup.</param>
+/// <param name="Partitions">The number of partitions in the backup. In a <see cref="DikeRestoreForecast"/>, after the restore.</param>
 /// <param name="Replicas">The replicas that each partition had.</param>
 /// <param name="Keys">The number of states.</param>
 /// <param name="Timers">The number of pending timers.</param>

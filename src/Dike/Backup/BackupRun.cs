@@ -56,13 +56,14 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         try
         {
             BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
-            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat5) ? BackupBlocks.FormatWithOrigins
+            await RequireConsentAsync(calls, manifest).ConfigureAwait(false);
+            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat5) || !manifest.Omitted.IsEmpty ? BackupBlocks.FormatWithOrigins
                 : manifest.Partitions.Any(one => one.NeedsFormat4) ? BackupBlocks.FormatWithSchedules
                 : manifest.Partitions.Any(one => one.NeedsFormat3) ? BackupBlocks.FormatWithLayouts
                 : manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys
                 : blocks.Format;
             await CopyAsync(calls, manifest, blocks).ConfigureAwait(false);
-            return BackupNotices.OfBackup(manifest.ToInfo(blocks.Position), manifest, options, cut.LeftOut);
+            return BackupNotices.OfBackup(manifest.ToInfo(blocks.Position), manifest, cut.LeftOut);
         }
         catch (InvalidFrameException error)
         {
@@ -109,9 +110,28 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
             ring.Machine,
             ManifestRing.LegalReplicas(ring.Partitions.Max(one => one.Members.Length)),
             [.. ring.Partitions.Select(one => byGroup[one.Group])]));
-        return new BackupManifest(calls.Id, createdAt, pause, [.. builds], [.. rings]);
+        return new BackupManifest(calls.Id, createdAt, pause, [.. builds], [.. rings]) { Omitted = [.. cut.Omitted] };
 
         static IEnumerable<int> GroupsOf(RoutingTable routes) => routes.Rings.SelectMany(ring => ring.Partitions).Select(one => one.Group);
+    }
+
+    /// <summary>Clients compose transactions, so no node knows which rings are linked. Any ring that is left out may be.</summary>
+    private async Task RequireConsentAsync(BackupCalls calls, BackupManifest manifest)
+    {
+        if (manifest.Omitted.IsEmpty || options.AcceptWarnings || manifest.Builds is not [var build, ..])
+        {
+            return;
+        }
+
+        ReadOnlyMemory<byte> noMethods = PendingMethods.EncodeAll(manifest with { Rings = [] });
+        CallResult answer = await calls.ToNodeAsync(build.Node, BackupAction.Describe, 0, noMethods).ConfigureAwait(false);
+        if (Payloads.Decode(answer.Value, NodeTerms.ReadAfterBuild).IsStrict)
+        {
+            throw new DikeConfigurationException(
+                $"No backup was written, because the nodes have Dike:Strict. {BackupNotices.OfOmitted(manifest.Omitted)} "
+                + "To back up the chosen rings regardless, add --yes (in code: BackupOptions.AcceptWarnings).",
+                CommandId.None);
+        }
     }
 
     /// <summary>Reads from all nodes in step, because each sets aside what changes until it is read.</summary>

@@ -43,7 +43,7 @@ public static class DikeBackup
     /// <summary>
     /// Loads a backup into a new cluster of any size, whose rings are missing or empty. Calls to those rings wait until all data is loaded.
     /// The backup of another build is migrated, as in a deploy. After an interruption, call it again with the same backup.
-    /// Effects and consumers start paused; see <see cref="BackupInfo.Notices"/>.
+    /// Effects and consumers start paused; see <see cref="BackupInfo.Notices"/>. <see cref="RestoreOptions.DryRun"/> only says what it would do.
     /// </summary>
     /// <param name="client">A client of the new cluster.</param>
     /// <param name="source">Must be able to seek, because it is verified before it is loaded. Stays open.</param>
@@ -52,7 +52,9 @@ public static class DikeBackup
     /// <returns>What the backup holds.</returns>
     /// <exception cref="InvalidDataException">The stream is damaged, incomplete or not a backup.</exception>
     /// <exception cref="ContractMismatchException">A node's build cannot read or migrate the backup.</exception>
-    /// <exception cref="DikeConfigurationException">A ring holds data, or has another machine or number of partitions.</exception>
+    /// <exception cref="DikeConfigurationException">
+    /// A ring holds data, or has another machine or number of partitions. Or the nodes are strict, and the forecast has warnings.
+    /// </exception>
     public static Task<BackupInfo> RestoreAsync(
         IDikeClient client, Stream source, RestoreOptions? options = null, CancellationToken cancellationToken = default)
     {

@@ -10,12 +10,6 @@ namespace Dike.Backup;
 /// <param name="partitions">The ring's new count.</param>
 internal sealed class PartitionSplit(RingPartition parent, int children, int partitions)
 {
-    // The first byte of an outbox item: its kind, below two flags.
-    private const int WorkKinds = 0x40;
-    private const int Message = 1;
-    private const int Stopped = 11;
-    private const int WithOrigin = 12;
-
     private readonly ArrayBufferWriter<byte> _item = new();
 
     /// <summary>Takes a whole item, and the new partition that gets it.</summary>
@@ -64,22 +58,9 @@ internal sealed class PartitionSplit(RingPartition parent, int children, int par
     /// <summary>Messages from two children would overtake each other, and the receiver's one mark would drop the later arrival.</summary>
     private string KeyOfWork(ref WireReader reader)
     {
-        byte kind = reader.Byte();
-        if (kind == WithOrigin)
-        {
-            _ = reader.UInt128();
-            kind = reader.Byte();
-        }
-
-        if (kind == Stopped)
-        {
-            _ = reader.Byte();
-            kind = reader.Byte();
-        }
-
-        bool isMessage = kind % WorkKinds == Message;
-        string key = reader.String(KeyRing.MaxKeyBytes);
-        return !isMessage ? key : throw RestoreCheck.Refusal(
+        var work = WorkItem.Read(ref reader);
+        string key = work.Key;
+        return !work.IsMessage ? key : throw RestoreCheck.Refusal(
             $"Ring '{parent.Ring}' cannot get more partitions from this backup, because key '{ErrorText.ShortKey(key)}' has a message under way. "
             + "Stop the callers, wait until 'dike outbox list' shows no messages, and take another backup. "
             + "If the old cluster is gone, first restore this backup with its own partition count.");

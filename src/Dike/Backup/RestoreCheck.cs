@@ -10,6 +10,9 @@ internal static class RestoreCheck
 {
     public static DikeConfigurationException Refusal(string reason) => new($"{reason} Nothing was restored.", CommandId.None);
 
+    public static ManifestRing RingNamed(BackupManifest manifest, string name) => manifest.Rings.FirstOrDefault(ring => ring.Name == name)
+        ?? throw Refusal($"The backup has no ring '{name}'. Its rings are: {string.Join(", ", manifest.Rings.Select(ring => ring.Name))}.");
+
     /// <summary>Any node may get any replica, so each must read all that each source node wrote.</summary>
     public static void RequireReadable(BackupManifest manifest, IEnumerable<NodeBuild> targets)
     {
@@ -21,6 +24,7 @@ internal static class RestoreCheck
             let partitions = ring.Partitions.Where(partition => partition.Node == source.Node).ToArray()
             where partitions.Length > 0
             let conflict = FindConflict(writers.Find(ring.Machine), MachineSchema.Parse(target.Contracts, ring.Machine), partitions)
+                ?? new NameReuse(MachineSchema.Parse(source.Contracts, ring.Machine), MachineSchema.Parse(target.Contracts, ring.Machine)).Conflict
             where conflict is not null
             select $"Node '{target.Node}' cannot read the backup of {ring.Machine}: {conflict}.";
         if (conflicts.FirstOrDefault() is { } first)

@@ -11,4 +11,23 @@ public sealed class RestoreOptions
 
     /// <summary>New partition counts, by ring name. Each must be a multiple of the count in the backup. Other rings keep theirs.</summary>
     public IDictionary<string, int> Partitions { get; } = new Dictionary<string, int>(StringComparer.Ordinal);
+
+    /// <summary>
+    /// The keys that were erased since the backup, by ring name. The restore leaves out their states, timers, effects, events, dead letters and
+    /// the messages to them. An empty list says that the ring had no erasures.
+    /// </summary>
+    public IDictionary<string, IReadOnlyCollection<string>> ErasedKeys { get; } =
+        new Dictionary<string, IReadOnlyCollection<string>>(StringComparer.Ordinal);
+
+    /// <summary>Whether keys with <see cref="StateMachineAttribute.ExpireAfter"/> count as used at the load, by the client's clock.</summary>
+    public bool RestartIdleTimes { get; set; }
+
+    /// <summary>Whether the restore ends with its <see cref="BackupInfo.Forecast"/>, and writes nothing.</summary>
+    public bool DryRun { get; set; }
+
+    /// <summary>Gets the forecast before anything is written. If it throws, the restore ends with that exception.</summary>
+    public Func<DikeRestoreForecast, CancellationToken, Task>? OnForecast { get; set; }
+
+    /// <summary>Whether nodes with <c>Dike:Strict</c> are restored in spite of <see cref="DikeRestoreForecast.Warnings"/>.</summary>
+    public bool AcceptWarnings { get; set; }
 }

@@ -1,5 +1,4 @@
 using Dike.Client;
-using Dike.Compatibility;
 using Dike.Wire;
 
 namespace Dike.Backup;
@@ -7,10 +6,10 @@ namespace Dike.Backup;
 /// <summary>The rings that a restore makes of a backup, and which of their partitions gets each item.</summary>
 internal sealed class RestorePlan
 {
-    private readonly BackupManifest _manifest;
     private readonly Dictionary<string, int> _raised = new(StringComparer.Ordinal);
     private readonly Dictionary<int, PartitionSplit> _splits = [];
     private readonly Dictionary<(RingPartition Child, BackupItemKind Kind), int> _counts = [];
+    private BackupManifest _manifest;
 
     /// <exception cref="DikeConfigurationException">A ring cannot have its wanted count.</exception>
     public RestorePlan(BackupManifest manifest, IDictionary<string, int> wanted)
@@ -18,8 +17,7 @@ internal sealed class RestorePlan
         _manifest = manifest;
         foreach ((string name, int count) in wanted)
         {
-            ManifestRing ring = manifest.Rings.FirstOrDefault(one => one.Name == name) ?? throw RestoreCheck.Refusal(
-                $"The backup has no ring '{name}'. Its rings are: {string.Join(", ", manifest.Rings.Select(one => one.Name))}.");
+            ManifestRing ring = RestoreCheck.RingNamed(manifest, name);
             if (count != ring.Partitions.Length)
             {
                 Raise(ring, count);
@@ -56,6 +54,12 @@ internal sealed class RestorePlan
         return Task.CompletedTask;
     }
 
+    /// <summary>Takes out the keys and timers that the editor has left out of the counted pages.</summary>
+    public void Reduce(PageEditor editor) => _manifest = _manifest with
+    {
+        Rings = [.. _manifest.Rings.Select(ring => ring with { Partitions = [.. ring.Partitions.Select(editor.Reduce)] })],
+    };
+
     private void Raise(ManifestRing ring, int count)
     {
         int before = ring.Partitions.Length;
@@ -66,7 +70,7 @@ internal sealed class RestorePlan
                 + $"Choose a multiple of {before}, up to {FrameLimits.MaxPartitions}.");
         }
 
-        if (_manifest.Builds.Any(build => new ContractSet(build.Contracts).Find(ring.Machine)?.Head?.Scope == "partition"))
+        if (_manifest.IsPartitionScoped(ring))
         {
             throw SharedState(ring.Name);
         }

@@ -1,14 +1,16 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using Dike.Client;
+using Dike.Compatibility;
 using Dike.Wire;
 
 namespace Dike.Backup;
 
 /// <summary>
-/// Restores one backup through the groups' logs: checks, closes all partitions, loads all, then opens all. Each group knows how far it has come,
-/// so a second run continues where the first ended.
+/// Restores one backup through the groups' logs: checks, forecasts, closes all partitions, loads all, then opens all. Each group knows how far it
+/// has come, so a second run continues where the first ended.
 /// </summary>
-internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupManifest manifest, RestorePlan plan)
+internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupManifest manifest, RestorePlan plan, RestoreSource source)
 {
     private const int WindowBytes = 8 << 20;
 
@@ -19,41 +21,108 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private int _payloadBytes;
     private NodeBuild[] _builds = [];
-    private UnsizedRing[] _unsized = [];
+    private NodeTerms _terms = new([], IsStrict: false, []);
 
-    private bool Converts => calls.Id != manifest.Id;
+    /// <summary>See <see cref="RestoreCheck.IdFor"/>.</summary>
+    private ulong _idOfBuild;
 
-    public static async Task<BackupInfo> RunAsync(IDikeAdmin admin, Stream source, RestoreOptions options, CancellationToken cancellationToken)
+    private bool Converts => _idOfBuild != manifest.Id;
+
+    private long Now => calls.Tools.Time.GetUtcNow().UtcTicks;
+
+    public static async Task<BackupInfo> RunAsync(IDikeAdmin admin, Stream stream, RestoreOptions options, CancellationToken cancellationToken)
     {
         var tools = ToolChannel.Of(admin);
-        long start = source.Position;
-        BackupReader reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
-        var plan = new RestorePlan(reader.Manifest, options.Partitions);
-        await reader.ReadPagesAsync(plan.CountAsync, BackupStage.Verifying, options.Progress).ConfigureAwait(false);
-        source.Position = start;
-        reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
-        var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", reader.Manifest.Id, cancellationToken), reader.Manifest, plan);
+        long start = stream.Position;
+        long now = tools.Time.GetUtcNow().UtcTicks;
+        BackupReader reader = await BackupReader.OpenAsync(stream, cancellationToken).ConfigureAwait(false);
+        BackupManifest manifest = reader.Manifest;
+        var plan = new RestorePlan(manifest, options.Partitions);
+        var source = new RestoreSource(stream, start, manifest, options, cancellationToken);
+        var survey = new RestoreSurvey(manifest, source.Erased, now);
+        reader.Editor = source.NewEditor(now);
+        await reader.ReadPagesAsync(CountAsync, BackupStage.Verifying, options.Progress).ConfigureAwait(false);
+        plan.Reduce(reader.Editor);
+        var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", manifest.Id, cancellationToken), manifest, plan, source);
 
         // Earlier nodes cannot look up the idempotency key of a transaction that had fewer parts.
         RoutingTable table = await run.CheckAsync(Math.Max(plan.SplitsAny ? FeatureLevels.Background : 0, reader.Level)).ConfigureAwait(false);
         if (run.Converts)
         {
-            await run.ConvertAsync(reader, take: null, options.Progress).ConfigureAwait(false);
-            source.Position = start;
-            reader = await BackupReader.OpenAsync(source, cancellationToken).ConfigureAwait(false);
+            await run.ConvertAsync(await source.ReopenAsync(now).ConfigureAwait(false), take: null, options.Progress).ConfigureAwait(false);
         }
 
-        await run.CreateRingsAsync(table, options.Replicas).ConfigureAwait(false);
-        table = await run.CreateOtherRingsAsync(table).ConfigureAwait(false);
-        await run.CloseAsync().ConfigureAwait(false);
-        await run.LoadAsync(reader, options.Progress).ConfigureAwait(false);
-        await run.RequireSameBuildsAsync(table).ConfigureAwait(false);
-        string[] others = await run.PauseOthersAsync(table).ConfigureAwait(false);
-        await tools.ForEachAsync(run._targets, run.OpenAsync).ConfigureAwait(false);
-        IEnumerable<string> paused = run._targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
-        BackupInfo info = BackupNotices.OfRestore(reader.Info, reader.Manifest, table, [.. paused, .. others]);
-        IEnumerable<string> expiring = BackupNotices.OfExpiry(reader.Manifest, run._builds[0]);
-        return info with { Notices = [.. info.Notices, .. RestoreCheck.Guesses(reader.Manifest, run._builds[0]), .. expiring, .. plan.Notices] };
+        string[] missing = RestoreForecaster.FindMissingRings(manifest, reader.NamesOmittedRings);
+        DikeRestoreForecast forecast = await run.ForecastAsync(table, survey, missing, options).ConfigureAwait(false);
+        await (options.OnForecast?.Invoke(forecast, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+        BackupInfo info = reader.Info with { Forecast = forecast };
+        return options.DryRun ? info : await run.WriteAsync(table, info, options).ConfigureAwait(false);
+
+        Task CountAsync(ReadOnlyMemory<byte> page)
+        {
+            survey.AddWork(page);
+            return plan.CountAsync(page);
+        }
+    }
+
+    private async Task<DikeRestoreForecast> ForecastAsync(RoutingTable table, RestoreSurvey survey, string[] missing, RestoreOptions options)
+    {
+        var contracts = new ContractSet(_builds[0].Contracts);
+        ManifestRing[] expiring =
+        [
+            .. manifest.Rings.Where(ring => ring.Partitions.Any(partition => source.Idle.Covers(partition.Group))
+                && contracts.Find(ring.Machine)?.Find(LineKind.Command, IdleTimes.Command) is not null),
+        ];
+        if (expiring.Length > 0)
+        {
+            // A node of an earlier release does not tell its period. With 0, every key whose timer is due counts.
+            Dictionary<int, long> periods = expiring.SelectMany(
+                ring => ring.Partitions,
+                (ring, partition) => (partition.Group, _terms.IdlePeriods.FirstOrDefault(one => one.Machine == ring.Machine).Ticks)).ToDictionary();
+            await survey.CountIdleKeysAsync(await source.ReopenAsync(null).ConfigureAwait(false), source.Idle, periods).ConfigureAwait(false);
+        }
+
+        return new RestoreForecaster(manifest, options, source.Erased, survey)
+        {
+            Rings = [.. manifest.Rings.Zip(plan.Rings, Resulting)],
+            Build = _builds[0],
+            Terms = _terms,
+            Expiring = [.. expiring.Select(ring => ring.Name)],
+            MissingRings = missing,
+            IsResumed = _targets.Any(target => target.Status.Offset > 0),
+        }.Make();
+
+        BackupRing Resulting(ManifestRing stored, ManifestRing planned) => stored.ToInfo() with
+        {
+            Partitions = planned.Partitions.Length,
+            Replicas = table.Rings.FirstOrDefault(ring => ring.Name == planned.Name)?.Partitions.Max(partition => partition.Members.Length)
+                ?? ReplicasOf(planned, table, options.Replicas),
+            Keys = planned.ToInfo().Keys,
+            Timers = planned.ToInfo().Timers,
+        };
+    }
+
+    private async Task<BackupInfo> WriteAsync(RoutingTable table, BackupInfo info, RestoreOptions options)
+    {
+        ImmutableArray<string> warnings = info.Forecast!.Warnings;
+        if (_terms.IsStrict && !warnings.IsEmpty && !options.AcceptWarnings)
+        {
+            throw RestoreCheck.Refusal(
+                $"The nodes have Dike:Strict, and the restore has warnings. {string.Join(' ', warnings)} "
+                + "To restore regardless, add --yes (in code: RestoreOptions.AcceptWarnings).");
+        }
+
+        BackupReader reader = await source.ReopenAsync(Now).ConfigureAwait(false);
+        await CreateRingsAsync(table, options.Replicas).ConfigureAwait(false);
+        table = await CreateOtherRingsAsync(table).ConfigureAwait(false);
+        await CloseAsync().ConfigureAwait(false);
+        await LoadAsync(reader, options.Progress).ConfigureAwait(false);
+        await RequireSameBuildsAsync(table).ConfigureAwait(false);
+        string[] others = await PauseOthersAsync(table).ConfigureAwait(false);
+        await calls.Tools.ForEachAsync(_targets, OpenAsync).ConfigureAwait(false);
+        IEnumerable<string> paused = _targets.Where(target => target.Status.IsPaused).Select(target => target.At.Ring).Distinct();
+        info = BackupNotices.OfRestore(info, manifest, table, [.. paused, .. others]);
+        return info with { Notices = [.. info.Notices, .. RestoreCheck.Guesses(manifest, _builds[0]), .. warnings, .. plan.Notices] };
     }
 
     private async Task<RoutingTable> CheckAsync(int level)
@@ -102,13 +171,16 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         _payloadBytes = Math.Clamp(_builds.Min(build => build.MaxPayloadBytes), 1, calls.MaxPayloadBytes);
         RestoreCheck.RequireReadable(manifest, _builds);
         CallResult[] checks = await calls.Tools.ForEachAsync(nodes, CheckMethodsAsync).ConfigureAwait(false);
-        IEnumerable<IEnumerable<UnsizedRing>> declared =
-            checks.Select(check => Payloads.Decode(check.Value, UnsizedRing.ReadAfterBuild).AsEnumerable());
-        _unsized = [.. declared.Aggregate(Enumerable.Intersect)];
+        NodeTerms[] terms = [.. checks.Select(check => Payloads.Decode(check.Value, NodeTerms.ReadAfterBuild))];
+        _terms = new NodeTerms(
+            [.. terms.Select(one => one.Unsized.AsEnumerable()).Aggregate(Enumerable.Intersect)],
+            terms.Any(one => one.IsStrict),
+            [.. terms.SelectMany(one => one.IdlePeriods).Distinct().OrderBy(period => period.Ticks)]);
         ulong[] ids = [.. _builds.DistinctBy(build => build.Contracts).Select(build => RestoreCheck.IdFor(manifest, build)).Distinct()];
-        calls = ids is [ulong id] ? calls with { Id = id } : throw new ContractMismatchException(
+        _idOfBuild = ids is [ulong id] ? id : throw new ContractMismatchException(
             "The backup must be migrated, but the nodes differ in their builds or in DropMembers. Nothing was restored. Finish the deploy first.",
             CommandId.None);
+        calls = calls with { Id = source.IdFor(_idOfBuild) };
         await calls.DescribeAsync(Converts ? nodes : [], FeatureLevels.Revisions).ConfigureAwait(false);
     }
 
@@ -132,7 +204,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     {
         // A switch takes a majority of new builds, and opening a group takes a majority too, so one of the former answers.
         NodeBuild[] now = await DescribeRunningAsync(table).ConfigureAwait(false);
-        if (now.Except(_builds).FirstOrDefault(build => RestoreCheck.IdFor(manifest, build) != calls.Id) is { } other)
+        if (now.Except(_builds).FirstOrDefault(build => RestoreCheck.IdFor(manifest, build) != _idOfBuild) is { } other)
         {
             throw new ContractMismatchException(
                 $"Node '{other.Node}' got another build during the restore, so the rings stay closed. Restore into a new cluster.",
@@ -165,10 +237,15 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         IEnumerable<ManifestRing> missing = plan.Rings.ExceptBy(table.Rings.Select(ring => ring.Name), ring => ring.Name);
         foreach (ManifestRing ring in missing.OrderBy(ring => ring.Partitions[0].Group))
         {
-            int wanted = Array.Find(_unsized, declared => declared.Name == ring.Name)?.Replicas ?? ring.Replicas;
-            int count = replicas ?? ManifestRing.LegalReplicas(Math.Min(wanted, table.Nodes.Length));
+            int count = ReplicasOf(ring, table, replicas);
             await admin.CreateRingAsync(ring.Machine, ring.Partitions.Length, count, ring.Name, calls.Token).ConfigureAwait(false);
         }
+    }
+
+    private int ReplicasOf(ManifestRing ring, RoutingTable table, int? chosen)
+    {
+        int wanted = _terms.Unsized.FirstOrDefault(declared => declared.Name == ring.Name)?.Replicas ?? ring.Replicas;
+        return chosen ?? ManifestRing.LegalReplicas(Math.Min(wanted, table.Nodes.Length));
     }
 
     /// <summary>The nodes would create the declared rings that the backup lacks only after the restore, too late to pause their effects.</summary>
@@ -176,7 +253,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     private async Task<RoutingTable> CreateOtherRingsAsync(RoutingTable table)
     {
         IEnumerable<string> known = table.Rings.Select(ring => ring.Name).Concat(manifest.Rings.Select(ring => ring.Name));
-        UnsizedRing[] missing = [.. _unsized.ExceptBy(known, ring => ring.Name)];
+        UnsizedRing[] missing = [.. _terms.Unsized.ExceptBy(known, ring => ring.Name)];
         foreach (UnsizedRing ring in missing)
         {
             int replicas = ManifestRing.LegalReplicas(Math.Min(ring.Replicas, table.Nodes.Length));
@@ -192,7 +269,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         {
             return used.Status.IsClosed
                 ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. "
-                    + "Finish it with the build that began it, or start a new cluster."
+                    + "Finish it with the build that began it and the same --erased and --restart-idle, or start a new cluster."
                 : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster with Dike:Cluster:WaitForRestore.";
         }
 

@@ -15,6 +15,9 @@ public sealed record DikeImportResult
     /// <summary>How many of the applied and rejected rows the journal had from earlier runs.</summary>
     public long DoneEarlier { get; init; }
 
+    /// <summary>How many of the applied rows are in partitions that may have lost acknowledged commands since the import began.</summary>
+    public long MayBeLost { get; init; }
+
     /// <summary>The titles and empty lines of the source. <see cref="DikeImportOptions.OnSkip"/> names them.</summary>
     public long SkippedLines { get; init; }
 

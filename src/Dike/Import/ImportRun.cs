@@ -52,13 +52,43 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         }
 
         journal ??= folder.Create(identity);
-        DikeImportResult result = await new RowSender(target, journal, options, cancellationToken).RunAsync(rows).ConfigureAwait(false);
+        DikeImportResult result = await SendAsync(journal).ConfigureAwait(false);
         if (result.Rejected > 0 && options.Rejects is { } rejects)
         {
             await WriteRejectsAsync(rejects, read.Format, journal).ConfigureAwait(false);
         }
 
         return result with { SkippedLines = read.Skipped };
+    }
+
+    private async Task<DikeImportResult> SendAsync(ImportJournal journal)
+    {
+        int[] used = [.. Enumerable.Range(0, _rowsByPartition.Length).Where(partition => _rowsByPartition[partition] > 0)];
+        var history = new ImportHistory(target, ring, used, Path.ChangeExtension(journal.Path, ".history"), cancellationToken);
+        if (!journal.IsFinished)
+        {
+            await history.UpdateAsync(sendsRows: true).ConfigureAwait(false);
+        }
+
+        DikeImportResult result = await new RowSender(target, journal, options, cancellationToken).RunAsync(rows).ConfigureAwait(false);
+        await history.UpdateAsync(sendsRows: false).ConfigureAwait(false);
+        HashSet<int> lost = history.LostPartitions;
+        if (lost.Count == 0)
+        {
+            return result;
+        }
+
+        long doubtful = rows.Read().Zip(journal.Marks)
+            .LongCount(pair => pair.Second.Status == RowStatus.Applied && lost.Contains(ring.PartitionOf(pair.First.Key)));
+        if (doubtful > 0)
+        {
+            options.OnWarning?.Invoke(
+                FormattableString.Invariant($"Up to {doubtful:N0} applied rows may be missing, because ring '{ring.Name}' may have lost history ")
+                + $"since this import began, in partition {string.Join(", ", lost.Order())}. They are not sent again. "
+                + "Find the missing rows with 'dike export', and import them with a new --id (Id).");
+        }
+
+        return result with { MayBeLost = doubtful };
     }
 
     private async Task<(ImportSource Read, ImportIdentity Identity)> CheckAsync(Stream source)

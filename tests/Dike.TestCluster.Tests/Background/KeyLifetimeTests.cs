@@ -126,14 +126,14 @@ public sealed class KeyLifetimeTests : BackgroundCluster<Basket>
     }
 
     [Fact]
-    public async Task ChangedPeriod_CountsFromTheLastUse_AndARestoreWarns()
+    public async Task ChangedPeriod_CountsFromTheLastUse_AlsoInTheForecastOfARestore()
     {
         await StartAsync();
         await Basket.OpenAsync();
         var options = new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<LastingBasket>(ring => ring.Partitions = 2);
         await using DikeTestCluster later = await DikeTestCluster.StartAsync(options);
         var restored = await later.Client.RestoreAsync(await Cluster.Client.BackUpAsync());
-        Assert.Contains("expire", string.Concat(restored.Notices), StringComparison.Ordinal);
+        Assert.Equal(0, restored.Forecast!.ExpiringKeys);
 
         await later.AdvanceTimeAsync(TimeSpan.FromHours(23));
         Assert.Equal(1, await later.Client.LastingBasketPartitions().CountAsync());

@@ -38,7 +38,10 @@ internal static class BackupRoundTrip
         await ExpectAsync(ExitCode.Done, newest, "verify", location);
         await UntilAsync("\"key\":\"a\"", "export", "Kiosk", "--backup", location);
         await ExpectAsync(2, "RING=COUNT", "restore", location, node, "--partitions", "8");
-        await ExpectAsync(ExitCode.Done, "8 partitions instead of 2", "restore", location, node, "--partitions", "Kiosk=8");
+        string plan = await ExpectAsync(ExitCode.Done, "dry run", "restore", location, node, "--partitions", "Kiosk=8", "--dry-run");
+        string done = await ExpectAsync(ExitCode.Done, "8 partitions instead of 2", "restore", location, node, "--partitions", "Kiosk=8");
+        Assert.Matches(@"Kiosk\W+Kiosk\W+8\W+3\W+1\W+0", done);
+        Assert.StartsWith(plan[..plan.IndexOf("\nBackup ", StringComparison.Ordinal)], done, StringComparison.Ordinal);
         Assert.Equal(8, (await fresh.Client.Kiosk("a").ValueAsync(1, Token)).Count);
 
         await ExpectAsync(ExitCode.Done, "is written", "create", location, node);

@@ -36,6 +36,9 @@ internal sealed class RecordedCommandLine : IDisposable
     /// <summary>What <c>--figures</c> gives.</summary>
     public Func<MeasureOptions, Action<string>, Measured> Measure { get; init; } = static (_, _) => throw new MeasurementFailedException("nothing was to be measured");
 
+    /// <summary>What a person at the terminal types. Null if there is none.</summary>
+    public TextReader? Answers { get; init; }
+
     public string Output => _output.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
 
     public string Error => _error.ToString();
@@ -44,7 +47,7 @@ internal sealed class RecordedCommandLine : IDisposable
 
     public Task<int> RunAsync(CancellationToken interrupted, params string[] arguments)
     {
-        var terminal = new Terminal(_output, _error, isOutputSeen: false, isErrorSeen: false);
+        var terminal = new Terminal(_output, _error, isOutputSeen: false, isErrorSeen: false) { Answers = Answers };
         ICliVerb[] verbs =
         [
             new PurgeCommand(terminal), new BackupCommand(terminal),

@@ -80,12 +80,14 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return;
         }
 
-        string[] names = [.. setup.Machines.Names.Where(setup.Machines.TakesRestoredCount)];
-        writer.Int32(names.Length);
-        foreach (string name in names)
-        {
-            new UnsizedRing(name, scaling.DeclaredReplicas[name]).Write(writer);
-        }
+        IEnumerable<UnsizedRing> unsized =
+            setup.Machines.Names.Where(setup.Machines.TakesRestoredCount).Select(name => new UnsizedRing(name, scaling.DeclaredReplicas[name]));
+        IEnumerable<(string, long)> periods =
+            from methods in request.Methods
+            let period = setup.Machines.Find(methods.Machine) is { } type ? IdlePeriod.Of(type) : null
+            where period is not null
+            select (methods.Machine, period.Value);
+        new NodeTerms([.. unsized], setup.IsStrict, [.. periods]).Write(writer);
     }
 
     /// <summary>A restore ends with an order to pause effects and consumers, which a node of an earlier release could not apply.</summary>

@@ -129,7 +129,8 @@ internal sealed class SlotOrders(string node, GroupTable groups)
 
     private string LossOf(GroupHost host, Standstill view) =>
         $"The replica on node '{node}' holds slots through {view.Last}, those through {view.Decided} are known to be decided. Missing: {string.Join(", ", view.Missing)}. "
-        + "What only they hold would be lost, answered commands included. If they are gone for good: "
+        + "What only they hold would be lost, answered commands included, and a transaction may stay applied only in part. "
+        + "If they are gone for good: "
         + $"'dike go-on --unsafe --node {host.Description.Address} {host.Description.Group} {view.Last}'.";
 
     /// <summary>Gives an order that is answered later, if the group takes it.</summary>

@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using Dike.Wire;
+
+namespace Dike.Backup;
+
+/// <summary>
+/// What a node's settings and code mean for a backup or restore. From <see cref="Protocols.UnsizedRings"/> on, it follows the
+/// <see cref="NodeBuild"/> when <see cref="BackupAction.Describe"/> has a payload.
+/// </summary>
+/// <param name="Unsized">The rings that the node leaves to the restore.</param>
+/// <param name="IsStrict">The setting <c>Dike:Strict</c>.</param>
+/// <param name="IdlePeriods">The <see cref="StateMachineAttribute.ExpireAfter"/> of the request's machines that have one, in ticks.</param>
+internal sealed record NodeTerms(ImmutableArray<UnsizedRing> Unsized, bool IsStrict, ImmutableArray<(string Machine, long Ticks)> IdlePeriods)
+{
+    public static NodeTerms ReadAfterBuild(ref WireReader reader)
+    {
+        NodeBuild.Read(ref reader);
+        if (reader.Remaining == 0)
+        {
+            return new NodeTerms([], IsStrict: false, []);
+        }
+
+        return new NodeTerms(
+            reader.List(UnsizedRing.Read), reader.Bool(), reader.List(static (ref item) => (item.String(FrameLimits.MaxNameBytes), item.Int64())));
+    }
+
+    public void Write(WireWriter writer)
+    {
+        writer.List(Unsized, ring => ring.Write(writer));
+        writer.Bool(IsStrict);
+        writer.List(IdlePeriods, period =>
+        {
+            writer.String(period.Machine);
+            writer.Int64(period.Ticks);
+        });
+    }
+}

@@ -1,0 +1,48 @@
+using Dike.Backup;
+using Dike.Generators.Tests.Consumers;
+using static Dike.Generators.Tests.Migration.Builds;
+
+namespace Dike.Generators.Tests.Migration;
+
+/// <summary>A backup has only a balance. Later builds either add a total, or rename the balance to it and then add a new balance.</summary>
+public sealed class NameReuseTests
+{
+    private const string First = "long balance;";
+    private const string Last = "long balance, total;";
+
+    private static readonly string Lines = Build(First).Contract.Text;
+    private static readonly MachineProbe Recorded = Build(First, Lines);
+
+    [Fact]
+    public void ContractFilesShowTheReuse_TheRestoreIsRefused()
+    {
+        string renamed = Lines.Replace("state balance", "state total", StringComparison.Ordinal);
+        MachineProbe last = Build(Last, renamed + "M state balance | 2 | Int64 = default\n");
+        var manifest = new BackupManifest(
+            1, 0, TimeSpan.Zero, [new("old", Recorded.Type.Schema.Text, 1)], [new("M", "M", 1, [new(1, "old", 0, 0, 0, 0, 1, 0, [])])]);
+
+        var refusal = Assert.Throws<ContractMismatchException>(() => RestoreCheck.RequireReadable(manifest, [new("new", last.Type.Schema.Text, 1)]));
+
+        Assert.Matches("balance was renamed to total.*Nothing was restored.*build that was backed up", refusal.Message);
+    }
+
+    [Fact]
+    public void ContractFilesShowAnAddition_NothingIsSaid()
+    {
+        var found = new NameReuse(Recorded.Type.Schema, Build(Last, Lines + "M state total | 2 | Int64 = default\n").Type.Schema);
+
+        Assert.Equal((null, 0), (found.Conflict, found.Doubtful.Count));
+    }
+
+    [Theory]
+    [InlineData(First, Last, "total")]
+    [InlineData(First, """[RenamedFrom("balance")] long total;""", "")]
+    [InlineData(First, """long balance, total; [Migrate("total")] static long F() => 1;""", "")]
+    [InlineData("List<R> all = []; record R(long balance);", "List<R> all = []; record R(long balance, long total);", "R.total")]
+    public void WithoutContractFiles_AnAddedMemberIsInDoubt(string first, string last, string doubtful)
+    {
+        var found = new NameReuse(Build(first).Type.Schema, Build(last).Type.Schema);
+
+        Assert.Equal((null, doubtful), (found.Conflict, string.Join(' ', found.Doubtful)));
+    }
+}
