@@ -30,13 +30,16 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         return Report(await DikeBackup.VerifyAsync(file, new ProgressLines(terminal.Error), cancellationToken), "is complete and undamaged");
     }
 
-    public async Task<int> RestoreAsync(IDikeClient client, RestoreOptions options, CancellationToken cancellationToken)
+    public async Task<int> RestoreAsync(IDikeClient client, RestoreOptions options, string? newer, CancellationToken cancellationToken)
     {
         await using FileStream file = await BackupLocation.OpenAsync(path, terminal, cancellationToken);
         if (!file.CanSeek)
         {
             throw new UsageException("A restore reads the backup twice, so it needs a file and not a pipe.");
         }
+
+        await using FileStream? erasures = newer is null ? null : await BackupLocation.OpenAsync(newer, terminal, cancellationToken);
+        options.NewerBackup = erasures;
 
         // A person who answers has seen the warnings, and any answer but yes ends the restore.
         TextReader? answers = options.DryRun || options.AcceptWarnings ? null : terminal.Answers;

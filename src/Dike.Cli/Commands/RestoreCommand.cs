@@ -31,6 +31,12 @@ internal sealed class RestoreCommand
         Description = "Leaves out the keys that were erased since the backup. The file has one key a line. Repeat it for more rings.",
     };
 
+    private readonly Option<string> _newer = new("--erased-in")
+    {
+        HelpName = "LOCATION",
+        Description = "Leaves out the keys that a newer backup of the same cluster records as erased. A folder or prefix means its newest backup.",
+    };
+
     private readonly Option<bool> _restarts = new("--restart-idle")
     {
         Description = "Counts every key as just used, so that none expires because of the backup's age.",
@@ -42,12 +48,20 @@ internal sealed class RestoreCommand
     public RestoreCommand(Terminal terminal, Argument<string> file, Option<bool> json, int timeoutSeconds)
     {
         _replicas.AcceptOnlyFromAmong("1", "3", "5");
+        _newer.Validators.Add(result =>
+        {
+            if (result.Tokens is [{ Value: string path }] && BackupLocation.FindFault(path) is { } fault)
+            {
+                result.AddError($"--erased-in {SettingText.Quote(path)} {fault}.");
+            }
+        });
         Command = new Command("restore", "Loads a backup into an empty cluster, or continues an interrupted restore. First says what it will do.")
         {
-            file, _dryRun, _restarts, _erased, _yes, _replicas, _partitions, json,
+            file, _dryRun, _restarts, _newer, _erased, _yes, _replicas, _partitions, json,
         };
         Command.Connected(terminal, timeoutSeconds, (parsed, client, token) =>
-            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json)).RestoreAsync(client, OptionsOf(parsed), token));
+            new BackupJob(terminal, parsed.GetRequiredValue(file), parsed.GetValue(json))
+                .RestoreAsync(client, OptionsOf(parsed), parsed.GetValue(_newer), token));
     }
 
     public Command Command { get; }

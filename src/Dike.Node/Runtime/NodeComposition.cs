@@ -47,7 +47,6 @@ internal static class NodeComposition
             Scaling = host.Scaling,
             Features = host.Features,
             RestoreGate = new(options.Cluster.WaitForRestore),
-            IsStrict = options.Strict,
             Polls = host.Queue.Polls,
             Store = host.Store,
             Recovered = host.Recovered,

@@ -32,9 +32,6 @@ internal sealed record ShardSetup
 
     public required RestoreGate RestoreGate { get; init; }
 
-    /// <inheritdoc cref="DikeNodeOptions.Strict"/>
-    public bool IsStrict { get; init; }
-
     /// <summary>Null where a shard runs without a queue.</summary>
     public OpenPolls? Polls { get; init; }
 

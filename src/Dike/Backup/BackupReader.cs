@@ -64,6 +64,10 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
             }
 
             tally.End();
+            foreach (ReadOnlyMemory<byte> page in Editor?.LastPages() ?? [])
+            {
+                await take(page).ConfigureAwait(false);
+            }
         }
         catch (InvalidFrameException error)
         {

@@ -2,22 +2,24 @@ using Dike.Wire;
 
 namespace Dike.Backup;
 
-/// <summary>
-/// One pass over a backup that leaves out the items of erased keys, and restarts idle times. It runs before the items are converted or logged,
-/// so no node ever holds what was erased.
-/// </summary>
+/// <summary>One pass over a backup that applies later erasures, and restarts idle times. It runs before the items are converted or logged.</summary>
 /// <param name="erased">The keys to leave out.</param>
-/// <param name="idle">Finds the idle times.</param>
-/// <param name="restartAt">When the idle times begin, or null if they stay.</param>
-internal sealed class PageEditor(ErasedKeys erased, IdleTimes idle, long? restartAt)
+/// <param name="idle">The idle times to restart, or null if they stay.</param>
+/// <param name="now">The time of the erasures, and of the restart.</param>
+internal sealed class PageEditor(ErasureList erased, IdleTimes? idle, long now)
 {
+    private const int ErasuresPerPage = 4_096;
+
+    /// <summary>As the slot of a note, it covers every stored result. The next higher one marks a deleted ring.</summary>
+    private const long AfterAllResults = long.MaxValue - 1;
+
     private readonly ItemJoiner _items = new(skipsStates: false);
     private readonly Dictionary<(int Group, BackupItemKind Kind), int> _dropped = [];
 
     /// <summary>The edited page. It may be empty, or longer than a page of a file, because it has each edited item in one chunk.</summary>
     public ReadOnlyMemory<byte> Edit(ReadOnlyMemory<byte> page)
     {
-        if (erased.Count == 0 && restartAt is null)
+        if (erased.IsEmpty && idle is null)
         {
             return page;
         }
@@ -27,7 +29,7 @@ internal sealed class PageEditor(ErasedKeys erased, IdleTimes idle, long? restar
             ItemJoiner.Receiver write = (group, item) => Write(writer, group, item);
             foreach (BackupChunk chunk in BackupChunk.AllOf(page))
             {
-                if (erased.Count > 0 || idle.Covers(chunk.Group))
+                if (!erased.IsEmpty || idle!.Covers(chunk.Group))
                 {
                     _items.Add(chunk, write);
                 }
@@ -38,6 +40,16 @@ internal sealed class PageEditor(ErasedKeys erased, IdleTimes idle, long? restar
             }
         });
     }
+
+    /// <summary>The pages after the backup's, with what an erasure leaves: a note for the purge, and a record against late messages.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> LastPages() => erased.Places.Chunk(ErasuresPerPage).Select(places => Payloads.Encode(writer =>
+    {
+        foreach ((int group, ulong tag) in places)
+        {
+            WriteRecord(writer, group, BackupItemKind.ErasureNote, tag, AfterAllResults);
+            WriteRecord(writer, group, BackupItemKind.ErasedKey, (ulong)now, tag);
+        }
+    }));
 
     /// <summary>The partition without the keys and timers that this pass has left out.</summary>
     public PartitionSummary Reduce(PartitionSummary partition)
@@ -51,20 +63,28 @@ internal sealed class PageEditor(ErasedKeys erased, IdleTimes idle, long? restar
         int Dropped(BackupItemKind kind) => _dropped.GetValueOrDefault((partition.Group, kind));
     }
 
+    private static void WriteRecord(WireWriter writer, int group, BackupItemKind kind, ulong first, ulong second)
+    {
+        ReadOnlyMemory<byte> content = Payloads.Encode(item =>
+        {
+            item.Byte((byte)kind);
+            item.String("");
+            item.UInt64(first);
+            item.UInt64(second);
+        });
+        BackupChunk.Write(writer, group, endsItem: true, Payloads.Encode(item => item.Bytes(content.Span)).Span);
+    }
+
     private void Write(WireWriter writer, int group, Span<byte> item)
     {
-        if (erased.Count > 0 && erased.Owns(group, item))
+        if (!erased.IsEmpty && erased.Owns(group, item))
         {
             (int, BackupItemKind) counter = (group, (BackupItemKind)item[sizeof(uint)]);
             _dropped[counter] = _dropped.GetValueOrDefault(counter) + 1;
             return;
         }
 
-        if (restartAt is long now)
-        {
-            idle.Restart(group, item, now);
-        }
-
+        idle?.Restart(group, item, now);
         BackupChunk.Write(writer, group, endsItem: true, item);
     }
 }

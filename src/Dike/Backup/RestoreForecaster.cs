@@ -11,7 +11,7 @@ namespace Dike.Backup;
 /// <param name="options">The operator's choices.</param>
 /// <param name="erased">The keys that are left out.</param>
 /// <param name="survey">The counts of the items that are loaded.</param>
-internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions options, ErasedKeys erased, RestoreSurvey survey)
+internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions options, ErasureList erased, RestoreSurvey survey)
 {
     /// <summary>The rings as they will be.</summary>
     public required ImmutableArray<BackupRing> Rings { get; init; }
@@ -52,10 +52,12 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
         ExpiringKeys = options.RestartIdleTimes ? 0 : Rings.Sum(ring => survey.Of(ring.Name).IdleKeys),
         MissingRings = [.. MissingRings],
         Warnings = [.. Expiries(), .. BrokenLinks(), .. AddedMembers()],
-        Notes = [.. Repeats(), .. Erasures(), .. Restarts(), .. RestoreCheck.Guesses(manifest, Build)],
+        Notes = [.. Repeats(), .. Erasures(), .. UnknownErasures(), .. Restarts(), .. RestoreCheck.Guesses(manifest, Build)],
     };
 
     private static string Count(long count, string noun) => Invariant($"{count:N0} {noun}{(count == 1 ? "" : "s")}");
+
+    private static string TimeOf(BackupManifest backup) => Invariant($"{new DateTimeOffset(backup.CreatedAt, TimeSpan.Zero):u}");
 
     private IEnumerable<string> Expiries()
     {
@@ -67,7 +69,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
                 ? "restore into a build with a longer ExpireAfter"
                 : "restore with --restart-idle (in code: RestoreOptions.RestartIdleTimes)";
             yield return Invariant($"Ring '{ring.Name}': {(isExact ? "" : "up to ")}{counts.IdleKeys:N0} of {Count(ring.Keys, "key")} will expire ")
-                + "at once, because the time since the backup counts as idle. Only OnExpiry or an overdue timer can keep one. "
+                + "at once, because the time since the backup counts as idle. Only OnExpiry, an overdue timer or pending work can keep one. "
                 + $"To keep all, {remedy}.";
         }
     }
@@ -100,8 +102,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
 
     private IEnumerable<string> Repeats()
     {
-        yield return Invariant($"Every command since {new DateTimeOffset(manifest.CreatedAt, TimeSpan.Zero):u} is lost. ")
-            + "If a client repeats one, it runs again, even with its idempotency key.";
+        yield return $"Every command since {TimeOf(manifest)} is lost. If a client repeats one, it runs again, even with its idempotency key.";
         foreach (BackupRing ring in Rings)
         {
             RestoreSurvey.Counts counts = survey.Of(ring.Name);
@@ -126,38 +127,42 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
 
     private IEnumerable<string> Erasures()
     {
-        foreach (BackupRing ring in Rings.Where(ring => options.ErasedKeys.ContainsKey(ring.Name)))
+        foreach ((BackupRing ring, ManifestRing stored) in Rings.Zip(manifest.Rings))
         {
-            long found = manifest.Rings.First(one => one.Name == ring.Name).ToInfo().Keys - ring.Keys;
-            yield return Invariant($"Ring '{ring.Name}': the backup has {found:N0} of the {Count(erased.CountIn(ring.Name), "erased key")}. ")
-                + "The restore leaves out their states, timers, effects, events, dead letters and the messages to them.";
+            long found = stored.ToInfo().Keys - ring.Keys;
+            int count = erased.CountIn(ring.Name);
+            if (found + count > 0 || options.ErasedKeys.ContainsKey(ring.Name))
+            {
+                yield return $"Ring '{ring.Name}': the restore applies {Count(count, "erasure")}, which leaves out {Count(found, "key")}.";
+            }
         }
 
-        if (Rings.Sum(ring => survey.Of(ring.Name).RequestsForErased) is > 0 and long requests)
+        if (erased.Places.Count > 0)
         {
-            yield return $"The erased keys still get the backup's requests and replies ({Count(requests, "message")}), because a key may wait "
-                + "for them. A request can create its key again, so run your erasing command after the restore.";
+            yield return "Run 'dike purge' after the restore, because stored results may hold data of the erased keys."
+                + (Rings.Any(ring => ring.Machine == UniqueOwners.Machine) ? " Their unique values stay taken until you release them." : "");
         }
+    }
 
-        if (erased.Count > 0 && manifest.HasIdempotencyKeys)
-        {
-            yield return "Results under idempotency keys are restored, and may hold data of the erased keys until they expire.";
-        }
-
-        if (erased.Count > 0 && Rings.Any(ring => ring.Machine == UniqueOwners.Machine))
-        {
-            yield return "The unique values of the erased keys stay taken until you release them.";
-        }
-
+    private IEnumerable<string> UnknownErasures()
+    {
         string[] unlisted =
         [
             .. manifest.Rings.Where(ring => ring.Machine != UniqueOwners.Machine && !manifest.IsPartitionScoped(ring))
                 .Select(ring => ring.Name).Except(options.ErasedKeys.Keys),
         ];
+        if (erased.Newer is { } newer)
+        {
+            yield return $"The newer backup knows the erasures of the 30 days before {TimeOf(newer)}, from feature level 7 on and up to 100,000 "
+                + "a partition, unless the key was created again. Other erased keys return, unless you list them with --erased RING=FILE.";
+            unlisted = [.. unlisted.Except(newer.Rings.Select(ring => ring.Name))];
+        }
+
         if (unlisted.Length > 0)
         {
-            yield return $"Keys that were erased since the backup return in {BackupNotices.NamesOf(unlisted)}. The restore cannot know "
-                + "whether there are any. To leave them out, list them with --erased RING=FILE (in code: RestoreOptions.ErasedKeys).";
+            yield return $"Keys that were erased since the backup return in {BackupNotices.NamesOf(unlisted)}. The restore cannot know whether "
+                + "there are any. To leave them out, name a newer backup with --erased-in, or list them with --erased RING=FILE "
+                + "(in code: RestoreOptions.NewerBackup and ErasedKeys).";
         }
     }
 }

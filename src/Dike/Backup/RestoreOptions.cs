@@ -14,10 +14,16 @@ public sealed class RestoreOptions
 
     /// <summary>
     /// The keys that were erased since the backup, by ring name. The restore leaves out their states, timers, effects, events, dead letters and
-    /// the messages to them. An empty list says that the ring had no erasures.
+    /// the messages to them, and the next purge removes their stored results. An empty list says that the ring had no erasures.
     /// </summary>
     public IDictionary<string, IReadOnlyCollection<string>> ErasedKeys { get; } =
         new Dictionary<string, IReadOnlyCollection<string>>(StringComparer.Ordinal);
+
+    /// <summary>
+    /// A later backup of the same cluster. The keys that it records as erased are left out, like <see cref="ErasedKeys"/>. It has the erasures of
+    /// its last 30 days, unless the key was created again. The stream is read once, and stays open.
+    /// </summary>
+    public Stream? NewerBackup { get; set; }
 
     /// <summary>Whether keys with <see cref="StateMachineAttribute.ExpireAfter"/> count as used at the load, by the client's clock.</summary>
     public bool RestartIdleTimes { get; set; }

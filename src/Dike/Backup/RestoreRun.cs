@@ -39,14 +39,20 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         BackupManifest manifest = reader.Manifest;
         var plan = new RestorePlan(manifest, options.Partitions);
         var source = new RestoreSource(stream, start, manifest, options, cancellationToken);
-        var survey = new RestoreSurvey(manifest, source.Erased, now);
+        var survey = new RestoreSurvey(manifest, now);
+        if (options.NewerBackup is { } newer)
+        {
+            await source.Erased.ReadNewerAsync(newer, cancellationToken).ConfigureAwait(false);
+        }
+
         reader.Editor = source.NewEditor(now);
         await reader.ReadPagesAsync(CountAsync, BackupStage.Verifying, options.Progress).ConfigureAwait(false);
         plan.Reduce(reader.Editor);
         var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", manifest.Id, cancellationToken), manifest, plan, source);
 
         // Earlier nodes cannot look up the idempotency key of a transaction that had fewer parts.
-        RoutingTable table = await run.CheckAsync(Math.Max(plan.SplitsAny ? FeatureLevels.Background : 0, reader.Level)).ConfigureAwait(false);
+        int[] levels = [plan.SplitsAny ? FeatureLevels.Background : 0, source.Erased.IsEmpty ? 0 : FeatureLevels.ErasedKeys, reader.Level];
+        RoutingTable table = await run.CheckAsync(levels.Max()).ConfigureAwait(false);
         if (run.Converts)
         {
             await run.ConvertAsync(await source.ReopenAsync(now).ConfigureAwait(false), take: null, options.Progress).ConfigureAwait(false);
@@ -79,7 +85,8 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             Dictionary<int, long> periods = expiring.SelectMany(
                 ring => ring.Partitions,
                 (ring, partition) => (partition.Group, _terms.IdlePeriods.FirstOrDefault(one => one.Machine == ring.Machine).Ticks)).ToDictionary();
-            await survey.CountIdleKeysAsync(await source.ReopenAsync(null).ConfigureAwait(false), source.Idle, periods).ConfigureAwait(false);
+            BackupReader reader = await source.ReopenAsync(Now, keepsIdleTimes: true).ConfigureAwait(false);
+            await survey.CountIdleKeysAsync(reader, source.Idle, periods).ConfigureAwait(false);
         }
 
         return new RestoreForecaster(manifest, options, source.Erased, survey)
@@ -269,7 +276,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         {
             return used.Status.IsClosed
                 ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. "
-                    + "Finish it with the build that began it and the same --erased and --restart-idle, or start a new cluster."
+                    + "Finish it with the build that began it, the same erasures and the same choice of --restart-idle, or start a new cluster."
                 : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster with Dike:Cluster:WaitForRestore.";
         }
 

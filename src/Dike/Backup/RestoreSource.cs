@@ -17,19 +17,19 @@ internal sealed class RestoreSource
         _stream = stream;
         _start = start;
         _token = cancellationToken;
-        Erased = new ErasedKeys(manifest, options.ErasedKeys);
+        Erased = new ErasureList(manifest, options.ErasedKeys);
         Idle = new IdleTimes(manifest);
         _restarts = options.RestartIdleTimes && !Idle.IsEmpty;
     }
 
-    public ErasedKeys Erased { get; }
+    public ErasureList Erased { get; }
 
     public IdleTimes Idle { get; }
 
     /// <summary>The id under which the groups load the edited items, so that a run with other edits does not continue from their offsets.</summary>
     public ulong IdFor(ulong unedited)
     {
-        if (Erased.Count == 0 && !_restarts)
+        if (Erased.IsEmpty && !_restarts)
         {
             return unedited;
         }
@@ -43,15 +43,13 @@ internal sealed class RestoreSource
         return XxHash3.HashToUInt64(edits.Span) | 1;
     }
 
-    /// <param name="now">When restarted idle times begin. Null keeps the backup's.</param>
-    public PageEditor NewEditor(long? now) => new(Erased, Idle, _restarts ? now : null);
+    public PageEditor NewEditor(long now, bool keepsIdleTimes = false) => new(Erased, _restarts && !keepsIdleTimes ? Idle : null, now);
 
-    /// <inheritdoc cref="NewEditor"/>
-    public async Task<BackupReader> ReopenAsync(long? now)
+    public async Task<BackupReader> ReopenAsync(long now, bool keepsIdleTimes = false)
     {
         _stream.Position = _start;
         BackupReader reader = await BackupReader.OpenAsync(_stream, _token).ConfigureAwait(false);
-        reader.Editor = NewEditor(now);
+        reader.Editor = NewEditor(now, keepsIdleTimes);
         return reader;
     }
 }

@@ -8,16 +8,14 @@ namespace Dike.Backup;
 /// <summary>Counts, for each ring of a backup, what would run or expire as soon as it is restored.</summary>
 internal sealed class RestoreSurvey
 {
-    private readonly ErasedKeys _erased;
     private readonly long _now;
     private readonly ItemJoiner _work = new(skipsStates: true);
     private readonly Dictionary<string, Counts> _byRing;
     private readonly Dictionary<int, Counts> _byGroup;
     private readonly Dictionary<int, uint> _expiryCommands = [];
 
-    public RestoreSurvey(BackupManifest manifest, ErasedKeys erased, long now)
+    public RestoreSurvey(BackupManifest manifest, long now)
     {
-        _erased = erased;
         _now = now;
         _byRing = manifest.Rings.ToDictionary(ring => ring.Name, _ => new Counts(), StringComparer.Ordinal);
         _byGroup = manifest.RingsByGroup().ToDictionary(pair => pair.Key, pair => _byRing[pair.Value]);
@@ -91,7 +89,6 @@ internal sealed class RestoreSurvey
         {
             counts.Effects += work.IsEffect ? 1 : 0;
             counts.Messages += work.IsEffect ? 0 : 1;
-            counts.RequestsForErased += _erased.IsFor(group, work) ? 1 : 0;
         }
     }
 
@@ -105,9 +102,6 @@ internal sealed class RestoreSurvey
         public long Messages { get; set; }
 
         public long Effects { get; set; }
-
-        /// <summary>The requests and replies that are under way to an erased key.</summary>
-        public long RequestsForErased { get; set; }
 
         /// <summary>The keys that are past their period, and those whose times cannot be read.</summary>
         public long IdleKeys { get; set; }

@@ -18,6 +18,7 @@ public sealed class RestoreCommandTests
         await using (var old = new ThreeNodes(first) { Configure = Configure })
         {
             await old.StartAsync();
+            await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, "status", "--node", old.AddressOf(0));
             await old.Client.Kiosk("änn b").StockAsync(7, Token);
             await old.Client.Kiosk("bob").StockAsync(1, Token);
             await ExpectAsync(ExitCode.Failed, "add --yes", "create", file, "--ring", "Kiosk", "--node", old.AddressOf(0));
@@ -32,6 +33,7 @@ public sealed class RestoreCommandTests
         await ExpectAsync(2, "UTF-8", restore);
         await File.WriteAllTextAsync(list, "\uFEFFänn b\r\n\r\n", Token);
         await ExpectAsync(2, "RING=FILE", [.. restore, "--erased", list]);
+        await ExpectAsync(ExitCode.Failed, "is not newer", [.. restore, "--erased-in", file]);
 
         JsonNode plan = JsonNode.Parse(await ExpectAsync(ExitCode.Done, "What the restore will do", [.. restore, "--dry-run", "--json"]))!;
         Assert.Equal(("simulated", 1), ((string?)plan["forecast"]!["missingRings"]![0], (int)plan["forecast"]!["rings"]![0]!["keys"]!));

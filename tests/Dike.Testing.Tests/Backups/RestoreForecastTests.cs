@@ -69,7 +69,7 @@ internal sealed partial class Pager
     public int Beep() => ++_beeps;
 
     [Command(Internal = true)]
-    public void Heard(AskResult<int> result) => _beeps += result.Value;
+    public void Heard(AskResult<int> result) => _beeps = result.Outcome == AskOutcome.Rejected ? -1 : result.Value;
 
     [Query]
     public int Beeps() => _beeps;
@@ -154,9 +154,9 @@ public sealed class RestoreForecastTests
         BackupInfo info = await RestoreAsync(target, file, Edits());
         await target.AdvanceTimeAsync(TimeSpan.FromMinutes(170));
 
-        Assert.Contains("the same --erased and --restart-idle", other.Message, StringComparison.Ordinal);
+        Assert.Contains("the same erasures", other.Message, StringComparison.Ordinal);
         Assert.Equal(new BackupRing("Ticket", "Ticket", 6, 3, 18, 18), Assert.Single(info.Forecast!.Rings));
-        Assert.Contains(info.Forecast.Notes, note => note.Contains("has 2 of the 3 erased keys", StringComparison.Ordinal));
+        Assert.Contains(info.Forecast.Notes, note => note.Contains("applies 3 erasures, which leaves out 2 keys", StringComparison.Ordinal));
         Assert.Equal(18, await target.Client.LongerParkingTicketPartitions().CountAsync());
         Assert.Equal("car 15 1", await target.Client.LongerParkingTicket("15").CarAsync());
         await target.VerifyReplicasAsync();
@@ -180,6 +180,41 @@ public sealed class RestoreForecastTests
         Assert.Equal(-1, (await BackUpAsync(target)).AsSpan().IndexOf("secret"u8));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(6)]
+    public async Task NewerBackup_GivesItsErasures_ButNotKeysThatWereErasedEarlierOrCreatedAgain(int partitions)
+    {
+        await using DikeTestCluster source = await DikeTestCluster.StartAsync(Guests),
+            target = await StartLaterAsync(One.AddStateMachine<Guest>(ring => ring.Partitions = partitions), minutes: 5);
+        await source.Client.Admin.PauseEffectsAsync();
+        await Task.WhenAll("ann bob cy dan".Split(' ').Select(key => source.Client.Guest(key).SayAsync(key)));
+        await source.Client.Guest("dan").DepartAsync();
+        byte[] older = await BackUpAsync(source);
+        await source.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
+        await Task.WhenAll(source.Client.Guest("ann").EraseAsync(), source.Client.Guest("cy").EraseAsync());
+        await source.Client.Guest("cy").SayAsync("again");
+        await source.Client.Admin.ResumeEffectsAsync();
+        await source.Client.Admin.PurgeAsync();
+        byte[] newer = await BackUpAsync(source);
+
+        var swapped = await Assert.ThrowsAsync<DikeConfigurationException>(() => RestoreAsync(target, newer, With(older)));
+        var cutOff = await Assert.ThrowsAsync<InvalidDataException>(() => RestoreAsync(target, older, With(newer[..^1])));
+        BackupInfo info = await RestoreAsync(target, older, With(newer));
+
+        Assert.Matches("is not newer.*newer backup.*cannot be read", swapped.Message + cutOff.Message);
+        Assert.Matches("(?s)applies 1 erasure, which leaves out 1 key.*dike purge.*created again", string.Join('\n', info.Forecast!.Notes));
+        Assert.Equal(["bob", "cy"], await target.Client.GuestPartitions().KeysAsync().Order(StringComparer.Ordinal).ToListAsync());
+        Assert.Equal("dan", Assert.Single((await target.Client.Admin.GetOutboxAsync()).Entries).Key);
+        await target.Client.Admin.ResumeEffectsAsync();
+        await target.Client.Admin.PurgeAsync();
+        await target.Client.Guest("bob").TellAsync("ann", "");
+        await target.RunUntilIdleAsync();
+        Assert.Equal(2, await target.Client.GuestPartitions().CountAsync());
+
+        RestoreOptions With(byte[] erasures) => new() { NewerBackup = new MemoryStream(erasures), Partitions = { ["Guest"] = partitions } };
+    }
+
     [Fact]
     public async Task WithoutAList_TheForecastSaysThatItCannotKnow_AndCountsTheCallsThatRepeat()
     {
@@ -194,7 +229,7 @@ public sealed class RestoreForecastTests
     }
 
     [Fact]
-    public async Task MessagesToAnErasedKey_AreLeftOut_ButARequestIsKeptAndNamed()
+    public async Task MessagesToAnErasedKey_AreLeftOut_AndARequestIsRejected()
     {
         await using DikeTestCluster source = await DikeTestCluster.StartAsync(One.AddStateMachine<Pager>()),
             target = await DikeTestCluster.StartAsync(One.AddStateMachine<Pager>());
@@ -208,11 +243,10 @@ public sealed class RestoreForecastTests
         BackupInfo info = await RestoreAsync(target, file, new() { ErasedKeys = { ["Pager"] = ["cy"], ["far"] = ["ann", "eve"] } });
         await target.RunUntilIdleAsync();
 
-        string notes = string.Join('\n', info.Forecast!.Notes);
-        Assert.Matches(@"(?s)0 overdue timers and 2 pending messages.*requests and replies \(1 message\)", notes);
+        Assert.Contains(info.Forecast!.Notes, note => note.Contains("0 overdue timers and 2 pending messages", StringComparison.Ordinal));
         Assert.Equal(["bob"], await target.Client.PagerPartitions().KeysAsync().ToListAsync());
-        Assert.Equal(1, await target.Client.Pager("bob").BeepsAsync());
-        Assert.Equal(["dan", "eve"], await target.Client.PagerPartitions(new() { Ring = "far" }).KeysAsync().Order(StringComparer.Ordinal).ToListAsync());
+        Assert.Equal(-1, await target.Client.Pager("bob").BeepsAsync());
+        Assert.Equal(["dan"], await target.Client.PagerPartitions(new() { Ring = "far" }).KeysAsync().ToListAsync());
     }
 
     [Theory]
@@ -323,11 +357,11 @@ public sealed class RestoreForecastTests
             Task.WhenAll(Enumerable.Range(0, count).Select(key => source.Client.ParkingTicket($"{key}").ParkAsync($"car {key}")));
     }
 
-    /// <summary>Ann has a state, an event, a dead letter and an effect. Bob has an effect.</summary>
+    /// <summary>Ann has a state, a stored result, an event, a dead letter and an effect. Bob has an effect.</summary>
     private static async Task<byte[]> BackUpGuestsAsync()
     {
         await using DikeTestCluster source = await DikeTestCluster.StartAsync(Guests);
-        await source.Client.Guest("ann").SayAsync("secret");
+        await source.Client.Guest("ann", new() { IdempotencyKey = "once" }).SayAsync("secret");
         await source.Client.Guest("bob").SayAsync("public");
         await source.Client.Guest("bob").TellAsync("ann", "another secret");
         await source.RunUntilIdleAsync();
