@@ -32,7 +32,7 @@ internal sealed class NameReuse
     private static bool HasLaterId(LayoutMember member) => member is { IsAppended: true, IsUnrecorded: false };
 
     private static bool IsComputed(LayoutMember member, Layout owner) =>
-        member.Migrations.Length > 0 || owner.Methods.Any(method => ObjectMethods.Added(method).Any(output => output.Name == member.Name));
+        owner.Methods.Any(method => ObjectMethods.Added(method).Any(output => output.Name == member.Name));
 
     private void Compare(Layout from, Layout to)
     {

@@ -29,21 +29,22 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
     /// <summary>Whether an interrupted run has begun to load the backup.</summary>
     public required bool IsResumed { get; init; }
 
-    /// <summary>A backup in an earlier format does not say which rings it left out, but it has the contracts of all machines.</summary>
-    public static string[] FindMissingRings(BackupManifest manifest, bool namesThem)
+    /// <summary>
+    /// A backup in an earlier format does not say which rings it left out, but it has the contracts of all machines. A machine need not have a
+    /// ring, so only those count that have one in the new cluster.
+    /// </summary>
+    /// <param name="manifest">The backup.</param>
+    /// <param name="declared">The rings that the new cluster has or declares.</param>
+    public static string[] InferMissingRings(BackupManifest manifest, IEnumerable<(string Name, string Machine)> declared)
     {
-        if (namesThem)
-        {
-            return [.. manifest.Omitted];
-        }
-
         IEnumerable<string> machines =
             from build in manifest.Builds
             from text in build.Contracts.Split('\n')
             let line = ContractLine.Parse(text)
             where line is { Kind: LineKind.Machine, IsRetired: false }
             select line.Machine;
-        return [.. machines.Except(manifest.Rings.Select(ring => ring.Machine))];
+        string[] lacking = [.. machines.Except(manifest.Rings.Select(ring => ring.Machine))];
+        return [.. declared.Where(ring => lacking.Contains(ring.Machine)).Select(ring => ring.Name).Distinct()];
     }
 
     public DikeRestoreForecast Make() => new()
@@ -87,7 +88,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
     {
         if (MissingRings.Length > 0)
         {
-            yield return $"The backup lacks {BackupNotices.NamesOf(MissingRings)} of the old cluster. {BackupNotices.RiskOf(MissingRings)} "
+            yield return $"The backup lacks {BackupNotices.NamesOf(MissingRings)}. {BackupNotices.RiskOf(MissingRings)} "
                 + "Restore a backup of all rings, unless these have no such links.";
         }
     }

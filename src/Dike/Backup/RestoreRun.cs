@@ -58,7 +58,9 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             await run.ConvertAsync(await source.ReopenAsync(now).ConfigureAwait(false), take: null, options.Progress).ConfigureAwait(false);
         }
 
-        string[] missing = RestoreForecaster.FindMissingRings(manifest, reader.NamesOmittedRings);
+        IEnumerable<(string, string)> declared =
+            table.Rings.Select(ring => (ring.Name, ring.Machine)).Concat(run._terms.Unsized.Select(ring => (ring.Name, ring.Name)));
+        string[] missing = reader.NamesOmittedRings ? [.. manifest.Omitted] : RestoreForecaster.InferMissingRings(manifest, declared);
         DikeRestoreForecast forecast = await run.ForecastAsync(table, survey, missing, options).ConfigureAwait(false);
         await (options.OnForecast?.Invoke(forecast, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
         BackupInfo info = reader.Info with { Forecast = forecast };

@@ -37,7 +37,7 @@ public sealed class NameReuseTests
     [Theory]
     [InlineData(First, Last, "total")]
     [InlineData(First, """[RenamedFrom("balance")] long total;""", "")]
-    [InlineData(First, """long balance, total; [Migrate("total")] static long F() => 1;""", "")]
+    [InlineData(First, Last + "record O(long balance); record N(long total); [Migrate] static N F(O o) => new(o.balance);", "")]
     [InlineData("List<R> all = []; record R(long balance);", "List<R> all = []; record R(long balance, long total);", "R.total")]
     public void WithoutContractFiles_AnAddedMemberIsInDoubt(string first, string last, string doubtful)
     {

@@ -67,7 +67,9 @@ public sealed class BackupFileTests
             {
                 await using DikeTestCluster target = await StartAsync(nodes: 1);
                 Exception? error = await Record.ExceptionAsync(() => target.Client.RestoreAsync(file));
-                Assert.True(error is null or DikeException { IsTransient: false }, $"Seed {seed}: {error}");
+
+                // The forecast reads timers and outbox items, so it finds some damage before a node does.
+                Assert.True(error is null or InvalidDataException or DikeException { IsTransient: false }, $"Seed {seed}: {error}");
                 failedOnNode += error is ContractMismatchException { Outcome: Outcome.Unknown } ? 1 : 0;
                 await target.SnapshotAndRestoreAsync();
                 await target.VerifyReplicasAsync();

@@ -18,11 +18,11 @@ public sealed class RestoreCommandTests
         await using (var old = new ThreeNodes(first) { Configure = Configure })
         {
             await old.StartAsync();
-            await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, "status", "--node", old.AddressOf(0));
+            await old.Client.Admin.CreateRingAsync("Kiosk", 1, 3, "annex", Token);
             await old.Client.Kiosk("änn b").StockAsync(7, Token);
             await old.Client.Kiosk("bob").StockAsync(1, Token);
             await ExpectAsync(ExitCode.Failed, "add --yes", "create", file, "--ring", "Kiosk", "--node", old.AddressOf(0));
-            await ExpectAsync(ExitCode.Done, "leaves out ring 'simulated'", "create", file, "--ring", "Kiosk", "--yes", "--node", old.AddressOf(0));
+            await ExpectAsync(ExitCode.Done, "leaves out ring 'annex'", "create", file, "--ring", "Kiosk", "--yes", "--node", old.AddressOf(0));
         }
 
         await using var fresh = new ThreeNodes(second) { Configure = Configure };
@@ -36,7 +36,7 @@ public sealed class RestoreCommandTests
         await ExpectAsync(ExitCode.Failed, "is not newer", [.. restore, "--erased-in", file]);
 
         JsonNode plan = JsonNode.Parse(await ExpectAsync(ExitCode.Done, "What the restore will do", [.. restore, "--dry-run", "--json"]))!;
-        Assert.Equal(("simulated", 1), ((string?)plan["forecast"]!["missingRings"]![0], (int)plan["forecast"]!["rings"]![0]!["keys"]!));
+        Assert.Equal(("annex", 1), ((string?)plan["forecast"]!["missingRings"]![0], (int)plan["forecast"]!["rings"]![0]!["keys"]!));
         await ExpectAsync(ExitCode.Failed, "add --yes", restore);
         Assert.Equal((ExitCode.Failed, 0), (await AnswerAsync("", restore), await fresh.Client.KioskPartitions().CountAsync(Token)));
         Assert.Equal(ExitCode.Done, await AnswerAsync("y", restore));
@@ -48,7 +48,7 @@ public sealed class RestoreCommandTests
         using var keyboard = new StringReader(answer + "\n");
         using var cli = new RecordedCommandLine(_ => null) { Answers = keyboard };
         int code = await cli.RunAsync(["backup", .. arguments]);
-        Assert.Contains("Warning: The backup lacks ring 'simulated'", cli.Output, StringComparison.Ordinal);
+        Assert.Contains("Warning: The backup lacks ring 'annex'", cli.Output, StringComparison.Ordinal);
         Assert.Contains("Restore? [y/N]", cli.Error, StringComparison.Ordinal);
         TestContext.Current.TestOutputHelper!.WriteLine(cli.Output);
         return code;

@@ -286,15 +286,17 @@ public sealed class RestoreForecastTests
     }
 
     [Fact]
-    public async Task BackupOfAnEarlierFormat_IsJudgedByTheMachinesOfItsBuild()
+    public async Task BackupOfAnEarlierFormat_LacksTheRingsThatOnlyTheNewClusterHas()
     {
-        await using DikeTestCluster source = await DikeTestCluster.StartAsync(Subscribers);
-        using var file = new MemoryStream(await BackUpAsync(source));
-        BackupManifest all = (await BackupReader.OpenAsync(file, default)).Manifest;
+        await using DikeTestCluster source = await DikeTestCluster.StartAsync(Subscribers), target = await DikeTestCluster.StartAsync(Subscribers);
+        byte[] chosen = await BackUpAsync(source, new() { Rings = { "Subscriber" } });
+        byte[] earlier = await RewriteAsync(chosen, format: 1, manifest => manifest with { Omitted = [] });
 
-        Assert.Empty(RestoreForecaster.FindMissingRings(all, namesThem: false));
-        BackupManifest chosen = all with { Rings = all.Rings.RemoveAll(ring => ring.Name != "Subscriber") };
-        Assert.Equal(["dike.unique"], RestoreForecaster.FindMissingRings(chosen, namesThem: false));
+        BackupInfo whole = await RestoreAsync(target, await BackUpAsync(source), new() { DryRun = true });
+        BackupInfo part = await RestoreAsync(target, earlier, new() { DryRun = true });
+
+        Assert.Empty(whole.Forecast!.MissingRings);
+        Assert.Equal("dike.unique", Assert.Single(part.Forecast!.MissingRings));
     }
 
     [Fact]
@@ -322,15 +324,18 @@ public sealed class RestoreForecastTests
         return file.ToArray();
     }
 
-    private static async Task<byte[]> WithEmptyRingAsync(byte[] file, string name)
+    private static Task<byte[]> WithEmptyRingAsync(byte[] file, string name) => RewriteAsync(file, file[7], manifest =>
+    {
+        var empty = new PartitionSummary(1000, manifest.Builds[0].Node, 0, 0, 0, 0, 0, 0, []);
+        return manifest with { Rings = manifest.Rings.Add(manifest.Rings[0] with { Name = name, Partitions = [empty] }) };
+    });
+
+    private static async Task<byte[]> RewriteAsync(byte[] file, byte format, Func<BackupManifest, BackupManifest> change)
     {
         using MemoryStream input = new(file), output = new();
         BackupReader reader = await BackupReader.OpenAsync(input, default);
-        BackupManifest manifest = reader.Manifest;
-        var empty = new PartitionSummary(1000, manifest.Builds[0].Node, 0, 0, 0, 0, 0, 0, []);
-        manifest = manifest with { Rings = manifest.Rings.Add(manifest.Rings[0] with { Name = name, Partitions = [empty] }) };
-        var blocks = new BackupBlocks(output, default) { Format = file[7] };
-        await blocks.WriteAsync(Wire.Payloads.Encode(manifest.Write));
+        var blocks = new BackupBlocks(output, default) { Format = format };
+        await blocks.WriteAsync(Wire.Payloads.Encode(change(reader.Manifest).Write));
         await reader.ReadPagesAsync(blocks.WriteAsync, BackupStage.Verifying, null);
         await blocks.WriteAsync(default);
         return output.ToArray();
