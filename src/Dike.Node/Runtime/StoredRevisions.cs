@@ -53,6 +53,12 @@ internal sealed class StoredRevisions
     /// <summary>The groups whose logs this build will not apply.</summary>
     public IEnumerable<GroupId> Foreign => _groups.Where(stored => stored.IsForeign).Select(stored => stored.Group);
 
+    /// <summary>The machines that this build must take over from another. None if some group still needs this build.</summary>
+    public string[] ChangedMachines => IsRescue ? [] : [.. Changed.Select(machine => machine.Key.Contract.Name).Order(StringComparer.Ordinal)];
+
+    private IEnumerable<IGrouping<MachineType, Stored>> Changed =>
+        _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign));
+
     /// <inheritdoc cref="BuildComparison.Guesses"/>
     public IEnumerable<string> Guesses =>
         from stored in _groups.Where(one => !one.Revision.IsStrict).DistinctBy(one => one.Revision)
@@ -72,15 +78,24 @@ internal sealed class StoredRevisions
     /// Tries every migration, so that a build which cannot take over all partitions takes none. A build that some group still needs always
     /// starts: that is the way out of a deploy that was left half done.
     /// </summary>
+    /// <param name="location">The data directory, for the refusal.</param>
+    /// <param name="onCheck">Told of each machine before its snapshots are tried, with their number.</param>
+    /// <param name="cancellationToken">Ends the start.</param>
     /// <exception cref="DikeConfigurationException">A snapshot cannot be migrated.</exception>
-    public void Admit(string location, CancellationToken cancellationToken)
+    public void Admit(string location, Action<string, int> onCheck, CancellationToken cancellationToken)
     {
         if (IsRescue)
         {
             return;
         }
 
-        foreach (Stored stored in _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign)).SelectMany(all => all))
+        Stored[] changed = [.. Changed.SelectMany(all => all)];
+        foreach ((MachineType type, int count) in changed.Where(one => one.Snapshot is not null).CountBy(one => one.Type))
+        {
+            onCheck(type.Contract.Name, count);
+        }
+
+        foreach (Stored stored in changed)
         {
             cancellationToken.ThrowIfCancellationRequested();
 
