@@ -1,6 +1,5 @@
 using Bank;
 using Dike;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 // A failed node makes Run throw. .NET would then abort, which can crash or hang the first process of a container.
 AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
@@ -23,14 +22,6 @@ app.MapPost("/transfers", (Transfer transfer, HttpRequest request, Teller teller
 
 // Outside Development, this answers 403 until you add authentication and a policy, as in docs/operations/dashboard.md.
 app.MapDikeDashboard("/dike");
-
-foreach (string name in (string[])["started", "live", "ready", "quorum", "caught_up"])
-{
-    app.MapHealthChecks($"/health/{name.Replace('_', '-')}", new()
-    {
-        Predicate = check => check.Name == $"dike_{name}",
-        ResultStatusCodes = { [HealthStatus.Degraded] = StatusCodes.Status503ServiceUnavailable },
-    });
-}
+app.MapDikeHealthChecks();
 
 app.Run();

@@ -19,6 +19,8 @@ internal sealed class S3Store(S3Location location, IAmazonS3? given = null) : IB
     private readonly string _prefix = location.Key is "" ? "" : location.Key + "/";
     private AmazonS3Client? _own;
 
+    public bool KeepsDeletedFiles { get; private set; }
+
     public static int PartBytes(long length) => checked((int)Math.Max(Math.Min(length, LeastPartBytes), (length / MaxParts) + 1));
 
     public async Task<List<StoredBackup>> ListAsync(string folder, CancellationToken cancellationToken)
@@ -66,8 +68,12 @@ internal sealed class S3Store(S3Location location, IAmazonS3? given = null) : IB
         (await CallAsync(s3 => s3.GetObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken).ConfigureAwait(false))
         .ResponseStream;
 
-    public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-        CallAsync(s3 => s3.DeleteObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken);
+    public async Task DeleteAsync(string name, CancellationToken cancellationToken)
+    {
+        DeleteObjectResponse deleted =
+            await CallAsync(s3 => s3.DeleteObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken).ConfigureAwait(false);
+        KeepsDeletedFiles |= string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase);
+    }
 
     /// <summary>One page of uploads is enough, because the next backup continues.</summary>
     public async Task DropUploadsAsync(string folder, Predicate<string> isAbandoned, CancellationToken cancellationToken)

@@ -29,6 +29,9 @@ public sealed class TemplateTests(LocalFeed feed)
             Assert.Equal(HttpStatusCode.UnprocessableEntity, rejected.StatusCode);
             Assert.DoesNotContain("commandId", await rejected.Content.ReadAsStringAsync(token), StringComparison.Ordinal);
             Assert.Equal("15", await http.GetFromJsonAsync<string>("/counters/home/read", token));
+            Assert.Equal("Healthy", await http.GetStringAsync("/health/live", token));
+            Assert.Equal("Healthy", await http.GetStringAsync("/live", token));
+            Assert.True(File.Exists(Path.Combine(solution, "chart", "hooks", "rollout.sh")));
             Assert.Contains("uPlot", await http.GetStringAsync("/dike", token), StringComparison.Ordinal);
             Assert.Contains(feed.Packages, File.ReadAllText(Path.Combine(solution, "Directory.Build.props")), StringComparison.Ordinal);
             string project = File.ReadAllText(Path.Combine(solution, "my-shop.event.Web", "my-shop.event.Web.csproj"));

@@ -4,6 +4,7 @@ metadata:
   name: bank
 spec:
   # 3 to 32. Further pods join by themselves. Drain a node before you lower the count.
+  # Change it here. The next apply would undo "kubectl scale", and stop the added pods without a drain.
   replicas: 3
   serviceName: bank-nodes
   # Bootstrap needs all three seeds, so no pod may wait for another to be ready.

@@ -62,7 +62,11 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
     {
         ["Name"] = Text(value => cluster.Name = value),
         ["MaxFeatureLevel"] = Number(value => cluster.MaxFeatureLevel = value),
-        ["Seeds"] = seeds => ReadList(seeds, cluster.Seeds),
+        ["Seeds"] = seeds =>
+        {
+            ReadList(seeds, cluster.Seeds);
+            cluster.HasEmptySeedsSetting = seeds.Value is "";
+        },
         ["MaxMoves"] = Number(value => cluster.MaxMoves = value),
         ["MoveBytesPerSecond"] = Size(value => cluster.MoveBytesPerSecond = value),
         ["ReplaceAfter"] = Time(value => cluster.ReplaceAfter = value),

@@ -1,3 +1,4 @@
+using Dike.Node.Network;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Dike.Node.Hosting;
@@ -49,8 +50,25 @@ internal sealed class CaughtUpHealthCheck(HostedNode hosted) : IHealthCheck
         : node!.Monitor.Replicas!.Lag is { } lag ? HealthCheckResult.Degraded($"The Dike node has not caught up. {lag}")
         : HealthCheckResult.Healthy();
 
-    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Judge(hosted.Node));
+    /// <summary>How far the node is with taking its build into service. A node that has not joined has no replica that waits.</summary>
+    public static DeployState DeployOf(DikeNode? node) => node switch
+    {
+        { StalledReason: not null } or { Isolation: not null } or { Monitor.RingObstacle: not null } => DeployState.Refused,
+        { Monitor.Exclusion: { } reason } when reason.Contains(HandshakeRule.CallsWouldFail, StringComparison.Ordinal) => DeployState.Refused,
+        _ => node?.Monitor.Replicas?.Deploy ?? DeployState.None,
+    };
+
+    /// <summary>
+    /// The deploy's state is data for <c>MapDikeHealthChecks</c>. As a check of its own, it would stall the rollout of an application whose
+    /// probe runs all checks.
+    /// </summary>
+    public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
+    {
+        DikeNode? node = hosted.Node;
+        HealthCheckResult result = Judge(node);
+        var data = new Dictionary<string, object> { ["deploy"] = DeployOf(node) };
+        return Task.FromResult(new HealthCheckResult(result.Status, result.Description, data: data));
+    }
 }
 
 /// <summary>Whether the host's node has loaded its data. For a startup probe, so it needs neither peers nor a quorum.</summary>

@@ -37,4 +37,7 @@ public sealed class ClusterOptions
     /// holds data does not wait. Default: false.
     /// </summary>
     public bool WaitForRestore { get; set; }
+
+    /// <summary>Whether the configuration gives the seeds an empty value, as an unset shell variable does.</summary>
+    internal bool HasEmptySeedsSetting { get; set; }
 }

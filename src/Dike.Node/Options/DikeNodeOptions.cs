@@ -1,6 +1,7 @@
 using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Security;
+using Dike.Settings;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -164,6 +165,10 @@ public sealed class DikeNodeOptions
         get => field || (IsDevelopment && (Cluster.Seeds.Count <= 1 || Cluster.Seeds.All(IsLoopback)));
         set;
     }
+
+    /// <summary>Whether other hosts can reach the node's port. A node without threads is on a virtual network.</summary>
+    internal bool ListensBeyondLoopback =>
+        Platform.HasThreads && AddressSetting.Parse(Node.Listener?.Address ?? Node.Listen) is { } listen && !IsLoopback(listen.Text);
 
     private static bool IsLoopback(string address) => Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri) && uri.IsLoopback;
 

@@ -49,6 +49,11 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.Limits(options.Limits);
         check.Backups(options.Backups);
         check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
+        if (options.Strict)
+        {
+            check._problems.AddRange(DeploymentRisks.Problems(options, ProcessHeap.HasLimit));
+        }
+
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
     }
 

@@ -1,6 +1,7 @@
 using Dike.Node.Diagnostics;
 using Dike.Settings;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dike.Node;
 
@@ -15,6 +16,11 @@ internal static partial class SettingWarnings
             {
                 Misleading(loggers.CreateLogger(NodeLog.Category), options.Node.Name, path, warning);
             }
+        }
+
+        foreach ((string path, string reason) in DeploymentRisks.Problems(options, ProcessHeap.HasLimit))
+        {
+            Misleading(options.LoggerFactory?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance, options.Node.Name, path, reason);
         }
     }
 

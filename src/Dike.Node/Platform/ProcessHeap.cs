@@ -5,6 +5,9 @@ namespace Dike.Node;
 /// <summary>The heap of this process. Without a configured limit or a container, its limit is the machine's memory.</summary>
 internal sealed class ProcessHeap : IHeap
 {
+    /// <summary>Whether a setting or a container limits the heap. The runtime reports both as the hard limit.</summary>
+    public static bool HasLimit { get; } = GC.GetConfigurationVariables().GetValueOrDefault("GCHeapHardLimit") is not 0L;
+
     public long Limit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     public long Allocated => GC.GetTotalMemory(forceFullCollection: false);

@@ -1,5 +1,6 @@
 using Dike.Node.Backups;
 using Dike.Node.Hosting;
+using Dike.Node.Tests.Running;
 using Dike.Testing.Tests.Cli;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -9,6 +10,7 @@ namespace Dike.Testing.Tests.Backups;
 public sealed class ScheduledBackupTests : IAsyncDisposable
 {
     private readonly MemoryStore _store = new();
+    private readonly RecordingLoggers _log = new();
     private DikeTestCluster _cluster = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -169,6 +171,19 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task StoreThatKeepsDeletedFiles_IsLoggedOnce()
+    {
+        await StartAsync(nodes: 1);
+        await UntilAsync(() => _store.Puts == 2);
+        Assert.Equal(0, _log.Count(2820));
+        _store.KeepsDeletedFiles = true;
+
+        await UntilAsync(() => _store.Puts == 5);
+
+        Assert.Contains("lifecycle rule", _log.Single(2820).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task TestCluster_IgnoresTheApplicationsLocation()
     {
         _cluster = await DikeTestCluster.StartAsync(
@@ -180,6 +195,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         _store.Dispose();
+        _log.Dispose();
         return _cluster.DisposeAsync();
     }
 
@@ -187,7 +203,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
 
     private async Task StartAsync(Func<string, MemoryStore>? storeOf = null, int nodes = 3)
     {
-        var options = new DikeTestClusterOptions { Nodes = nodes }.AddStateMachine<Kiosk>();
+        var options = new DikeTestClusterOptions { Nodes = nodes, LoggerFactory = _log }.AddStateMachine<Kiosk>();
         options.ConfigureNode = (node, settings) =>
         {
             settings.Backups.Location = "s3://memory";

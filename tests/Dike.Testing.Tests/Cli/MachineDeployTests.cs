@@ -82,6 +82,7 @@ public sealed class MachineDeployTests : IAsyncDisposable
         Assert.Equal(Outcome.NotApplied, error.Outcome);
         Assert.Contains(Advice, error.Message, StringComparison.Ordinal);
         Assert.Contains(Advice, ReadyHealthCheck.Judge(_nodes.NodeOf(0)).Description, StringComparison.Ordinal);
+        Assert.Equal(DeployState.Refused, CaughtUpHealthCheck.DeployOf(_nodes.NodeOf(0)));
 
         await _nodes.Client.Admin.Cluster.DeleteRingAsync("Logbook", force: true, Token);
         await StatusSaysAsync(ExitCode.Done, "All nodes");

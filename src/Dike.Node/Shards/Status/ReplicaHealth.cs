@@ -14,6 +14,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     private const int LookTicks = 5;
 
     private int _untilLook;
+    private volatile DeployState _deploy;
 
     /// <summary>Null while every replica works.</summary>
     public Outage? Outage { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
@@ -23,6 +24,9 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     /// quorum would take every node out of service at once.
     /// </summary>
     public string? Lag { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); } = "It is loading its data.";
+
+    /// <summary>The worst stage among the replicas that wait for a deploy. It is at least as new as a <see cref="Lag"/> read before it.</summary>
+    public DeployState Deploy => _deploy;
 
     public IdempotencyWatch Idempotency { get; } = new(setup, groups);
 
@@ -39,6 +43,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         {
             _untilLook = LookTicks;
             Outage = FindOutage() ?? (FindSnapshotFailure() is { } failure ? new Outage(IsTotal: false, failure) : null);
+            _deploy = FindDeploy();
             Lag = Lag is null ? null : Lags().FirstOrDefault();
         }
     }
@@ -92,6 +97,14 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
         group host.Summary.IndexPercent by host.Description.Ring into ring
         where ring.Min() < 100
         select $"It is building the indexes of ring '{ring.Key}', and has done {(int)ring.Average()} %. Look-ups that need them wait.";
+
+    private DeployState FindDeploy() => groups.All.Max(host => host.Deploy?.Stage) switch
+    {
+        DeployStage.Standby => DeployState.Standby,
+        DeployStage.Switching => DeployState.Switching,
+        DeployStage.Refused => DeployState.Refused,
+        _ => DeployState.None,
+    };
 
     private string? FindSnapshotFailure()
     {

@@ -1,6 +1,5 @@
 using Dike;
 using DikeNamespace;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Scalar.AspNetCore;
 
 // A failed node makes Run throw. .NET would then abort, which can crash or hang the first process of a container.
@@ -42,11 +41,9 @@ app.MapDike<DikeNamespace.Counter>("/counters", api => api.Expose("Add", "Read")
 app.MapGet("/", () => "Try GET /counters/home/read. In Development, the API is at /scalar and the dashboard at /dike.");
 app.MapHealthChecks("/live", new() { Predicate = check => check.Tags.Contains("live") });
 app.MapHealthChecks("/ready", new() { Predicate = check => check.Tags.Contains("ready") });
-app.MapHealthChecks("/health/caught-up", new()
-{
-    Predicate = check => check.Name == "dike_caught_up",
-    ResultStatusCodes = { [HealthStatus.Degraded] = StatusCodes.Status503ServiceUnavailable },
-});
+
+// The node's probes, such as /health/caught-up. The Helm chart needs them.
+app.MapDikeHealthChecks().AllowAnonymous();
 
 // Outside Development the dashboard answers 403 until you add authentication and a policy, as in README.md.
 app.MapDikeDashboard("/dike");

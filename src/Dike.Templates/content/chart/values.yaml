@@ -1,0 +1,31 @@
+# Required: your app's image. Give each build its own tag. The app must call MapDikeHealthChecks, and run as user 1654.
+image: ""
+
+# Required: an image with bash and kubectl, for the hooks. To lower the replica count, it also needs the dike tool.
+hookImage: ""
+
+imagePullSecrets: []
+
+# 3 to 32. Change it only through Helm, whose hook drains the nodes that leave.
+replicas: 3
+
+# More settings for the app, such as { name: Dike__Backups__Location, value: s3://acme/shop }.
+env: []
+
+# .NET takes 75% of the memory limit as its heap limit.
+resources:
+  requests: { cpu: 500m, memory: 1Gi }
+  limits: { memory: 1Gi }
+
+# Each pod's volume. Kubernetes refuses a change after the install.
+storageSize: 5Gi
+storageClass: ""
+
+# A service account of yours, such as one with an IAM role for backups.
+serviceAccountName: ""
+
+# For a new cluster: a Secret with ca.crt, tls.crt and tls.key. The certificate has the release's name.
+tlsSecret: ""
+
+# Ends a hook that still runs after Helm has given up.
+hookDeadlineSeconds: 3600
