@@ -7,7 +7,7 @@ upgrade() {
 }
 
 rollback() { helm rollback "$release" "$@" --wait --timeout 3m >"$scratch/helm.log" 2>&1; }
-tool() { "$images/hook:dike/bin/dike" "$@" --node "$(field "pod/$release-0" .status.podIP)"; }
+tool() { "$images/hook/dike/bin/dike" "$@" --node "$(field "pod/$release-0" .status.podIP)"; }
 logged() { grep -qF "$2" "$scratch/pod-$release-$1.log" || fail "The log of $1 lacks '$2'."; }
 events() { grep -E "$1" "$scratch/events.log" | paste -sd ' '; }
 expect() { [ "$1" = "$2" ] || fail "Expected '$2', but got '$1'."; }
@@ -64,7 +64,7 @@ check_builds() {
 check_scaling() {
     release=safe count=0
     echo "A cluster with TLS is installed, and grows."
-    "$images/hook:dike/bin/dike" certs "$scratch/certs" --nodes safe >/dev/null
+    "$images/hook/dike/bin/dike" certs "$scratch/certs" --nodes safe >/dev/null
     export DIKE_TLS_CA=$scratch/certs/ca.crt DIKE_TLS_CERT=$scratch/certs/safe.crt DIKE_TLS_KEY=$scratch/certs/safe.key DIKE_TLS_NODE_NAME=safe
     kubectl create secret generic safe-tls --from-file={ca.crt="$DIKE_TLS_CA",tls.crt="$DIKE_TLS_CERT",tls.key="$DIKE_TLS_KEY"} >/dev/null
     upgrade --set image=shop:1,hookImage=hook:kubectl,tlsSecret=safe-tls || fail "The install has failed."

@@ -24,11 +24,11 @@ publish() {
     launcher "$1" entrypoint "$images/$1/app/Shop.Web.dll"
 }
 
-for project in Dike.{Cli,OpenApi,Templates}; do
-    dotnet build "src/$project" --verbosity quiet
+for project in analyzers/Dike.CodeFixes src/Dike.{Cli,OpenApi,Templates}; do
+    dotnet build "$project" --verbosity quiet
 done
-for project in Dike Dike.{Paxos,Storage,Node,AspNetCore,OpenApi,Templates}; do
-    dotnet pack "src/$project" --no-build --configuration Debug --verbosity quiet --output "$work/feed"
+for project in generators/Dike.Generators src/Dike src/Dike.{Paxos,Storage,Node,AspNetCore,OpenApi,Templates}; do
+    dotnet pack "$project" --no-build --configuration Debug --verbosity quiet --output "$work/feed"
 done
 
 # A hive and a package folder of their own leave the developer's templates and cache alone.
@@ -36,15 +36,15 @@ dotnet new install "$work"/feed/Dike.Templates.*.nupkg --debug:custom-hive "$wor
 dotnet new dike --name Shop --output "$work/Shop" --feed "$work/feed" --no-update-check --debug:custom-hive "$work/hive" >/dev/null
 cp -rT "$work/Shop/chart" "$images/chart"
 
-publish shop:1 ''
-publish shop:doubles 's/_value + n/_value + (2 * n)/'
-publish shop:other-result 's/long Read() => _value/bool Read() => _value > 0/'
-publish shop:renamed-field 's/bool Read() => _value > 0/long Read() => _value/; s/_value/_total/g'
+publish shop/1 ''
+publish shop/doubles 's/_value + n/_value + (2 * n)/'
+publish shop/other-result 's/long Read() => _value/bool Read() => _value > 0/'
+publish shop/renamed-field 's/bool Read() => _value > 0/long Read() => _value/; s/_value/_total/g'
 
-for image in hook:kubectl hook:dike; do
+for image in hook/kubectl hook/dike; do
     mkdir -p "$images/$image/bin"
     ln -sf "$(command -v bash)" "$(command -v kubectl)" "$(command -v sleep)" "$images/$image/bin"
 done
-cp -rT src/Dike.Cli/bin/Debug/net10.0 "$images/hook:dike/tool"
-launcher hook:dike dike "$images/hook:dike/tool/Dike.Cli.dll"
+cp -rT src/Dike.Cli/bin/Debug/net10.0 "$images/hook/dike/tool"
+launcher hook/dike dike "$images/hook/dike/tool/Dike.Cli.dll"
 rm -rf "$work"

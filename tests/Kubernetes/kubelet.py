@@ -2,7 +2,7 @@
 
 Usage: kubelet.py SCRATCH IMAGES NAMESPACE API_HOST
 
-An image is a folder in IMAGES with bin/, its whole PATH. bin/entrypoint runs if the pod gives no command.
+The image NAME:TAG is the folder IMAGES/NAME/TAG, and its bin/ is the whole PATH. bin/entrypoint runs if the pod gives no command.
 The process gets the pod's environment, in which DNS names, the wildcard address and mount paths stand for local ones.
 Probes, restarts and preStop come sooner than the pod asks for. SCRATCH/events.log records what stops, and when.
 """
@@ -70,7 +70,7 @@ class Pod:
         self.container = self.spec["containers"][0]
         self.is_node = self.spec["restartPolicy"] == "Always"
         self.ip = address_of(self.name)
-        self.bin = images / self.container["image"] / "bin"
+        self.bin = images / self.container["image"].replace(":", "/") / "bin"
         self.log = scratch / f"pod-{self.name if self.is_node else pod['metadata']['labels']['job-name']}.log"
         self.deleted = threading.Event()
         self.process, self.ready, self.restarts, self.last_state = None, False, 0, {}

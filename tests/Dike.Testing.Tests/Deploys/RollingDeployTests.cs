@@ -81,6 +81,7 @@ public sealed class RollingDeployTests
 
         await run.Cluster.UntilAsync("the compaction", () => canary.Snapshot.Slot.Value > saved);
         Assert.Equal(DeployStage.Standby, canary.Deploy.Status!.Stage);
+        Assert.Equal([DeployState.Standby, DeployState.None, DeployState.None], run.Nodes.Select(node => node.Shard!.Health.Deploy));
     });
 
     [Fact]
@@ -96,6 +97,7 @@ public sealed class RollingDeployTests
         Assert.Contains("RenamedFrom", await run.RefusalAsync(run.Nodes[0]), StringComparison.Ordinal);
         Assert.Equal(1012, await run.PayAsync(10));
         Assert.NotNull(run.Nodes[0].Shard!.Health.Lag);
+        await run.Cluster.UntilAsync("the refusal in its health", () => run.Nodes[0].Shard!.Health.Deploy == DeployState.Refused);
     });
 
     [Fact]
