@@ -31,7 +31,7 @@ check_builds() {
     logged rollout "shop-0 (ImagePullBackOff)"
     upgrade --set image=shop:1 || fail "The template's app does not start."
     for ordinal in 0 1 2; do expect_step "$ordinal" 1; done
-    for path in live ready health/{started,live,ready,caught-up,deployed,quorum,backup}; do
+    for path in live ready health/{started,live,ready,caught-up,deployed,quorum,backup,outbox}; do
         eventually curl --silent --fail --noproxy '*' "http://$(field pod/shop-0 .status.podIP):8080/$path"
     done
 

@@ -17,12 +17,12 @@ public static class DikeHealthCheckExtensions
     private static readonly (string Path, string Check)[] Probes =
     [
         ("started", "dike_started"), ("live", "dike_live"), ("ready", "dike_ready"), ("caught-up", CaughtUp), ("quorum", "dike_quorum"),
-        ("backup", "dike_backup"),
+        ("backup", "dike_backup"), ("outbox", "dike_outbox"),
     ];
 
     /// <summary>
-    /// Maps <c>started</c>, <c>live</c>, <c>ready</c>, <c>caught-up</c>, <c>deployed</c>, <c>quorum</c> and <c>backup</c> below a prefix.
-    /// Each answers 200 only while it is healthy, and otherwise 503. The body is one word.
+    /// Maps <c>started</c>, <c>live</c>, <c>ready</c>, <c>caught-up</c>, <c>deployed</c>, <c>quorum</c>, <c>backup</c> and <c>outbox</c>
+    /// below a prefix. Each answers 200 only while it is healthy, and otherwise 503. The body is one word.
     /// </summary>
     /// <param name="endpoints">The app or a route group.</param>
     /// <param name="prefix">The route before each probe's name. The Helm chart expects the default.</param>

@@ -8,7 +8,7 @@ namespace Dike.TestCluster.Tests.Web;
 
 public sealed class HealthProbeTests
 {
-    private static readonly string[] Paths = ["started", "live", "ready", "caught-up", "quorum", "backup"];
+    private static readonly string[] Paths = ["started", "live", "ready", "caught-up", "quorum", "backup", "outbox"];
 
     [Fact]
     public async Task EachProbe_RunsItsOwnCheckOfTheNode_AndFailsWhileDegraded()
