@@ -49,7 +49,7 @@ public sealed class DeploymentTests
     [Fact]
     public async Task Kubernetes_ReplicaCountIsRaisedAndLowered_NodesJoinAndLeave()
     {
-        using LoopbackBank bank = Deploy(Pod, 5);
+        using LoopbackBank bank = Deploy(PodWithManyPartitions, 5);
         bank.Start(0);
         await bank.ServesAsync(PathOf("startupProbe"), 0);
         await bank.ServesAsync(PathOf("livenessProbe"), 0);
@@ -135,6 +135,14 @@ public sealed class DeploymentTests
     }
 
     internal static string PathOf(string probe) => $"{Container[probe]!["httpGet"]!["path"]}";
+
+    /// <summary>The sample's one partition would leave new nodes without replicas.</summary>
+    private static DeployedNode PodWithManyPartitions(int ordinal)
+    {
+        DeployedNode pod = Pod(ordinal);
+        pod.Settings["Dike__StateMachines__Account__Partitions"] = "16";
+        return pod;
+    }
 
     private static async Task<IEnumerable<int>> ReplicasAsync(LoopbackBank bank) =>
         JsonNode.Parse(await bank.ToolAsync("nodes list --json"))!.AsArray().Select(node => (int)node!["replicas"]!).Order();
