@@ -2,6 +2,7 @@ using Dike.Client;
 using Dike.Node.Persistence;
 using Dike.Paxos;
 using Dike.Security;
+using Dike.Settings;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;
 
@@ -195,6 +196,10 @@ public sealed class DikeNodeOptions
     internal bool IsOnOneHost { get => field || Cluster.Seeds.Count <= 1 || Cluster.Seeds.All(IsLoopback); set; }
 
     private bool IsLocalDevelopment => IsDevelopment && IsOnOneHost;
+
+    /// <summary>Whether other hosts can reach the node's port. A node without threads is on a virtual network.</summary>
+    internal bool ListensBeyondLoopback =>
+        Platform.HasThreads && AddressSetting.Parse(Node.Listener?.Address ?? Node.Listen) is { } listen && !IsLoopback(listen.Text);
 
     private static bool IsLoopback(string address) => Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri) && uri.IsLoopback;
 
