@@ -67,7 +67,9 @@ public sealed class ProblemDetailsTests
         await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 1);
         await cluster.Nodes[0].KillAsync();
         await using WebApplication app = await TestApp.StartAsync(
-            "Production", services => services.AddDikeProblemDetails(), web => web.Run(_ => cluster.Client.Counter("a", Brief).ReadAsync()));
+            "Production",
+            services => services.AddDikeProblemDetails(),
+            web => web.Run(async _ => await cluster.Client.Counter("a", Brief).ReadAsync()));
         using HttpClient http = app.GetTestClient();
 
         using HttpResponseMessage response = await http.GetAsync("/");
