@@ -42,6 +42,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["LeaseDriftPercent"] = Number(value => options.LeaseDriftPercent = value),
             ["MaxStopDelay"] = Time(value => options.MaxStopDelay = value),
             ["Rehearse"] = Switch(value => options.Rehearse = value),
+            ["Strict"] = Switch(value => options.Strict = value),
             ["Clients"] = static _ => { }, // AddDikeClient reads it.
             ["Shards"] = Number(value => options.Shards = value),
             ["Backups"] = backups => ReadBackups(backups, options.Backups),
@@ -61,7 +62,11 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
     {
         ["Name"] = Text(value => cluster.Name = value),
         ["MaxFeatureLevel"] = Number(value => cluster.MaxFeatureLevel = value),
-        ["Seeds"] = seeds => ReadList(seeds, cluster.Seeds),
+        ["Seeds"] = seeds =>
+        {
+            ReadList(seeds, cluster.Seeds);
+            cluster.HasEmptySeedsSetting = seeds.Value is "";
+        },
         ["MaxMoves"] = Number(value => cluster.MaxMoves = value),
         ["MoveBytesPerSecond"] = Size(value => cluster.MoveBytesPerSecond = value),
         ["ReplaceAfter"] = Time(value => cluster.ReplaceAfter = value),

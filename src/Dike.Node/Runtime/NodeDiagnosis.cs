@@ -36,6 +36,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     {
         string?[] findings = [Exclusion, parts.Rings.Obstacle, MissingRings()];
         string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, parts.Backups?.Warning, Seedless, .. Refusals(), .. PostponedRings()];
+        warnings = [.. warnings, .. DeploymentRisks.Warnings(parts.Options, ProcessHeap.HasLimit)];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]) { Backup = parts.Backups?.Status };
     }
 
@@ -45,10 +46,19 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         string?[] before = [];
         while (true)
         {
-            string?[] now = [Stranded, Seedless, parts.Rings.Obstacle, .. PostponedRings()];
+            string[] postponed = [.. PostponedRings()];
+            string?[] now = [Stranded, Seedless, parts.Rings.Obstacle, .. postponed];
             foreach (string notice in now.Except(before).OfType<string>())
             {
-                ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);
+                // Every rollout that adds a machine postpones its ring.
+                if (postponed.Contains(notice) && !notice.EndsWith(HostWaits, StringComparison.Ordinal))
+                {
+                    ClusterLog.AwaitsRollout(parts.Logger, Local.Identity.Name, notice);
+                }
+                else
+                {
+                    ClusterLog.NeedsOperator(parts.Logger, Local.Identity.Name, notice);
+                }
             }
 
             before = now;
@@ -71,8 +81,13 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     {
         RoutingTable routes = parts.Routes();
         string[] missing = [.. RingDeclaration.AllOf(parts.Options.StateMachines).Where(one => one.FindIn(routes) is null).Select(one => one.Name)];
-        return routes.Version != RoutingTable.Empty.Version || missing.Length == 0
-            ? null
+        if (routes.Version != RoutingTable.Empty.Version || missing.Length == 0)
+        {
+            return null;
+        }
+
+        return parts.Rings.Existing().Version == RoutingTable.Empty.Version
+            ? "It does not know the cluster's rings yet. It is loading its data, or waits for a quorum of the directory."
             : $"It declares rings that do not exist yet: {string.Join(", ", missing)}. "
                 + "They are created once the directory has a quorum, and every connected node has their machines.";
     }

@@ -85,9 +85,14 @@ internal sealed class KeyChannel : ICallChannel
         {
             // Encoding comes first, because it refuses the cycles that the check would follow.
             ReadOnlyMemory<byte> encoded = EncodedArguments.OfCall(arguments, encode, hasPackables);
-            if (_shell.Settings.StrictArguments && method.FindFault?.Invoke(arguments) is { } fault)
+            if (method.FindFault?.Invoke(arguments) is { } fault)
             {
-                throw new MemoryPackSerializationException(fault);
+                if (_shell.Settings.StrictArguments)
+                {
+                    throw new MemoryPackSerializationException(fault);
+                }
+
+                _shell.WarnOfArguments(_machine, method, fault);
             }
 
             return encoded;
@@ -126,6 +131,7 @@ internal sealed class KeyChannel : ICallChannel
             Timeout = _shell.Settings.WaitsLong?.Invoke() == true && (_options?.Timeout ?? _options?.MaxWait) is null
                 ? ClientSettings.MaxTimeout
                 : _timeout,
+            HasClientTimeout = (_options?.Timeout ?? _options?.MaxWait) is null,
             MaxStaleness = _options?.MaxStaleness ?? TimeSpan.Zero,
             Extras = _options?.IdempotencyKey is { } key && !method.IsQuery
                 ? new CallExtras { IdempotencyKey = key, Retention = _options.IdempotencyRetention, Owner = _options.IdempotencyOwner }

@@ -71,5 +71,14 @@ internal static class FeatureLevels
     /// <summary>Leaders keep the idempotency keys of different owners apart.</summary>
     public const int KeyOwners = 7;
 
+    /// <summary>A group remembers its erased keys, a forgotten key can be erased, and backups keep what an erasure needs.</summary>
+    public const int ErasedKeys = 7;
+
+    /// <summary>A key does not expire while it waits for an effect or a reply.</summary>
+    public const int PatientExpiry = 7;
+
+    /// <summary>A heartbeat may say that its sender waits for a handler or effect, as for a breakpoint.</summary>
+    public const int Pauses = 7;
+
     public const int Newest = KeyedIds;
 }
