@@ -162,6 +162,9 @@ public sealed class DikeNodeOptions
     /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
     internal bool SavesAtRest { get; set; } = true;
 
+    /// <summary>Whether the node's heap has a limit. A virtual node does not depend on the test's process.</summary>
+    internal bool HasHeapLimit { get; set; } = ProcessHeap.HasLimit;
+
     /// <summary>Whether the node's host runs in the Development environment.</summary>
     internal bool IsDevelopment
     {

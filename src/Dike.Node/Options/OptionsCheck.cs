@@ -51,7 +51,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
         if (options.Strict)
         {
-            check._problems.AddRange(DeploymentRisks.Problems(options, ProcessHeap.HasLimit));
+            check._problems.AddRange(DeploymentRisks.Problems(options, options.HasHeapLimit));
         }
 
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);

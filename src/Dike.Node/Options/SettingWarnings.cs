@@ -18,7 +18,7 @@ internal static partial class SettingWarnings
             }
         }
 
-        foreach ((string path, string reason) in DeploymentRisks.Problems(options, ProcessHeap.HasLimit))
+        foreach ((string path, string reason) in DeploymentRisks.Problems(options, options.HasHeapLimit))
         {
             Misleading(options.LoggerFactory?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance, options.Node.Name, path, reason);
         }

@@ -121,6 +121,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         // A test with a host's production settings must not write to its store.
         options.Backups.Location = "";
+        options.HasHeapLimit = true;
         _options.ConfigureNode?.Invoke(node, options);
 
         // A seed must repeat on any number of cores.
