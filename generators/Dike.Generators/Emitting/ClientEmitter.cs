@@ -26,6 +26,11 @@ internal static class ClientEmitter
             }
 
             EmitDeclarations(writer, machine, kind);
+            if (kind.ListsKeys)
+            {
+                new UniqueEmitter(writer, machine).EmitDeclarations();
+            }
+
             if (kind.ListsKeys && machine.Indexes.Count > 0)
             {
                 new IndexEmitter(writer, machine).EmitDeclarations();
@@ -116,6 +121,7 @@ internal static class ClientEmitter
             writer.Line($"global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, {TokenType} cancellationToken) =>");
             writer.Line("    this._channel.Ring.KeysAsync(prefix, cancellationToken);").Line();
             writer.Line($"{TaskType}<long> global::Dike.IKeyListing.CountAsync({TokenType} cancellationToken) =>").Line("    this._channel.Ring.CountAsync(cancellationToken);");
+            new UniqueEmitter(writer, machine).EmitProxy();
         }
 
         if (machine.Indexes.Count > 0)

@@ -132,6 +132,7 @@ internal static class ContractEmitter
     private static IEnumerable<SchemaNote> CallNotesOf(MachineModel machine) =>
     [
         .. machine.WebNotes,
+        .. machine.UniqueRules.Select(rule => new SchemaNote(SchemaNote.Unique, rule.Name, rule.Definition)),
         .. from handler in machine.Handlers
            where handler.Parameters.Any(parameter => parameter.IsParams)
            select new SchemaNote(SchemaNote.Params, "", handler.WireName),

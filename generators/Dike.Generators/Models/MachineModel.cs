@@ -156,6 +156,9 @@ internal sealed record MachineModel(
 
     public EquatableArray<IndexModel> Indexes { get; init; }
 
+    /// <summary>In ordinal order of names.</summary>
+    public EquatableArray<UniqueModel> UniqueRules { get; init; }
+
     public MigrationModel Migration { get; init; } = MigrationModel.None;
 
     /// <inheritdoc cref="ClientModel.Name"/>

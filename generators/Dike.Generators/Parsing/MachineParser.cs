@@ -53,6 +53,7 @@ internal static class MachineParser
         {
             ArgumentChecks = handlerParser.Checks,
             Indexes = IndexParser.Parse(machine),
+            UniqueRules = valid ? UniqueParser.Parse(machine, state) : default,
             WebNotes = new(valid ? new WebNotes(machine).Find().Concat(new RuleNotes(machine).Find()) : []),
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,

@@ -20,6 +20,7 @@ internal static class KnownNames
     public const string MigrateAttribute = "Dike.MigrateAttribute";
     public const string RenamedFromAttribute = "Dike.RenamedFromAttribute";
     public const string SameUnitAsAttribute = "Dike.SameUnitAsAttribute";
+    public const string UniqueAttribute = "Dike.DikeUniqueAttribute";
     public const string StateIndexAttribute = "Dike.StateIndexAttribute";
     public const string SnapshotStateOfT = "Dike.ISnapshotState`1";
     public const string SurrogateConverterAttribute = "Dike.SurrogateConverterAttribute";

@@ -40,7 +40,7 @@ public sealed class StateMachineCollection
             IsInDevelopment = () => IsDevelopment,
         };
         configure?.Invoke(OptionsOf(name));
-        return this;
+        return T.Contract.UniqueRules.Length > 0 ? AddRing<Uniqueness.UniqueMachine>() : this;
     }
 
     /// <summary>
@@ -80,7 +80,8 @@ public sealed class StateMachineCollection
 
     /// <summary>
     /// Registers the machine <c>dike.unique</c> for <see cref="Dike.Uniqueness.DikeUniqueExtensions"/>. On a node that calls
-    /// <see cref="AddRing"/> for any machine, it also declares its ring in that way.
+    /// <see cref="AddRing"/> for any machine, it also declares its ring in that way. A machine with a <see cref="DikeUniqueAttribute"/> needs
+    /// this call only to change the options.
     /// </summary>
     /// <param name="configure">Changes how this node runs it.</param>
     /// <returns>This object.</returns>

@@ -14,10 +14,17 @@ namespace Dike.Node.Runtime;
 internal delegate void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end);
 
 /// <summary>Sends a group's calls to other groups through a client, which finds leaders and retries.</summary>
-internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, ShardQueue queue, NodeTelemetry telemetry, StateMachineCollection machines)
+internal sealed class GroupCaller(
+    BeginCall begin, TimeSpan callerTimeout, ShardQueue queue, NodeTelemetry telemetry, StateMachineCollection machines, UniqueWorker? unique)
 {
     public void Call(GroupId from, GroupCall call)
     {
+        if (call is UniqueCall work)
+        {
+            _ = RunAsync(from, work);
+            return;
+        }
+
         GroupAddress to = call.To;
         ReadOnlyMemory<byte> arguments = call.Encode();
         bool isQuestion = CallPurposes.Of(TransactionPart.Tag, arguments.Span) == CallPurpose.GroupQuestion;
@@ -42,6 +49,9 @@ internal sealed class GroupCaller(BeginCall begin, TimeSpan callerTimeout, Shard
             queue.Post(new GroupCallEnded(from, call, result));
         });
     }
+
+    private async Task RunAsync(GroupId from, UniqueCall call) =>
+        queue.Post(new GroupCallEnded(from, call, await unique!.RunAsync(call).ConfigureAwait(false)));
 
     /// <summary>Lets the client convert a part for a participant of another build. If it cannot, the mismatch is a vote against.</summary>
     private KeyedRequest WithPlan(KeyedRequest request, GroupCall call)

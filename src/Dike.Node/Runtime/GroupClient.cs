@@ -10,6 +10,8 @@ internal sealed class GroupClient(DikeNodeOptions options, string address, Guid 
 
     private readonly DikeClient _client = OwnClients.Create(options, address, () => clusterId, MaxInFlight);
 
+    public ClientShell Shell => _client.Shell;
+
     public void Begin(KeyedRequest request, Action<Frame?, Exception?> end) => _ = CallAsync(request, end);
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();

@@ -50,6 +50,9 @@ internal sealed class MemberEnvironment
     /// <summary>A client for calls between groups. It does not share the limits and sessions of the application's client.</summary>
     public required BeginCall BeginCall { get; init; }
 
+    /// <summary>Null in a simulation whose machines have no unique rules.</summary>
+    public UniqueWorker? UniqueWorker { get; init; }
+
     /// <inheritdoc cref="ShardSetup.AddressOf"/>
     public required Func<string, string> AddressOf { get; init; }
 

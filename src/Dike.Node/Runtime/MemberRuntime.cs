@@ -285,6 +285,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             RunShard = threads.Post,
             ProbeDisk = probe.Write,
             BeginCall = caller.Begin,
+            UniqueWorker = new UniqueWorker(caller.Shell, options.Client.Timeout),
             AddressOf = parts.Addresses.Find,
             Features = parts.Local.Features,
             OnStalled = parts.OnStalled,

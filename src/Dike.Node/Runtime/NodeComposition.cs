@@ -36,6 +36,7 @@ internal static class NodeComposition
         var invoker = new EffectInvoker(options, host.Loggers, logger, host.Stopping);
         var effects = new EffectRunner(invoker, options, host.Queue, telemetry, host.Stopping);
         options.StateMachines.LimitCaches(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, options.EvictsNow);
+        var caller = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines, host.UniqueWorker);
         Shard shard = MakeShard(new ShardSetup
         {
             Identity = host.Identity,
@@ -73,7 +74,7 @@ internal static class NodeComposition
             Snapshots = host.Snapshots,
             Replies = replies,
             Effects = effects,
-            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
+            CallGroup = caller.Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
             OnStalled = host.OnStalled,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Client;
+using Dike.Uniqueness;
 
 namespace Dike.Backup;
 
@@ -39,7 +40,7 @@ internal static class BackupNotices
     public static string RiskOf(IReadOnlyList<string> missing) =>
         "After a restore, a transaction that linked a missing ring with a restored one is applied only in part, and messages between them are "
         + "lost or repeated."
-        + (missing.Contains(UniqueOwners.Machine) ? " The unique values of the restored keys count as free, so each can get a second owner." : "");
+        + (missing.Contains(UniqueContract.Name) ? " Unique values that were claimed by hand count as free, so each can get a second owner." : "");
 
     public static BackupInfo OfRestore(BackupInfo info, BackupManifest manifest, RoutingTable before, ImmutableArray<string> paused)
     {

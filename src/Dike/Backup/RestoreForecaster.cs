@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Client;
 using Dike.Compatibility;
 using Dike.Migration;
+using Dike.Uniqueness;
 using static System.FormattableString;
 
 namespace Dike.Backup;
@@ -140,8 +141,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
 
         if (erased.Places.Count > 0)
         {
-            yield return "Run 'dike purge' after the restore, because stored results may hold data of the erased keys."
-                + (Rings.Any(ring => ring.Machine == UniqueOwners.Machine) ? " Their unique values stay taken until you release them." : "");
+            yield return "Run 'dike purge' after the restore, because stored results may hold data of the erased keys.";
         }
     }
 
@@ -149,7 +149,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
     {
         string[] unlisted =
         [
-            .. manifest.Rings.Where(ring => ring.Machine != UniqueOwners.Machine && !manifest.IsPartitionScoped(ring))
+            .. manifest.Rings.Where(ring => ring.Machine != UniqueContract.Name && !manifest.IsPartitionScoped(ring))
                 .Select(ring => ring.Name).Except(options.ErasedKeys.Keys),
         ];
         if (erased.Newer is { } newer)

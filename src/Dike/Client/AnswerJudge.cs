@@ -1,3 +1,4 @@
+using Dike.Uniqueness;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -78,11 +79,12 @@ internal static class AnswerJudge
     };
 
     /// <summary>
-    /// Whether a transaction that was aborted runs again under a new id. An abort with a code has a cause that lasts. The time left must suffice
-    /// for another try, because an abort tells the caller more than a timeout does.
+    /// Whether a transaction that was aborted runs again under a new id. An abort with a code has a cause that lasts, unless its
+    /// values could not be claimed. The time left must suffice for another try, because an abort tells the caller more than a timeout does.
     /// </summary>
-    public static bool RetriesAbort(PendingCall call, Frame answer, TimeSpan now) => answer is CallResult { Status: CallStatus.Aborted, Code: "" }
-        && call is { Session: not null, Request: KeyedRequest { Layout: not null } }
+    public static bool RetriesAbort(PendingCall call, Frame answer, TimeSpan now) => answer is CallResult { Status: CallStatus.Aborted } abort
+        && call is { Session: not null, Request: KeyedRequest request }
+        && (abort.Code == UniqueContract.PendingCode || (abort.Code.Length == 0 && request.Layout is not null))
         && call.Deadline - now > now - call.FirstSentAt + RetryMargin;
 
     private static Verdict Done(PendingCall call) => new(VerdictKind.End) { IsFromLeader = !IsStale(call) };

@@ -39,6 +39,7 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
         _pending = new PendingCalls(platform.Resume);
         Settings = settings;
         Watches = new WatchLimit(settings.MaxWatches);
+        Readiness = new RuleReadiness(time);
         _logger = new PlainTextLogger(logger);
         _time = time;
         _startedAt = time.GetTimestamp();
@@ -54,6 +55,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     public ILogger Logger => _logger;
 
     public WatchLimit Watches { get; }
+
+    public RuleReadiness Readiness { get; }
 
     /// <inheritdoc cref="ClientCore.Watching"/>
     public int Watching

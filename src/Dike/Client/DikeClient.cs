@@ -22,6 +22,8 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
     /// <inheritdoc/>
     public IDikeAdmin Admin { get; }
 
+    internal ClientShell Shell => _shell;
+
     /// <summary>Connects to a cluster and reads its routing table.</summary>
     /// <param name="endpoints">Addresses of some of its nodes as <c>host:port</c>, at least one; names are resolved anew on every connect.</param>
     /// <param name="options">What differs from the defaults.</param>

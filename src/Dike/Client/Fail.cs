@@ -101,7 +101,10 @@ internal static class Fail
         }
 
         string? name = call.Request is ToolRequest or KeyedRequest { Method.IsQuery: true } ? Name(call) : null;
-        return new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? name);
+        return new(code, message.Length == 0 ? null : message, call.RetryId, Subject(culprit) ?? name)
+        {
+            UniqueName = UniqueRefusal.NameIn(call.Request, code, message, culprit.Span),
+        };
     }
 
     public static CommandFailedException Failed(PendingCall call, string type, string message, long slot, ReadOnlyMemory<byte> culprit)

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Uniqueness;
 using Dike.Wire;
 using Part = System.Collections.Generic.KeyValuePair<int, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
 
@@ -14,6 +15,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     private readonly List<KeyedRequest> _commands = [];
     private readonly List<RingRoute> _layout = [];
     private Dictionary<KeyedRequest, Action<byte[]>>? _results;
+    private HashSet<string>? _keylessMachines;
     private bool _isClosed;
 
     /// <summary>Whether a command was begun after the delegate had returned.</summary>
@@ -31,6 +33,11 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 
         // Its arguments may throw before the command is added.
         HasLateCommand |= _isClosed;
+        if (contract.Machine.Scope == StateScope.Partition)
+        {
+            (_keylessMachines ??= []).Add(contract.Machine.Name);
+        }
+
         DikeCallOptions? own = options is null && ring is null ? null : new DikeCallOptions
         {
             Timeout = options?.Timeout,
@@ -75,7 +82,22 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             Close();
         }
 
-        UniqueOwners.Check(_commands);
+        if (!_commands.Exists(static command => command.Machine == UniqueContract.Name))
+        {
+            await SendAsync(cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        ManualClaim[] claims = [.. _commands.Select(ManualClaim.Of).OfType<ManualClaim>().Select(WithRings)];
+        bool hasOneTry = options is { IdempotencyKey: not null } or { CommandId: not null };
+        await new ManualClaims(new UniqueCalls(shell, _commands[0].Timeout, cancellationToken))
+            .SendAsync(claims, hasOneTry, () => SendAsync(cancellationToken)).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends the commands that were added.</summary>
+    public async Task SendAsync(CancellationToken cancellationToken)
+    {
+        _layout.Clear();
 
         // All transactions take the groups in the order of their numbers, so none can wait for one that waits for it.
         List<Part> byGroup = new(2);
@@ -137,6 +159,15 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             Plan = new TransactionPlan([.. parts.SelectMany(part => part.Value)], _layout, stepOf => Encode(parts, stepOf)),
         };
     }
+
+    private ManualClaim WithRings(ManualClaim claim) => claim with
+    {
+        Rings =
+        [
+            .. _commands.Where(command => command.Key == claim.Owner && _keylessMachines?.Contains(command.Machine) != true)
+                .Select(command => command.Ring).Distinct().Order(StringComparer.Ordinal),
+        ],
+    };
 
     private void SetResults(IEnumerable<KeyedRequest> sent, ReadOnlySpan<byte> values)
     {

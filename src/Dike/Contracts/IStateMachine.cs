@@ -87,6 +87,12 @@ public interface IStateMachine<TSelf>
     {
     }
 
+    /// <summary>Reads the members of all <see cref="DikeUniqueAttribute"/>s, rule by rule in the ordinal order of their names.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <returns>Their values.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual object?[] ReadUniqueMembers(TSelf machine) => [];
+
     /// <summary>Lists the migration steps that need access to the class.</summary>
     /// <returns>Those that <see cref="MachineContract.MigrationSteps"/> lacks.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -133,6 +133,8 @@ public sealed class MachineContract
 
     internal IndexDefinition[] Indexes => field ??= IndexDefinition.AllIn(CallNotes, Name);
 
+    internal UniqueRule[] UniqueRules => field ??= UniqueRule.AllIn(CallNotes, Name);
+
     /// <summary>What a node tells its clients.</summary>
     internal string Published => Schema.Text + CallNotes + (HasPackables ? Schema.HiddenDefaults() : "");
 

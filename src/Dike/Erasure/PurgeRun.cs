@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using Dike.Client;
+using Dike.Uniqueness;
 using Dike.Wire;
 
 namespace Dike.Erasure;
@@ -24,6 +25,10 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         _start = _tools.Time.GetTimestamp();
         ClusterStatus after = await SettledAsync(0).ConfigureAwait(false);
         ClusterStatus before;
+        if (after.Partitions.Any(one => one.Ring == UniqueContract.Name))
+        {
+            await ReleaseUniqueValuesAsync().ConfigureAwait(false);
+        }
 
         // A replica that moves can bring an old snapshot to a node that is done.
         do
@@ -50,6 +55,23 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
 
     private static DikeUnavailableException Unavailable(string reason, Exception? inner = null) =>
         new($"{Incomplete} {reason}", CommandId.None, Outcome.Unknown, inner);
+
+    /// <summary>A claim has its key and the hash of its value, and may outlast the key.</summary>
+    private async Task ReleaseUniqueValuesAsync()
+    {
+        try
+        {
+            await UniqueSweep.RunAsync(new UniqueCalls(_tools.Shell, _tools.Settings.Timeout, cancellationToken)).ConfigureAwait(false);
+        }
+        catch (DikeAccessDeniedException)
+        {
+            progress?.Report($"The access rule keeps this caller from '{UniqueContract.Name}', so claims of erased keys may stay for a day.");
+        }
+        catch (DikeException error)
+        {
+            throw Unavailable($"In ring '{UniqueContract.Name}': {error.Message}", error);
+        }
+    }
 
     private async Task<ClusterStatus> SettledAsync(long version)
     {

@@ -21,4 +21,7 @@ public sealed class CommandRejectedException : DikeException
 
     /// <summary>The handler's own message, or null.</summary>
     public string? RejectionMessage { get; }
+
+    /// <summary>If a unique value is taken, the name in its attribute, or the set that it was claimed in. Otherwise null.</summary>
+    public string? UniqueName { get; internal set; }
 }

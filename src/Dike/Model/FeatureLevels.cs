@@ -74,6 +74,9 @@ internal static class FeatureLevels
     /// <summary>A group remembers its erased keys, a forgotten key can be erased, and backups keep what an erasure needs.</summary>
     public const int ErasedKeys = 7;
 
+    /// <summary>A command that gains a unique value is prepared until its leader has claimed the value.</summary>
+    public const int UniqueRules = 7;
+
     /// <summary>A key does not expire while it waits for an effect or a reply.</summary>
     public const int PatientExpiry = 7;
 

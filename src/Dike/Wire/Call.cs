@@ -100,7 +100,13 @@ internal sealed record Call(
             return $"a bound of {MaxStalenessMs} ms belongs to stale queries only and is 0 or more";
         }
 
-        if (Scan is not null && (!IsQuery || Scan is { Kind: > ScanKind.InspectState and not ScanKind.InspectWork, Index: null }))
+        if (Scan is { IsAboutUnique: true } && (Scan.Prefix.Length > 0 || Poll is not null))
+        {
+            return "a question about unique values has a prefix, or is part of a poll";
+        }
+
+        if (Scan is not null
+            && (!IsQuery || Scan is { Kind: > ScanKind.InspectState and not ScanKind.InspectWork, Index: null, IsAboutUnique: false }))
         {
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }

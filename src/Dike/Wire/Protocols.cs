@@ -41,6 +41,9 @@ internal static class Protocols
     /// <summary>Nodes take <see cref="CancelCall"/>, and calls that carry a <see cref="SessionRelease"/>.</summary>
     public const ushort AbandonedCalls = 6;
 
+    /// <summary>Nodes answer a <see cref="UniqueQuestion"/>.</summary>
+    public const ushort UniqueRules = 6;
+
     /// <summary>Backups may have what feature level 7 adds.</summary>
     public const ushort BackupFormat5 = 6;
 

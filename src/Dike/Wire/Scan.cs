@@ -49,6 +49,12 @@ internal enum ScanKind : byte
 
     /// <summary>For an operator: the timers and outbox entries of the call's key, as a <c>KeyWork</c>.</summary>
     InspectWork = 15,
+
+    /// <summary>The answer to the <see cref="UniqueQuestion"/> in the arguments. It waits for no lock, because the lock's holder may be asking.</summary>
+    UniqueOfKey = 40,
+
+    /// <summary>The same for a question whose answer lists keys.</summary>
+    UniqueOfPartition = 41,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -69,7 +75,10 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues;
 
     /// <summary>Whether it reads only the call's key.</summary>
-    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.InspectWork;
+    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.InspectWork
+        or ScanKind.UniqueOfKey;
+
+    public bool IsAboutUnique => Kind is ScanKind.UniqueOfKey or ScanKind.UniqueOfPartition;
 
     public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex or ScanKind.InspectWork;
 

@@ -44,4 +44,7 @@ internal enum SystemCommandKind : byte
 
     /// <summary>Needs <see cref="FeatureLevels.SessionReleases"/>.</summary>
     ReleaseResults = 34,
+
+    /// <summary>Needs <see cref="FeatureLevels.UniqueRules"/>.</summary>
+    MarkClaimed = 35,
 }

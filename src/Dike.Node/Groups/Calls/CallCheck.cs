@@ -15,6 +15,11 @@ internal static class CallCheck
             return $"The call is for the machine '{call.Machine}', the group runs '{contract.Name}'.";
         }
 
+        if (call.Scan is { IsAboutUnique: true } unique)
+        {
+            return UniqueQuestion.TryRead(call.Arguments.Span, unique.Kind) is null ? "The call is no question about unique values." : null;
+        }
+
         if (call.Scan is { NamesMethod: false })
         {
             return call.Scan.ReadsEvents && !EventRange.IsValid(call.Arguments.Span) ? "The call reads events, and names no range." : null;

@@ -246,6 +246,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     {
         { Scan.Kind: ScanKind.KeyEvents or ScanKind.PartitionEvents or ScanKind.ValueInFeed } => Events.Run(call, utcTicks),
         { Scan.Kind: ScanKind.InspectWork } => StoredResult.Done(applier.Applied, Payloads.Encode(WorkOf(call.Key, utcTicks).Write)),
+        { Scan: { IsAboutUnique: true } unique } =>
+            UniqueReads.Run(UniqueQuestion.TryRead(call.Arguments.Span, unique.Kind)!, call.Key, applier, utcTicks),
         { Scan: { Index: not null } lookup } => IndexReads.Run(call, lookup, applier, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(

@@ -567,6 +567,8 @@ internal sealed class GroupCore
         Outbox,
         Feed,
         SessionExpiry,
+        new BackfillJob(_replica, _applier, _proposer, _options),
+        new ReleaseJob(_replica, _applier),
         Drain,
     ];
 

@@ -169,6 +169,11 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
         {
             TakeAnswer(own, result, nowMs, outputs);
         }
+        else if (call is ClaimCall claim && _drives.GetValueOrDefault(claim.Id) is VoteDrive drive)
+        {
+            drive.Claimed(claim, result);
+            _changed.Add(claim.Id);
+        }
     }
 
     private void TakeAnswer(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)
@@ -283,9 +288,9 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
 
         string? layout = applier.Tables.Layouts.Find(transaction.Layout);
         Invariant.Require(layout is not null, $"the layout of the transaction {transaction.Id} is gone");
-        return _drives[transaction.Id] = !transaction.IsCoordinatedHere ? new ParticipantDrive(transaction, nowMs)
+        return _drives[transaction.Id] = !transaction.IsDecidedHere ? new ParticipantDrive(transaction, nowMs)
             : transaction.Effects is null ? new CommitDrive(transaction, IsFast)
-            : new VoteDrive(transaction, layout);
+            : new VoteDrive(transaction, layout, applier);
     }
 
     private bool Propose(List<Waiter>? waiters, Moment now, GroupOutputs outputs)

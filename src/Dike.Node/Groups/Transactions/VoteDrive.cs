@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -7,16 +8,18 @@ namespace Dike.Node.Groups.Transactions;
 /// <summary>
 /// A coordinator asks one group after the other: if it asked all at once, two transactions could each get a key that the other needs.
 /// A last agent commits with its vote, and an earlier leader may have asked for that. So a delegated transaction aborts only once its last agent
-/// has abandoned it.
+/// has abandoned it. Unique values are claimed after the last vote, while all keys are locked.
 /// </summary>
 /// <param name="transaction">The transaction.</param>
 /// <param name="layout">The text of its layout.</param>
-internal sealed class VoteDrive(PreparedTransaction transaction, string layout) : Drive(transaction)
+/// <param name="applier">The coordinator's state.</param>
+internal sealed class VoteDrive(PreparedTransaction transaction, string layout, Applier applier) : Drive(transaction)
 {
     /// <summary>How long a last agent may wait for a lock out of order before that counts as a deadlock.</summary>
     private const int DeadlockMs = 250;
 
     private readonly ReadOnlyMemory<byte>[] _values = new ReadOnlyMemory<byte>[transaction.Others.Length];
+    private readonly List<GroupAddress> _gainers = [];
     private int _valueRoom = TransactionValues.MostBytes - transaction.Effects!.Values.Length;
     private int _votes;
     private long _dueMs;
@@ -24,11 +27,18 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
     private bool _isAbandoning;
     private Fate? _fate;
     private StoredResult? _refusal;
+    private ClaimCall? _claim;
+    private bool _isClaimed;
 
     /// <summary>Whether a group may yet have to prepare it. One that waits for a dead last agent must not hold the watermark back.</summary>
     public bool NeedsVotes => _refusal is null && _fate != Fate.Committed;
 
     private int? Agent => Transaction.LastAgent?.Part;
+
+    /// <summary>A delegated transaction has gains only if a deploy has added their rule since, and then the backfill waits for it.</summary>
+    private ImmutableArray<UniqueValue> Gained => Agent is null ? UniqueChanges.Of(Transaction.Effects!, applier).Gained : [];
+
+    private bool NeedsClaims => !_isClaimed && (_gainers.Count > 0 || !Gained.IsEmpty);
 
     private bool WantsValues => !Transaction.Effects!.Values.IsEmpty;
 
@@ -45,7 +55,11 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
             outputs.Calls.Add(CallTo(agent, new AbandonTransaction(Transaction.Id)));
         }
 
-        if (_refusal is null && _dueMs <= nowMs)
+        if (_refusal is null && _votes == _values.Length)
+        {
+            Claim(outputs);
+        }
+        else if (_refusal is null && _dueMs <= nowMs)
         {
             _dueMs = UnderWay;
             AskNext(decidedBelow, nowMs, outputs);
@@ -65,6 +79,17 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         }
         else if (call.Message is PreparePart && _votes < _values.Length && call.Part == PartAt(_votes) && _refusal is null)
         {
+            if (UniqueResults.HasGains(result) && Agent is not null && _fate != Fate.Committed)
+            {
+                // The last agent would commit before the values are claimed.
+                result = UniqueResults.MustClaim(new Slot(result.Slot));
+                isDone = false;
+            }
+            else if (UniqueResults.HasGains(result) && Agent is null)
+            {
+                _gainers.Add(call.To);
+            }
+
             if (isDone)
             {
                 (_values[call.Part], _valueRoom, _votes, _dueMs) = (result.Value, _valueRoom - result.Value.Length, _votes + 1, 0);
@@ -83,6 +108,15 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
         }
     }
 
+    public void Claimed(ClaimCall call, StoredResult result)
+    {
+        if (ReferenceEquals(call, _claim))
+        {
+            _isClaimed = result.Status == CallStatus.Done;
+            _refusal ??= _isClaimed ? null : result;
+        }
+    }
+
     /// <summary>
     /// The transaction has left the table without a commit that this leader saw: it is aborted, or else forgotten, so that no group holds
     /// anything of it. Those that were asked are told once, which only saves them asking.
@@ -98,7 +132,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
     private TransactionMessage? Decide()
     {
         TransactionId id = Transaction.Id;
-        if (_refusal is null && _votes == _values.Length)
+        if (_refusal is null && _votes == _values.Length && !NeedsClaims)
         {
             byte[] values = WantsValues ? TransactionValues.Join([Transaction.Effects!.Values, .. _values]) : [];
             return new DecideTransaction(id, StoredResult.Done(Slot.None, values));
@@ -118,7 +152,23 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout) 
 
         // The last agent has ended a deadlock. An abort by another group may stand for a rejection whose delegates have run.
         bool restarts = _fate == Fate.NeverRan && PartAt(_votes) == Agent && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
-        return restarts ? new RestartTransaction(id) : new DecideTransaction(id, _refusal);
+        if (restarts || (_fate == Fate.NeverRan && UniqueResults.IsMustClaim(_refusal)))
+        {
+            return new RestartTransaction(id);
+        }
+
+        // A client runs its transaction again only after an abort without a code.
+        return new DecideTransaction(id, UniqueResults.IsMustClaim(_refusal) ? _refusal with { Code = "" } : _refusal);
+    }
+
+    private void Claim(GroupOutputs outputs)
+    {
+        Invariant.Require(NeedsClaims && Agent is null, $"the transaction {Transaction.Id} has all votes, and is not decided");
+        if (_claim is null)
+        {
+            _claim = new ClaimCall(applier.Description, applier.Contract.Name, Transaction.Id) { Gained = Gained, Gainers = [.. _gainers] };
+            outputs.Calls.Add(_claim);
+        }
     }
 
     private void AskNext(TransactionId decidedBelow, long nowMs, GroupOutputs outputs)

@@ -21,6 +21,9 @@ internal readonly record struct AppliedCommand(CommandId CommandId, Admission Ad
 /// </summary>
 internal sealed class Applier
 {
+    /// <summary>A leader that falls further behind with its releases leaves the rest to the sweep.</summary>
+    private const int MostLostValues = 65_536;
+
     private readonly GroupDescription _description;
     private readonly MachineType _type;
     private readonly Holder _self;
@@ -135,6 +138,9 @@ internal sealed class Applier
     /// </summary>
     public long InheritedThrough { get; set; }
 
+    /// <summary>Takes the unique values whose claims may no longer be needed, while a leader releases them. Not replicated.</summary>
+    public List<UniqueValue>? LostValues { get; set; }
+
     /// <summary>Told the slot of each entry before it is applied.</summary>
     public Action<Slot>? BeforeEntry { get; set; }
 
@@ -186,6 +192,14 @@ internal sealed class Applier
     {
         LogEntry command = held.ToCommand(_description.Group, context.At.Slot, holder, context.At.Header.TimerSalt);
         return Execute(command, held, context.At, context.Applied, context.Outputs);
+    }
+
+    public void NoteLost(ImmutableArray<UniqueValue> values)
+    {
+        if (LostValues is { Count: < MostLostValues })
+        {
+            LostValues.AddRange(values.AsSpan());
+        }
     }
 
     /// <summary>Runs a query on the applied state.</summary>
@@ -499,7 +513,8 @@ internal sealed class Applier
         }
         else
         {
-            Chain.Advance(at.Slot, entry.Kind, command.Apply(new SystemContext(this, at, null, applied, outputs)) ? (long)command.Kind : 0);
+            var context = new SystemContext(this, at, null, applied, outputs) { IsHolder = Holds(entry.Holder) };
+            Chain.Advance(at.Slot, entry.Kind, command.Apply(context) ? (long)command.Kind : 0);
         }
     }
 
@@ -540,8 +555,7 @@ internal sealed class Applier
                 ExpiryRules.Expire(entry.Key, entry.Holder, context);
             }
 
-            runsNow = true;
-            outcome = _runner.Run(entry, held, at);
+            outcome = Run(entry, held, context, out runsNow);
         }
 
         if (_tables.Level >= FeatureLevels.Background)
@@ -550,6 +564,18 @@ internal sealed class Applier
         }
 
         return Commit(entry, outcome, runsNow, context);
+    }
+
+    private CommandOutcome Run(in LogEntry entry, HeldCommand? held, in SystemContext context, out bool hasRun)
+    {
+        CommandOutcome outcome = _runner.Run(entry, held, context.At);
+        hasRun = !UniqueResults.IsMustClaim(outcome.Result);
+        if (outcome.Result.KeepsChanges)
+        {
+            NoteLost(_runner.LostValues);
+        }
+
+        return hasRun ? outcome : new(TransactionRunner.PrepareSingle(entry, held, context), null, null);
     }
 
     /// <summary>Records a command's result, and makes what it leaves part of the state.</summary>

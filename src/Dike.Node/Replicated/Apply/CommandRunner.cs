@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Dike.Paxos;
@@ -39,6 +40,7 @@ internal sealed class CommandRunner
     private readonly ResultValues _values = new();
     private readonly UndoPoints _undo;
     private readonly TrackedState? _tracked;
+    private readonly UniqueGuard? _unique;
 
     // Keys too large to rehearse. With state collections, only the rehearsal would export them, again and again.
     private readonly HashSet<string> _unrehearsed = [];
@@ -68,6 +70,7 @@ internal sealed class CommandRunner
         _scratch = new MachineCallScratch(type.Contract.HasPackables) { RefusesErasure = RefusesErasure };
         _undo = states.Points = new UndoPoints(type, notes);
         _tracked = type.HasStateCollections ? new TrackedState(type) : null;
+        _unique = type.HasUniqueRules ? new UniqueGuard(type) : null;
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
     }
 
@@ -76,6 +79,9 @@ internal sealed class CommandRunner
     public MachineType Type => _type;
 
     public required ErasureGuard Erasure { get; init; }
+
+    /// <summary>The unique values that the last <see cref="Run"/> has taken from its key, if it has kept its changes.</summary>
+    public ImmutableArray<UniqueValue> LostValues => _unique?.Changes.Lost ?? [];
 
     /// <summary>The group's logged level.</summary>
     public Func<int> Level { get; init; } = static () => 0;
@@ -98,6 +104,7 @@ internal sealed class CommandRunner
             RunCache? runs = _states.Live.Runs;
             _handover = runs is null ? null : HandOver(runs.Remove(entry.Key), entry.Method);
             ref KeptMachine existing = ref _states.At(entry.Key);
+            _unique?.Begin(entry.Key, Unsafe.IsNullRef(ref existing) ? null : existing.Machine);
             CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry)
                 : _tracked is not null ? RunTracked(ref existing, entry, _tracked)
                 : RunOnExisting(ref existing, entry, held, way);
@@ -120,6 +127,7 @@ internal sealed class CommandRunner
         finally
         {
             _handover = null;
+            _unique?.End();
             _tracked?.Log.Clear();
             End();
         }
@@ -131,10 +139,11 @@ internal sealed class CommandRunner
 
     /// <summary>Runs a command of a transaction on a machine that no key has. Nothing is undone, and what it wants done besides is left in its context.</summary>
     /// <remarks>A failure of the process is left to the caller, which may meet the same while it copies the machine.</remarks>
-    public CommandOutcome RunOnCopy(ref object machine, in LogEntry entry, in Occasion at, ChangeLog? log, out CommandContext? context)
+    public CommandOutcome RunOnCopy(
+        ref object machine, in LogEntry entry, HeldCommand? held, in Occasion at, ChangeLog? log, out CommandContext? context)
     {
         Invariant.Require(at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
-        Begin(entry, at);
+        Begin(entry, at, held);
         try
         {
             var kept = new KeptMachine(machine);
@@ -193,7 +202,7 @@ internal sealed class CommandRunner
             : outcome.Result;
 
     /// <returns>How the command is undone.</returns>
-    private UndoKind Begin(in LogEntry entry, in Occasion at, HeldCommand? held = null)
+    private UndoKind Begin(in LogEntry entry, in Occasion at, HeldCommand? held)
     {
         if (!_type.TryFindCommand(entry.Method, out UndoKind way))
         {
@@ -304,13 +313,14 @@ internal sealed class CommandRunner
             return new CommandOutcome(StoredResult.NotFound(_at.Slot), null, null);
         }
 
-        if (outcome.Result.KeepsChanges && !IsForgotten())
+        bool createsKey = outcome.Result.KeepsChanges && !IsForgotten();
+        if ((createsKey || UniqueResults.IsMustClaim(outcome.Result)) && _held is OutboxItem && Erasure.WasErased(_key))
         {
-            if (_held is OutboxItem && Erasure.WasErased(_key))
-            {
-                return new CommandOutcome(ErasureGuard.LateMessage(_at.Slot), null, null);
-            }
+            return new CommandOutcome(ErasureGuard.LateMessage(_at.Slot), null, null);
+        }
 
+        if (createsKey)
+        {
             _states.Put(_key, kept);
             Erasure.NoteCreated(_key);
         }
@@ -328,7 +338,13 @@ internal sealed class CommandRunner
             return kept.Last == 0 ? new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null) : throw FoundTooLate();
         }
 
+        object? original = _unique is not null && way == UndoKind.Fields ? UniqueGuard.Copy(kept.Machine) : null;
         CommandOutcome outcome = RunRehearsed(ref kept, entry, way, out Settlement settlement);
+        if (original is not null && UniqueResults.IsMustClaim(outcome.Result))
+        {
+            kept.Machine = original;
+        }
+
         if (settlement == Settlement.Shared || (settlement == Settlement.NotExported && _states.KeepsRecords))
         {
             // An earlier command may have stored the same static or transient object, of which a restored replica has a copy by now. So what counts is how the command fares on an import.
@@ -423,7 +439,8 @@ internal sealed class CommandRunner
     {
         Rehearsal? rehearsal = (way == UndoKind.Export || log is not null) && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
         CommandOutcome outcome = RunOn(ref kept, entry, way, out settlement, log);
-        if (settlement == Settlement.Done && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, _at, kept.Machine) is { } difference)
+        if (settlement == Settlement.Done && !UniqueResults.IsMustClaim(outcome.Result)
+            && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, _at, kept.Machine) is { } difference)
         {
             _notes!.Differs(difference);
         }
@@ -469,6 +486,11 @@ internal sealed class CommandRunner
             throw new GroupHaltedException(
                 _at.Slot,
                 $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
+        }
+
+        if (outcome.Result.KeepsChanges && _unique?.Gains(IsForgotten() ? null : kept.Machine) == true)
+        {
+            outcome = new CommandOutcome(UniqueResults.MustClaim(_at.Slot), null, null);
         }
 
         if (log is not null)

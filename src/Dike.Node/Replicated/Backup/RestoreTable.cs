@@ -66,6 +66,7 @@ internal sealed class RestoreTable
                 case BackupAction.Close:
                     (Id, IsClosed, _offset) = (step.Id, true, 0);
                     applier.Events.ForgetStarts();
+                    applier.Tables.ClaimedRules.Clear();
                     break;
                 case BackupAction.Load:
                     Load(step.Payload.Span, applier, slot);

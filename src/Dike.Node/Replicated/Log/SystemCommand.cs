@@ -12,7 +12,10 @@ namespace Dike.Node.Replicated;
 internal abstract record SystemCommand(SystemCommandKind Kind)
 {
     private static readonly Decoder[] Families =
-        [TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead, PurgeStep.TryRead, ReleaseResults.TryRead];
+    [
+        TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead, PurgeStep.TryRead, ReleaseResults.TryRead,
+        MarkClaimed.TryRead,
+    ];
 
     /// <summary>Reads a command from its first byte on. Returns null if the kind is another family's.</summary>
     private delegate SystemCommand? Decoder(ref WireReader reader);
@@ -95,4 +98,8 @@ internal abstract record SystemCommand(SystemCommandKind Kind)
 /// <param name="Waiter">The command's place in the lock queue, if it comes from there.</param>
 /// <param name="Applied">Takes the results of other commands that this one ends.</param>
 /// <param name="Outputs">Takes the work for this process.</param>
-internal readonly record struct SystemContext(Applier Applier, Occasion At, Waiter? Waiter, List<AppliedCommand> Applied, ApplyOutputs Outputs);
+internal readonly record struct SystemContext(Applier Applier, Occasion At, Waiter? Waiter, List<AppliedCommand> Applied, ApplyOutputs Outputs)
+{
+    /// <summary>For a leader's entry: whether this process has proposed it, and so logs what comes of it.</summary>
+    public bool IsHolder { get; init; }
+}

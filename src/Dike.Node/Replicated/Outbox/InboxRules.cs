@@ -17,12 +17,33 @@ internal static class InboxRules
             return;
         }
 
-        if (item is { Kind: WorkKind.Received, IsTimer: false } && applier.Tables.Level >= FeatureLevels.Background)
+        Begin(item, applier);
+        StoredResult result = applier.Execute(item, entry.Holder, context);
+        if (LocalCommits.KeepsItem(result))
         {
-            table.Cause = (item, applier.Description.Ring);
+            table.Cause = default;
+            table.PutBack(item);
+            LocalCommits.Attach(item.Key, item.Sequence, applier.Transactions);
+            return;
         }
 
-        StoredResult result = applier.Execute(item, entry.Holder, context);
+        End(item, result, applier.Holds(entry.Holder), context);
+    }
+
+    /// <summary>What the item's command leaves from now on continues its chain.</summary>
+    public static void Begin(OutboxItem item, Applier applier)
+    {
+        if (item is { Kind: WorkKind.Received, IsTimer: false } && applier.Tables.Level >= FeatureLevels.Background)
+        {
+            applier.Outbox.Cause = (item, applier.Description.Ring);
+        }
+    }
+
+    /// <summary>Tells the item's asker of its result, or makes a dead letter of a refused one.</summary>
+    public static void End(OutboxItem item, StoredResult result, bool isHolder, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        OutboxTable table = applier.Outbox;
         table.Cause = default;
         if (item.Ask is not null)
         {
@@ -32,7 +53,7 @@ internal static class InboxRules
         {
             string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
             table.AddDeadLetter(item, reason);
-            if (applier.Holds(entry.Holder))
+            if (isHolder)
             {
                 context.Outputs.FailedWork.Add(new($"{applier.Contract.Name}.{applier.Contract.Find(item.Method)?.Name}", item.Key, reason));
             }

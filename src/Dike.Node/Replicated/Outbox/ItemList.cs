@@ -61,6 +61,23 @@ internal sealed class ItemList
         Tally(item, 1);
     }
 
+    /// <summary>Gives an item that was removed its place again.</summary>
+    public void Insert(OutboxItem item)
+    {
+        int index = _sequences.BinarySearch(item.Sequence);
+        if (index < 0)
+        {
+            index = ~index;
+            _sequences.Insert(index, item.Sequence);
+            _items.Insert(index, null);
+        }
+
+        Invariant.Require(_items[index] is null, $"item {item.Sequence} is there twice");
+        _items[index] = item;
+        _first = Math.Min(_first, index);
+        Tally(item, 1);
+    }
+
     /// <summary>Replaces the item that has the same sequence.</summary>
     public void Replace(OutboxItem item)
     {

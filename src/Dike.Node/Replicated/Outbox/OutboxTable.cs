@@ -139,11 +139,15 @@ internal sealed class OutboxTable
             (_inboxes.GetValueOrDefault(item.Key) ?? (_inboxes[item.Key] = new())).Enqueue(item.Sequence);
         }
 
-        if (item.IsOwned)
-        {
-            List<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_byKey, item.Key, out _) ??= new(1);
-            ofKey.Insert(~ofKey.BinarySearch(item.Sequence), item.Sequence);
-        }
+        Index(item);
+    }
+
+    /// <summary>Undoes a <see cref="Take"/>.</summary>
+    public void PutBack(OutboxItem item)
+    {
+        Inbox.Insert(item);
+        _inboxes[item.Key] = new([item.Sequence, .. _inboxes.GetValueOrDefault(item.Key) ?? []]);
+        Index(item);
     }
 
     public void AddDeadLetter(OutboxItem item, string reason)
@@ -234,6 +238,15 @@ internal sealed class OutboxTable
         : [];
 
     private long NextSequence() => Head.LastSequence = Math.Max(Head.LastSequence, _slotStart) + 1;
+
+    private void Index(OutboxItem item)
+    {
+        if (item.IsOwned)
+        {
+            List<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_byKey, item.Key, out _) ??= new(1);
+            ofKey.Insert(~ofKey.BinarySearch(item.Sequence), item.Sequence);
+        }
+    }
 
     private void Unindex(OutboxItem? item)
     {

@@ -17,7 +17,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
         new HorizonRecord(), new SessionRecords(), new ReleaseRecords(),
         new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
         new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new ErasureRecords(),
-        new ErasedKeyRecords(), new StateRecords(),
+        new ErasedKeyRecords(), new ClaimedRuleRecords(), new StateRecords(),
     ];
 
     public MachineType Type => type;
@@ -41,6 +41,9 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public SortedDictionary<ulong, long> Erasures { get; } = [];
 
     public ErasedKeys ErasedKeys { get; } = new();
+
+    /// <summary>By <see cref="UniqueRule.Id"/>.</summary>
+    public SortedDictionary<ulong, ClaimedRule> ClaimedRules { get; } = [];
 
     /// <summary>What the erasures of the running entry have dropped. The texts leave out the erased keys. Not replicated.</summary>
     public List<string> ErasureWarnings { get; } = [];

@@ -63,6 +63,9 @@ internal enum SnapshotSection : ushort
     /// <summary>One item per erased key that the group remembers, oldest first. Left out where there are none.</summary>
     ErasedKeys = 21,
 
+    /// <summary>One item per unique rule whose earlier values the group has claimed. Left out where there are none.</summary>
+    ClaimedRules = 22,
+
     /// <summary>One item per key with a machine, in ordinal order.</summary>
     States = 7,
 

@@ -72,6 +72,8 @@ internal abstract class MachineType
 
     public virtual bool HasWorkflow => false;
 
+    public bool HasUniqueRules => Contract.UniqueRules.Length > 0;
+
     /// <summary>Whether Dike 0.4 has compiled its workflow, which then lacks what a cancel needs from level 7 on.</summary>
     public virtual bool HasOldWorkflow => false;
 
@@ -109,6 +111,9 @@ internal abstract class MachineType
 
     /// <summary>The feature level that a state from a backup needs, in this build's layout. Only a workflow's history needs one.</summary>
     public virtual int LevelOf(ReadOnlySpan<byte> state) => FeatureLevels.Initial;
+
+    /// <summary>See <see cref="IStateMachine{TSelf}.ReadUniqueMembers"/>. Null for a key without a machine.</summary>
+    public virtual object?[]? ReadUniqueMembers(object? machine) => null;
 
     public abstract object Create();
 
@@ -254,6 +259,8 @@ internal sealed class MachineType<T> : MachineType
 
         return FeatureLevels.Initial;
     }
+
+    public override object?[]? ReadUniqueMembers(object? machine) => machine is null ? null : T.ReadUniqueMembers((T)machine);
 
     public override object Create() => T.Create();
 

@@ -43,6 +43,11 @@ internal static class TimerRules
             var later = new TimerId(applier.LogTime + TimeSpan.TicksPerSecond, slot, 0);
             applier.Timers.Add(timer with { Id = later, Every = null, IdOrigin = timer.OriginOfRun() });
         }
+        else if (LocalCommits.KeepsItem(result))
+        {
+            applier.Outbox.Append(ItemOf(timer, context));
+            LocalCommits.Attach(timer.Key, applier.Outbox.Head.LastSequence, applier.Transactions);
+        }
         else if (!result.KeepsChanges)
         {
             Fail(timer, result, applier.Holds(entry.Holder), context);
@@ -54,6 +59,13 @@ internal static class TimerRules
         ? context.At.Header.Secret?.FreshOrigin(context.At.Header.Seed, -context.At.Slot.Value)
         : null;
 
+    private static OutboxItem ItemOf(PendingTimer timer, in SystemContext context) => new(WorkKind.Received, timer.Key, timer.Method, timer.Arguments)
+    {
+        Source = ((ulong)context.Applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value),
+        TimerDue = context.Applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null,
+        IdOrigin = timer.OriginOfRun(),
+    };
+
     /// <summary>A rejection is the machine's own decision, so only an exception leaves a dead letter.</summary>
     private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)
     {
@@ -62,10 +74,7 @@ internal static class TimerRules
         bool isKept = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
         if (isKept)
         {
-            (ulong, long) source = ((ulong)applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value);
-            long? due = applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null;
-            var letter = new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments) { Source = source, TimerDue = due };
-            applier.Outbox.AddDeadLetter(letter with { IdOrigin = timer.OriginOfRun() }, reason);
+            applier.Outbox.AddDeadLetter(ItemOf(timer, context), reason);
         }
 
         if (isHolder)

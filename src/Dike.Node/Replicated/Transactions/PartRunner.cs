@@ -31,6 +31,24 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
     private bool _isHolder;
     private bool _isAttempt;
 
+    // Set while a command runs that has come by itself.
+    private (Holder Holder, HeldCommand? Held)? _single;
+    private StoredResult? _singleResult;
+
+    /// <summary>Runs a command that is no part of a transaction, and may therefore defer or compute its reply.</summary>
+    /// <returns>Its result, and what it does unless that is a refusal.</returns>
+    public (StoredResult Result, TransactionEffects? Effects) RunSingle(in LogEntry entry, HeldCommand? held, in Occasion at, ApplyOutputs outputs)
+    {
+        var address = new GroupAddress(applier.Description.Ring, applier.Contract.Name, entry.Key);
+        var begin = new BeginTransaction([new TransactionPart(address, [new TransactionStep(entry.Method, entry.Key, entry.Arguments)])]);
+        _single = (entry.Holder, held);
+        bool succeeds = TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects, out StoredResult? refusal, outputs);
+        StoredResult result = succeeds ? _singleResult! : refusal! with { Value = default };
+        _single = null;
+        _singleResult = null;
+        return (result, effects);
+    }
+
     /// <summary>Runs them, once.</summary>
     /// <param name="message">Has the commands.</param>
     /// <param name="at">Where in the log.</param>
@@ -109,8 +127,9 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         PendingChanges? pending = before?.Pending ?? BeginChanges();
         ulong seed = unchecked(_at.Header.Seed + (SeedStep * (ulong)index));
         BatchHeader header = _at.Header with { Seed = seed, MaxTimers = _at.Header.MaxTimers - _output.Timers.Length };
-        var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, step.Method, step.Key, step.Arguments);
-        CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, _at with { Header = header }, pending?.Log, out CommandContext? context);
+        var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, _single?.Holder ?? default, step.Method, step.Key, step.Arguments);
+        CommandOutcome outcome =
+            runner.RunOnCopy(ref machine, entry, _single?.Held, _at with { Header = header }, pending?.Log, out CommandContext? context);
         if (lacksKey && !runner.Erasure.KeepOnlyErasure(context, outcome.Result, step.Method))
         {
             return StoredResult.NotFound(_at.Slot);
@@ -135,6 +154,15 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         {
             outputs.Replies.AddRange(replies);
             return outcome.Result;
+        }
+
+        if (_single is not null)
+        {
+            _singleResult = outcome.Result;
+            _replies.AddRange(_isHolder && outcome.Computation is not null
+                ? [new ReplyWork(_commandId, step.Key, applier.Contract.Name, outcome.Computation, outcome.Tail ?? ReplyTail.Empty)]
+                : replies);
+            return null;
         }
 
         if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)

@@ -15,6 +15,12 @@ internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandI
 {
     public bool IsCoordinatedHere => !Others.IsEmpty;
 
+    /// <summary>Null unless it has no other part. Needs <see cref="FeatureLevels.UniqueRules"/>.</summary>
+    public LocalCommit? Local { get; init; }
+
+    /// <summary>Whether this group's leader logs its decision.</summary>
+    public bool IsDecidedHere => IsCoordinatedHere || Local is not null;
+
     /// <summary>The layout of <see cref="Others"/> and of all its values, which a switch leaves as they are; see <see cref="LayoutTable"/>.</summary>
     public ulong Layout { get; init; }
 
@@ -22,7 +28,7 @@ internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandI
     public Delegation? LastAgent { get; init; }
 
     /// <summary>Whether it holds locks although another group may have committed it.</summary>
-    public bool IsInDoubt => Effects is { Changes.IsEmpty: false } && (!IsCoordinatedHere || LastAgent is not null);
+    public bool IsInDoubt => Effects is { Changes.IsEmpty: false } && (!IsDecidedHere || LastAgent is not null);
 }
 
 /// <summary>All that the commands of a transaction have done in one group, held back.</summary>
@@ -35,6 +41,9 @@ internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, Com
 
     /// <summary>This part's <see cref="TransactionValues"/>; empty unless the caller wants them.</summary>
     public ReadOnlyMemory<byte> Values { get; init; }
+
+    /// <summary>Kept by <see cref="UniqueChanges.Of"/>. Not stored, because it follows from the states.</summary>
+    public UniqueChanges? Unique { get; set; }
 }
 
 /// <summary>What a key becomes.</summary>

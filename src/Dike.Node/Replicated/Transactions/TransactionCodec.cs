@@ -28,10 +28,13 @@ internal static class TransactionCodec
 
         /// <summary>The id of such a transaction, and an optional origin for each of its timers. Needs <see cref="FeatureLevels.Origins"/>.</summary>
         TimerOrigins = 9,
+
+        /// <summary>The id and the <see cref="LocalCommit"/> of such a transaction. Needs <see cref="FeatureLevels.UniqueRules"/>.</summary>
+        Local = 10,
     }
 
     public static int CountOf(TransactionTable table) => table.Prepared.Count + table.Prepared.Count(one => one.Layout != 0)
-        + table.Prepared.Count(IsDelegated) + table.Prepared.Count(HasTimerOrigins)
+        + table.Prepared.Count(IsDelegated) + table.Prepared.Count(HasTimerOrigins) + table.Prepared.Count(IsLocal)
         + table.Prepared.Count(HasDrafts) + table.Waiters.Count + table.Tombstones.DecidedBelow.Count + table.Tombstones.Finished.Count;
 
     /// <summary>Each is valid until the next is asked for.</summary>
@@ -42,6 +45,7 @@ internal static class TransactionCodec
             .Concat(Items(ItemKind.Drafts, table.Prepared.Where(HasDrafts), WriteDrafts))
             .Concat(Items(ItemKind.LastAgent, table.Prepared.Where(IsDelegated), WriteLastAgent))
             .Concat(Items(ItemKind.TimerOrigins, table.Prepared.Where(HasTimerOrigins), WriteTimerOrigins))
+            .Concat(Items(ItemKind.Local, table.Prepared.Where(IsLocal), WriteLocal))
             .Concat(Items(ItemKind.Waiter, table.Waiters, Write))
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
@@ -79,6 +83,9 @@ internal static class TransactionCodec
                 break;
             case ItemKind.TimerOrigins:
                 ReadTimerOrigins(ref reader, table);
+                break;
+            case ItemKind.Local:
+                ReadLocal(ref reader, table);
                 break;
             case ItemKind.Waiter:
                 var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
@@ -183,6 +190,25 @@ internal static class TransactionCodec
         ImmutableArray<PendingTimer> timers = [.. effects.Output.Timers.Zip(origins, (timer, origin) => timer with { IdOrigin = origin })];
         table.Remove(transaction);
         table.Add(transaction with { Effects = effects with { Output = effects.Output with { Timers = timers } } });
+    }
+
+    private static bool IsLocal(PreparedTransaction transaction) => transaction.Local is not null;
+
+    private static void WriteLocal(WireWriter writer, PreparedTransaction transaction)
+    {
+        transaction.Id.Write(writer);
+        transaction.Local!.Write(writer);
+    }
+
+    private static void ReadLocal(ref WireReader reader, TransactionTable table)
+    {
+        if (table.Find(TransactionId.Read(ref reader)) is not { Others.IsEmpty: true, Effects: not null } transaction)
+        {
+            throw new InvalidFrameException("a local commit has no transaction");
+        }
+
+        table.Remove(transaction);
+        table.Add(transaction with { Local = LocalCommit.Read(ref reader) });
     }
 
     private static bool IsDelegated(PreparedTransaction transaction) => transaction.LastAgent is not null;

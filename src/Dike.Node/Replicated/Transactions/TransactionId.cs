@@ -18,6 +18,9 @@ internal readonly record struct TransactionId(int Group, long Time, long Slot) :
     /// <summary>What operators know it by. Attempts may share a slot.</summary>
     public long Number => IsAttempt ? Time % 1_000_000_000 : Slot;
 
+    /// <summary>What its claims of unique values know it by.</summary>
+    public string Stamp => FormattableString.Invariant($"{Group:x}.{Time:x}.{Slot:x}");
+
     public static TransactionId Read(ref WireReader reader) => new(reader.Int32(), reader.Int64(), reader.Int64());
 
     public void Write(WireWriter writer)

@@ -50,8 +50,7 @@ internal abstract record TransactionMessage(SystemCommandKind Kind) : SystemComm
 
     public override StoredResult Execute(in LogEntry entry, in SystemContext context) => context.Applier.TransactionRunner.Run(this, entry, context);
 
-    public override bool Apply(in SystemContext context) =>
-        context.Applier.TransactionRunner.Apply(this, context.At.Slot, context.Applied, context.Outputs);
+    public override bool Apply(in SystemContext context) => context.Applier.TransactionRunner.Apply(this, context);
 
     protected override void WritePrefix(WireWriter writer)
     {

@@ -33,7 +33,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         StoredResult result = isAbandoned
             ? Dispatch(begin with { Plan = null }, entry with { Arguments = CommitPlan.Strip(entry.Arguments.Span).ToArray() }, context)
             : Dispatch(begin, entry, context);
-        if (Table.Find(votes.Attempt) is null && (isAbandoned || result.Status != CallStatus.Waiting) && applier.Holds(entry.Holder))
+        bool isQueued = result.Status == CallStatus.Waiting && Table.FindWaiter(context.At.Slot) is not null;
+        if (Table.Find(votes.Attempt) is null && (isAbandoned || !isQueued) && applier.Holds(entry.Holder))
         {
             context.Outputs.UnusedVotes.Add(begin);
         }
@@ -55,7 +56,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
                 return StoredResult.Aborted(at.Slot, "two of its parts belong to one group");
             case PreparePart part when Table.HasSeen(part.Id):
                 return Table.Find(part.Id) is { Id.IsAttempt: false } prepared
-                    ? StoredResult.Done(at.Slot, prepared.Effects?.Values ?? default) with { ValueLayout = prepared.Layout }
+                    ? VoteFor(prepared.Effects, at.Slot) with { ValueLayout = prepared.Layout }
                     : StoredResult.Aborted(at.Slot, "it is over");
             case BeginTransaction when waiter?.IsOverdue(at.LogTime) == true:
                 return StoredResult.Aborted(at.Slot, "it has waited too long for keys that other transactions hold");
@@ -88,16 +89,26 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
 
     /// <summary>Applies what a leader has proposed by itself, unless that has a command run.</summary>
     /// <returns>Whether it has changed anything.</returns>
-    public bool Apply(TransactionMessage message, Slot slot, List<AppliedCommand> applied, ApplyOutputs outputs)
+    public bool Apply(TransactionMessage message, in SystemContext context)
     {
+        (_, Occasion at, _, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
+        Slot slot = at.Slot;
         switch (message)
         {
+            case DecideTransaction decision when Table.Find(decision.Id) is { Local: not null } local:
+                Table.Remove(local);
+                LocalCommits.Decide(local, decision.Result, context);
+                return true;
             case DecideTransaction decision when Table.Find(decision.Id) is { IsCoordinatedHere: true, Effects: { } effects } transaction:
                 Table.Remove(transaction);
                 if (decision.Result.Status == CallStatus.Done)
                 {
                     Commit(effects, applied, outputs);
                     Table.Add(transaction with { Effects = null, LastAgent = null });
+                }
+                else
+                {
+                    Abort(effects);
                 }
 
                 // A failure keeps the slot at which its handler threw.
@@ -139,6 +150,45 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         return true;
     }
 
+    /// <summary>Prepares a command whose run in place was rolled back, because it gains a unique value.</summary>
+    public StoredResult PrepareSingle(in LogEntry entry, HeldCommand? held, in SystemContext context)
+    {
+        (StoredResult result, TransactionEffects? effects) = _parts.RunSingle(entry, held, context.At, context.Outputs);
+        return effects is null ? result : LocalCommits.Prepare(entry, result, effects, context.At, applier);
+    }
+
+    /// <summary>Nothing here can fail: the group has promised it with its vote.</summary>
+    public void Commit(TransactionEffects effects, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        applier.NoteLost(UniqueChanges.Of(effects, applier).Lost);
+        foreach (KeyChange change in effects.Changes)
+        {
+            Invariant.Require(!Table.IsLocked(change.Key), $"key '{change.Key}' is another transaction's");
+            applier.States.Replace(change.Key, change.Machine);
+            if (change.Machine is not null)
+            {
+                runner.Erasure.NoteCreated(change.Key);
+            }
+
+            // Only now, because Replace lets a running snapshot copy the old state first.
+            change.Pending?.Log.Redo();
+        }
+
+        effects.Output.Commit(applier.Tables, applied);
+        outputs.Replies.AddRange(effects.Replies.AsSpan());
+    }
+
+    /// <summary>Some of the values that a dropped part would have gained may be claimed.</summary>
+    public void Abort(TransactionEffects effects) => applier.NoteLost(UniqueChanges.Of(effects, applier).Gained);
+
+    private bool Gains(TransactionEffects effects) => !UniqueChanges.Of(effects, applier).Gained.IsEmpty;
+
+    private StoredResult VoteFor(TransactionEffects? effects, Slot slot)
+    {
+        var vote = StoredResult.Done(slot, effects?.Values ?? default);
+        return effects is not null && Gains(effects) ? UniqueResults.WithGains(vote) : vote;
+    }
+
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         if (!_parts.TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects,
@@ -147,13 +197,25 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
             return refusal;
         }
 
+        bool gains = Gains(effects);
+        if (begin.Parts.Length == 1 && gains)
+        {
+            return LocalCommits.Prepare(entry, StoredResult.Done(at.Slot, effects.Values), effects with { Values = default }, at, applier);
+        }
+
+        if (gains && applier.Tables.Level < FeatureLevels.UniqueRules)
+        {
+            return UniqueResults.TooEarly(at.Slot);
+        }
+
         if (begin.Parts.Length == 1)
         {
             Commit(effects, applied, outputs);
             return StoredResult.Done(at.Slot, effects.Values);
         }
 
-        if (begin.Plan is GatheredVotes { Result: var others } votes)
+        // Values are claimed between the last vote and the decision, and only the ordered path has a moment there.
+        if (begin.Plan is GatheredVotes { Result: var others } votes && (!gains || others.Status != CallStatus.Done))
         {
             if (others.Status != CallStatus.Done)
             {
@@ -169,7 +231,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         Table.Add(new PreparedTransaction(id, at.Slot, entry.CommandId, begin.Parts[0].Address, begin.Parts[1..], effects)
         {
             Layout = applier.Tables.Layouts.Add(entry),
-            LastAgent = begin.Plan as Delegation,
+            LastAgent = gains ? null : begin.Plan as Delegation,
         });
         return StoredResult.Waiting(at.Slot);
     }
@@ -189,6 +251,17 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
             return refusal;
         }
 
+        if (Gains(effects) && applier.Tables.Level < FeatureLevels.UniqueRules)
+        {
+            return UniqueResults.TooEarly(at.Slot);
+        }
+
+        if (Gains(effects) && (part.RunsLast || part.Id.IsAttempt))
+        {
+            // It leaves no tombstone, so that the coordinator hears that it never ran, and restarts in order.
+            return UniqueResults.MustClaim(at.Slot);
+        }
+
         if (part.RunsLast)
         {
             // What stays until Finish holds no lock. It only tells a coordinator that asks again of the commit and its values.
@@ -197,7 +270,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         }
 
         Table.Add(new PreparedTransaction(part.Id, at.Slot, part.CommandId, part.Coordinator, [], effects));
-        return StoredResult.Done(at.Slot, effects.Values);
+        return VoteFor(effects, at.Slot);
     }
 
     /// <summary>Makes sure that this group never commits a transaction, unless it has.</summary>
@@ -248,7 +321,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         // The tombstone also where nothing is prepared: an abort may overtake the request to prepare.
         Table.Tombstones.Learn(finish.DecidedBelow);
         Table.Tombstones.Add(finish.Id);
-        if (Table.Find(finish.Id) is not { IsCoordinatedHere: false, Effects: { } effects } transaction)
+        if (Table.Find(finish.Id) is not { IsDecidedHere: false, Effects: { } effects } transaction)
         {
             return false;
         }
@@ -258,27 +331,11 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         {
             Commit(effects, applied, outputs);
         }
-
-        return true;
-    }
-
-    /// <summary>Nothing here can fail: the group has promised it with its vote.</summary>
-    private void Commit(TransactionEffects effects, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        foreach (KeyChange change in effects.Changes)
+        else
         {
-            Invariant.Require(!Table.IsLocked(change.Key), $"key '{change.Key}' is another transaction's");
-            applier.States.Replace(change.Key, change.Machine);
-            if (change.Machine is not null)
-            {
-                runner.Erasure.NoteCreated(change.Key);
-            }
-
-            // Only now, because Replace lets a running snapshot copy the old state first.
-            change.Pending?.Log.Redo();
+            Abort(effects);
         }
 
-        effects.Output.Commit(applier.Tables, applied);
-        outputs.Replies.AddRange(effects.Replies.AsSpan());
+        return true;
     }
 }

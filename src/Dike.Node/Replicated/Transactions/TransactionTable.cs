@@ -110,8 +110,8 @@ internal sealed class TransactionTable(StateScope scope)
             return false;
         }
 
-        // It reports the lock, which may be what the operator is looking for.
-        if (query.Scan?.Kind == ScanKind.InspectWork)
+        // These report the lock, which may be what the caller is looking for.
+        if (query.Scan is { Kind: ScanKind.InspectWork } or { IsAboutUnique: true })
         {
             return false;
         }
@@ -127,14 +127,14 @@ internal sealed class TransactionTable(StateScope scope)
     public void Add(PreparedTransaction transaction)
     {
         LastCoordinated = Math.Max(LastCoordinated, transaction.IsCoordinatedHere ? transaction.Slot.Value : 0);
-        LastParticipated = Math.Max(LastParticipated, transaction.IsCoordinatedHere ? 0 : transaction.Slot.Value);
+        LastParticipated = Math.Max(LastParticipated, transaction.IsDecidedHere ? 0 : transaction.Slot.Value);
         bool isNew = _prepared.TryAdd(transaction.Id, transaction);
         foreach (KeyChange change in transaction.Effects?.Changes ?? [])
         {
             isNew &= _locks.TryAdd(change.Key, transaction);
         }
 
-        if (transaction.IsCoordinatedHere)
+        if (transaction.IsDecidedHere)
         {
             Changed?.Add(transaction.Id);
         }

@@ -20,7 +20,7 @@ internal sealed class BackupFences
     public static bool IsDrained(TransactionTable table, FenceScope? scope) => scope switch
     {
         null => IsDrained(table),
-        { AsParticipant: true } => table.Prepared.All(transaction => transaction.IsCoordinatedHere),
+        { AsParticipant: true } => table.Prepared.All(transaction => transaction.IsDecidedHere),
 
         // A committed one may wait for a stuck ring forever. Its participants in the chosen rings are asked next.
         _ => !table.Prepared.Where(transaction => transaction.Effects is not null).SelectMany(transaction => transaction.Others)
@@ -34,7 +34,7 @@ internal sealed class BackupFences
         bool isCoordinator = scope is not { AsParticipant: true };
         long last = isCoordinator ? table.LastCoordinated : table.LastParticipated;
         Invariant.Require(
-            table.Prepared.All(transaction => transaction.IsCoordinatedHere != isCoordinator || transaction.Slot.Value <= last),
+            table.Prepared.All(one => one.Local is not null || one.IsCoordinatedHere != isCoordinator || one.Slot.Value <= last),
             $"a transaction is open that began after slot {last}, and the fence would miss it");
         return last;
     }

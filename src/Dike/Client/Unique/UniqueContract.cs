@@ -1,14 +1,18 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
-using Dike.Client;
 
 namespace Dike.Uniqueness;
 
 /// <summary>The caller's side of the node's <c>UniqueMachine</c>. The generator does not run in this project.</summary>
 internal static class UniqueContract
 {
-    public const string Name = UniqueOwners.Machine;
+    public const string Name = "dike.unique";
+    public const string TakenCode = "unique-taken";
+    public const string AmbiguousCode = "unique-ambiguous";
+
+    /// <summary>The code of an abort whose values could not be claimed in time. A client runs its call again.</summary>
+    public const string PendingCode = "unique-pending";
 
     private const int MaxSetLength = 128;
 
@@ -45,6 +49,9 @@ internal static class UniqueContract
         return $"{set}/{Hash(CaseFolding.Fold(value))}";
     }
 
+    /// <summary>The inverse of <see cref="KeyOf"/>, as far as it has one.</summary>
+    public static string SetOf(string key) => key[..Math.Max(0, key.LastIndexOf('/'))];
+
     /// <summary>Empty stands for every spelling.</summary>
     public static string SpellingOf(string value, bool ignoreCase) => ignoreCase ? "" : Hash(value);
 
@@ -54,5 +61,5 @@ internal static class UniqueContract
         return KeyRing.Invalid(owner) is { } fault ? throw new ArgumentException($"An owner is a key. {fault}", nameof(owner)) : owner;
     }
 
-    private static string Hash(ReadOnlySpan<char> text) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(text)));
+    public static string Hash(ReadOnlySpan<char> text) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(text)));
 }

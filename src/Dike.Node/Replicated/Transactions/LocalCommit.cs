@@ -1,0 +1,19 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// Marks a prepared transaction that has no other part: a command, or a transaction within one group, that waits for the claims of its unique values.
+/// </summary>
+/// <param name="Result">What its caller gets at the commit.</param>
+/// <param name="Item">The sequence of the message or timer that it runs, or 0. That item stays in the inbox, so a backup or an abort keeps it.</param>
+internal sealed record LocalCommit(StoredResult Result, long Item = 0)
+{
+    public static LocalCommit Read(ref WireReader reader) => new(SessionCodec.ReadResult(ref reader), reader.Int64());
+
+    public void Write(WireWriter writer)
+    {
+        SessionCodec.WriteResult(writer, Result, hasMessages: false);
+        writer.Int64(Item);
+    }
+}

@@ -1,0 +1,87 @@
+using Dike.Compatibility;
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Says that a group has claimed every value that its keys held before a rule was in force.</summary>
+/// <param name="Rule">See <see cref="UniqueRule.Id"/>.</param>
+/// <param name="Registry">See <see cref="UniqueQuestion.Registry"/>.</param>
+/// <param name="HasDuplicates">Whether it has met a value of several keys, which may still have it.</param>
+internal sealed record ClaimedRule(ulong Rule, int Registry, bool HasDuplicates)
+{
+    public static ClaimedRule Read(ref WireReader reader) => new(reader.UInt64(), reader.Int32(), reader.Bool());
+
+    public void Write(WireWriter writer)
+    {
+        writer.UInt64(Rule);
+        writer.Int32(Registry);
+        writer.Bool(HasDuplicates);
+    }
+}
+
+/// <summary>From the group's leader: stores a <see cref="ClaimedRule"/>.</summary>
+internal sealed record MarkClaimed(ClaimedRule Claimed) : SystemCommand(SystemCommandKind.MarkClaimed)
+{
+    public static MarkClaimed? TryRead(ref WireReader reader) =>
+        reader.Byte() == (byte)SystemCommandKind.MarkClaimed ? new(ClaimedRule.Read(ref reader)) : null;
+
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
+        throw new GroupHaltedException(context.At.Slot, "a command holds a leader's entry. Start this node with the build that the other members run.");
+
+    public override bool Apply(in SystemContext context)
+    {
+        // A replay runs on migrated states, and a restore brings other keys, so the leader has not seen those values.
+        RecordTable table = context.Applier.Tables;
+        if (table.Restore.IsClosed || table.Revision.IsForeign)
+        {
+            return false;
+        }
+
+        Invariant.Require(table.Level >= FeatureLevels.UniqueRules, $"a rule is claimed at level {table.Level}");
+        table.ClaimedRules[Claimed.Rule] = Claimed;
+        return true;
+    }
+
+    protected override void Write(WireWriter writer) => Claimed.Write(writer);
+}
+
+/// <summary>The <see cref="RecordTable.ClaimedRules"/>. A backup leaves them out, because it does not capture claims and keys at one instant.</summary>
+internal sealed class ClaimedRuleRecords() : RecordKind<ClaimedRule>(SnapshotSection.ClaimedRules)
+{
+    protected override int Count(RecordTable table) => table.ClaimedRules.Count;
+
+    protected override IEnumerable<ClaimedRule> All(RecordTable table) => table.ClaimedRules.Values;
+
+    protected override void Write(WireWriter writer, ClaimedRule record, bool hasMessages) => record.Write(writer);
+
+    protected override ClaimedRule Read(ref WireReader reader) => ClaimedRule.Read(ref reader);
+
+    protected override void Add(RecordTable table, IEnumerable<ClaimedRule> records, Slot applied)
+    {
+        foreach (ClaimedRule record in records)
+        {
+            if (!table.Revision.IsForeign || Survives(record, table))
+            {
+                table.ClaimedRules[record.Rule] = record;
+            }
+        }
+    }
+
+    /// <summary>Whether this build has the rule too, and its conversion of the states cannot change their values.</summary>
+    private static bool Survives(ClaimedRule record, RecordTable table)
+    {
+        if (Array.Find(table.Type.Contract.UniqueRules, one => one.Id == record.Rule) is not { } rule)
+        {
+            return false;
+        }
+
+        // A conversion matches the values of an enum by name, and a hash has their numbers.
+        string machine = table.Type.Contract.Name;
+        return !table.Revision.Migrates || (Array.TrueForAll(rule.Members, member => member.Values is null)
+            && MethodsIn(table.Revision.Current!.Schema, machine).SetEquals(MethodsIn(table.Type.Schema.Text, machine)));
+    }
+
+    private static HashSet<SchemaNote> MethodsIn(string schema, string machine) =>
+        [.. SchemaNote.AllIn(schema, machine).Where(note => note.Kind is SchemaNote.Migrate or SchemaNote.Reverse or SchemaNote.Reshape)];
+}

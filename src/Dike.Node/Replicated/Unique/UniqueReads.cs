@@ -1,0 +1,115 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Answers a <see cref="UniqueQuestion"/>, in the bytes that <see cref="UniqueTopic"/> describes.</summary>
+internal static class UniqueReads
+{
+    public static StoredResult Run(UniqueQuestion question, string key, Applier applier, long utcTicks)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        var writer = new WireWriter(output);
+        UniqueRule? rule = Array.Find(applier.Contract.UniqueRules, one => one.Name == question.Rule);
+        try
+        {
+            switch (question.Topic)
+            {
+                case UniqueTopic.Holding:
+                    HoldingOf(key, rule, question.Hash, applier, utcTicks).Write(writer);
+                    break;
+                case UniqueTopic.Progress:
+                    writer.String(DelayOf(question, rule, applier));
+                    break;
+                case UniqueTopic.Values when rule is null:
+                    return StoredResult.NotYet(applier.Applied, "its build does not declare the unique rule");
+                case UniqueTopic.Values:
+                    WriteValues(question, rule, applier, writer);
+                    break;
+                default:
+                    WriteGains(question.Stamp, key, applier, writer);
+                    break;
+            }
+        }
+        catch (GroupHaltedException unreadable) when (unreadable.InnerException is { } cause)
+        {
+            // A state that cannot be imported must not halt one replica after another, as the client asks them in turn.
+            return StoredResult.Failed(applier.Applied, cause);
+        }
+
+        return StoredResult.Done(applier.Applied, output.WrittenMemory);
+    }
+
+    private static string? HashOf(object? machine, UniqueRule rule, MachineType type)
+    {
+        if (type.ReadUniqueMembers(machine) is not { } members)
+        {
+            return null;
+        }
+
+        int first = type.Contract.UniqueRules.TakeWhile(earlier => earlier != rule).Sum(earlier => earlier.Members.Length);
+        return rule.HashOf(members.AsSpan(first, rule.Members.Length));
+    }
+
+    private static UniqueHolding HoldingOf(string key, UniqueRule? rule, string hash, Applier applier, long utcTicks)
+    {
+        if (rule is null)
+        {
+            return new(HasRule: false, Holds: false, WillHold: false, "", IsInDoubt: false);
+        }
+
+        bool holds = HashOf(applier.States.Find(key, caches: false), rule, applier.Type) == hash;
+        if (applier.Transactions.HolderOf(key) is { } holder)
+        {
+            object? next = holder.Effects!.Changes.First(change => change.Key == key).Machine;
+            return new(HasRule: true, holds, HashOf(next, rule, applier.Type) == hash, holder.Id.Stamp, holder.IsInDoubt);
+        }
+
+        // Queries no longer show an expired key, but only its timer makes that final.
+        bool isExpired = holds && applier.IsGone(key, utcTicks);
+        return new(HasRule: true, holds, holds && !isExpired, "", isExpired);
+    }
+
+    private static string DelayOf(UniqueQuestion question, UniqueRule? rule, Applier applier)
+    {
+        if (rule?.Id != question.RuleId)
+        {
+            return rule is null ? "runs a build without the rule" : "runs a build that declares the rule differently";
+        }
+
+        bool isClaimed = applier.States.Count == 0 || applier.Tables.ClaimedRules.GetValueOrDefault(rule.Id)?.Registry == question.Registry;
+        return isClaimed ? "" : "is still claiming the values of its keys; see 'dike status'";
+    }
+
+    private static void WriteValues(UniqueQuestion question, UniqueRule rule, Applier applier, WireWriter writer)
+    {
+        List<UniqueValue> values = [];
+        long importLimit = applier.States.ImportedBytes + Scans.ImportBytes;
+        string last = "";
+        foreach ((int count, string key) in applier.States.KeysBehind(question.After.Length > 0 ? question.After : null).Index())
+        {
+            if (HashOf(applier.States.Find(key, caches: false), rule, applier.Type) is { } hash && (question.Hash.Length == 0 || hash == question.Hash))
+            {
+                values.Add(UniqueValue.Of(key, rule, hash));
+            }
+
+            if (count + 1 >= Scans.PageKeys / 4 || applier.States.ImportedBytes >= importLimit)
+            {
+                last = key;
+                break;
+            }
+        }
+
+        writer.List([.. values], value => value.Write(writer));
+        writer.String(last);
+    }
+
+    private static void WriteGains(string stamp, string key, Applier applier, WireWriter writer)
+    {
+        TransactionEffects? effects = applier.Transactions.HolderOf(key) is { } holder && holder.Id.Stamp == stamp ? holder.Effects : null;
+        ImmutableArray<UniqueValue> gained = effects is null ? [] : UniqueChanges.Of(effects, applier).Gained;
+        writer.Bool(effects is not null);
+        writer.List(gained, value => value.Write(writer));
+    }
+}

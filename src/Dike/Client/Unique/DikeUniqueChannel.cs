@@ -1,0 +1,66 @@
+using System.ComponentModel;
+using System.Runtime.CompilerServices;
+using Dike.Client;
+
+namespace Dike;
+
+/// <summary>What the generated look-ups of a <see cref="DikeUniqueAttribute"/> call.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class DikeUniqueChannel
+{
+    private static readonly MethodContract Lookup = new(0, "Owner", IsQuery: true, Consistency.Linearizable, "");
+
+    /// <summary>Finds the key that holds a value.</summary>
+    /// <param name="channel">The channel of the generated client.</param>
+    /// <param name="rule">The name of the rule.</param>
+    /// <param name="values">One for each of its members.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>That key, or null.</returns>
+    public static Task<string?> OwnerAsync(ICallChannel channel, string rule, object?[] values, CancellationToken cancellationToken)
+    {
+        (KeyChannel own, UniqueRule declared) = Find(channel, rule);
+        return OwnerAsync(own.Shell, own.RequestOf(Lookup, default), declared, values, cancellationToken);
+    }
+
+    /// <summary>Lists the values that several keys had before the rule was declared, and still have.</summary>
+    /// <param name="channel">The channel of the generated client.</param>
+    /// <param name="rule">The name of the rule.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>For each such value, its keys in ordinal order.</returns>
+    public static async IAsyncEnumerable<IReadOnlyList<string>> DuplicatesAsync(
+        ICallChannel channel, string rule, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        (KeyChannel own, UniqueRule declared) = Find(channel, rule);
+        KeyedRequest request = own.RequestOf(Lookup, default);
+        var calls = new UniqueCalls(own.Shell, request.Timeout, cancellationToken);
+        RingRoute ring = await calls.RingAsync(request.Ring, request.Machine).ConfigureAwait(false);
+        await foreach (IReadOnlyList<string> keys in UniqueSweep.FindDuplicatesAsync(calls, ring, declared, trims: false).ConfigureAwait(false))
+        {
+            yield return keys;
+        }
+    }
+
+    /// <summary>The request names the ring and the timeout.</summary>
+    internal static async Task<string?> OwnerAsync(
+        ClientShell shell, KeyedRequest request, UniqueRule rule, object?[] values, CancellationToken cancellationToken)
+    {
+        if (values.Any(value => value is DateTime { Kind: DateTimeKind.Local }))
+        {
+            throw new ArgumentException("A DateTime of kind Local depends on the host, so pass one of kind Utc. Nothing was sent.", nameof(values));
+        }
+
+        if (rule.HashOf(values) is not { } hash)
+        {
+            return null;
+        }
+
+        var calls = new UniqueCalls(shell, request.Timeout, cancellationToken);
+        RingRoute ring = await calls.RingAsync(request.Ring, request.Machine).ConfigureAwait(false);
+        await shell.Readiness.WaitAsync(calls, ring, rule.Name, rule.Id).ConfigureAwait(false);
+        return await new DeclaredValue(calls, ring, new ValueName(ring.Name, rule.Name, hash)).OwnerAsync().ConfigureAwait(false);
+    }
+
+    private static (KeyChannel Channel, UniqueRule Rule) Find(ICallChannel channel, string rule) => channel is KeyChannel own
+        ? (own, own.Machine.UniqueRules.First(one => one.Name == rule))
+        : throw new NotSupportedException($"{channel?.GetType()} has no unique values. Return a fake of the generated interface from Get.");
+}
