@@ -21,6 +21,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0110_ReplyCommandInvalid.Descriptor,
         DIKE0115_IndexInvalid.Descriptor,
         DIKE0126_CheckIsSkipped.Descriptor,
+        DIKE0127_PageAfterOperator.Descriptor,
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
@@ -39,6 +40,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.RegisterCompilationStartAction(ReportStrayMigrations);
         context.RegisterCompilationStartAction(WorkflowRules.Register);
         context.RegisterCompilationStartAction(DIKE0078_LazyTransactionCommands.Register);
+        context.RegisterCompilationStartAction(DIKE0127_PageAfterOperator.Register);
         context.RegisterCompilationStartAction(DIKE0110_ReplyCommandInvalid.Register);
         context.RegisterCompilationStartAction(start =>
         {

@@ -11,7 +11,7 @@ namespace Dike.OpenApi;
 /// <summary>Describes Dike's errors. A status that the app has described keeps its description.</summary>
 internal static class ProblemResponses
 {
-    private const string Name = "DikeProblem";
+    public const string Name = "DikeProblem";
 
     public static void Add(OpenApiOperation operation, OpenApiOperationTransformerContext context, int[] more)
     {

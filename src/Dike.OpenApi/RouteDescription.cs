@@ -25,7 +25,13 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
     public void Write()
     {
         RoutePattern path = RoutePatternFactory.Parse(context.Description.RelativePath!);
-        IEnumerable<string> words = path.PathSegments.SelectMany(one => one.Parts).Select(WordOf).Append(route is PageRoute ? "page" : "")
+        string kind = route switch
+        {
+            PageRoute => "page",
+            KeysRoute => "keys",
+            _ => "",
+        };
+        IEnumerable<string> words = path.PathSegments.SelectMany(one => one.Parts).Select(WordOf).Append(kind)
             .SelectMany(one => one.Split(['-', '.'], StringSplitOptions.RemoveEmptyEntries)).Select(one => char.ToUpperInvariant(one[0]) + one[1..]);
         operation.OperationId ??= JsonNamingPolicy.CamelCase.ConvertName(string.Concat(words));
         foreach (RoutePatternParameterPart parameter in path.Parameters)
@@ -38,6 +44,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         {
             CallRoute call => WriteCall(call.Method),
             PageRoute page => WritePage(page, path),
+            KeysRoute keys => WriteKeys(keys.Method),
             _ => WriteEvents((EventsRoute)route),
         };
         ProblemResponses.Add(operation, context, errors);
@@ -103,6 +110,29 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
 
         OpenApiSchema body = ObjectOf(("items", ListOf(item)), ("nextCursor", OrNull(Text())));
         _responses["200"] = new OpenApiResponse { Description = "A page. The last one has null as its nextCursor.", Content = Content(Json, body) };
+        return [];
+    }
+
+    private int[] WriteKeys(ApiMethod query)
+    {
+        operation.Summary ??= XmlComments.TextOf(_comments.Of(query)?.Element("summary")) ?? "Reads many keys.";
+        OpenApiSchema keys = ListOf(Text());
+        keys.MaxItems = KeysRoute.MaxKeys;
+        Add(RouteKey.Name, keys, "Repeat it for each key.");
+        AddArguments(query);
+        var item = new OpenApiSchema
+        {
+            OneOf =
+            [
+                ObjectOf(("key", Text()), ("value", ResultOf(query))),
+                ObjectOf(("key", Text()), ("problem", new OpenApiSchemaReference(ProblemResponses.Name, context.Document))),
+            ],
+        };
+        _responses["200"] = new OpenApiResponse
+        {
+            Description = "One item for each key, in their order. A missing key has a problem with the status 404.",
+            Content = Content(Json, ObjectOf(("items", ListOf(item)))),
+        };
         return [];
     }
 

@@ -41,7 +41,8 @@ public sealed class OrdinaryCodeTests
     public async Task CorrectCode_HasNoWarning(string members) => Assert.Empty(await WarningsAsync(members));
 
     [SampledTheory]
-    [InlineData("ILogger? x;", "DIKE0012", "reply.Logger")]
+    [InlineData("ILogger? x;", "DIKE0012", "context.Logger")]
+    [InlineData("Microsoft.Extensions.Configuration.IConfiguration? x;", "DIKE0012", "context.GetSetting")]
     [InlineData("IMailer? x;", "DIKE0012", "reply.Services.GetRequiredService<IMailer>()")]
     [InlineData("[Command] public void A(IDikeClient dike) { }", "DIKE0012", "restore it as; to call another machine, send a message")]
     [InlineData("public M(IDikeClient dike) { }", "DIKE0014", "context.Send")]

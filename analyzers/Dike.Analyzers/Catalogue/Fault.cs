@@ -23,6 +23,7 @@ internal enum Fault
     Unsafe,
     Dynamic,
     Services,
+    Configuration,
     Regex,
     Json,
     Static,

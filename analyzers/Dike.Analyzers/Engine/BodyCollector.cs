@@ -35,7 +35,7 @@ internal sealed class BodyCollector(DeterminismEngine engine, ISymbol member)
 
         TextWriters.AddCall(method, call, this);
         Formatting.AddObjects(method, call, this);
-        if (!RequestCalls.TryJudge(method, call, this) && !HandlerCalls.TryJudge(method, call, this)
+        if (!LoggerCalls.TryJudge(method, call, this) && !RequestCalls.TryJudge(method, call, this) && !HandlerCalls.TryJudge(method, call, this)
             && !FrameworkCalls.TryJudge(method, call, this) && !OwnClocks.AreAsked(method, call, Engine.Implementations))
         {
             AddStep(method, call, constraint, isJudged: Judge(method, call));

@@ -49,6 +49,8 @@ internal sealed class CallNode
             }
         }
 
+        // The culture of a log line changes no state.
+        findings.RemoveAll(one => one.Fault == Fault.Culture && summary.LogCalls.Exists(call => call.Contains(one.Site)));
         Statics = StaticsOf(summary);
         Findings = findings.Count == 0 ? [] : Sifted(findings);
     }

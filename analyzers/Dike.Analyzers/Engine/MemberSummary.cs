@@ -28,6 +28,9 @@ internal sealed class MemberSummary
     /// <summary>Its calls of <c>Reply.Reject</c>.</summary>
     public List<IOperation> Rejections { get; } = [];
 
+    /// <summary>Its calls that write to a context's logger.</summary>
+    public List<SyntaxNode> LogCalls { get; } = [];
+
     /// <summary>Of a virtual member of another assembly: the same without the overrides there, which an heir in this project does not run. Null if there are none.</summary>
     public MemberSummary? OwnBody { get; set; }
 

@@ -11,7 +11,9 @@ namespace Dike.Analyzers.Faults;
 /// <summary>Faults that are a keyword or a kind of statement, not a member with a row: <c>await</c>, <c>lock</c>, <c>dynamic</c>, pointers, <c>catch</c>, endless loops, <c>static</c>.</summary>
 internal static class LanguageFaults
 {
-    public const string StaticAdvice = "keep it in the state, pass it as an argument, or make it readonly";
+    public const string StaticAdvice = "keep it in the state, pass it as an argument, or make it readonly" + SettingAdvice;
+
+    public const string SettingAdvice = "; read a setting with context.GetSetting";
 
     private const string SkipLocalsInit = "System.Runtime.CompilerServices.SkipLocalsInitAttribute";
 

@@ -17,6 +17,7 @@ internal static class WorkflowAdvice
             Fault.Cancellation => "use flow.Within(time, () => ...), or call Cancel() on the task",
             Fault.BroadCatch => "it would swallow a cancel; catch WorkflowStepException, or throw again",
             Fault.EffectCall => finding.Advice.Replace("in a command, write context.Start(this)", "write await flow.Start()"),
+            Fault.Static => finding.Advice.Replace(LanguageFaults.SettingAdvice, "").Replace("context.", "flow."),
             _ when finding.Advice.Contains("context.Send") => "use flow.Ask",
             _ when finding.Advice.Contains("reply") || finding.Advice.Contains("context.Every") => UseAnEffect,
             _ => finding.Advice.Replace("context.", "flow."),

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -29,7 +30,7 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
 
     /// <summary>Whether all that a member does can be read here.</summary>
     public static bool HasBody(ISymbol member, Compilation compilation) =>
-        member.IsOf(compilation) && !member.IsNestedFunction() && !SymbolNames.IsOfSchedule(member)
+        member.IsOf(compilation) && !member.IsNestedFunction() && !SymbolNames.IsOfSchedule(member) && !WritesLog(member)
         && member.Definition() is not (IMethodSymbol { IsExtern: true } or IMethodSymbol { IsPartialDefinition: true } or IPropertySymbol { IsPartialDefinition: true });
 
     public bool HasBody(ISymbol member) => HasBody(member, engine.Compilation);
@@ -85,7 +86,7 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
 
     private string? FlawOfUsing(ISymbol used, IOperation operation) => used switch
     {
-        _ when used.IsNestedFunction() || SymbolNames.IsOfSchedule(used) => null,
+        _ when used.IsNestedFunction() || SymbolNames.IsOfSchedule(used) || WritesLog(used) => null,
         _ when FlawOfTouching(used) is { } why => why,
         IFieldSymbol when SymbolNames.HasAttribute(used, "System.Runtime.InteropServices.FieldOffsetAttribute") => Flaws.Unseen,
         IMethodSymbol { MethodKind: MethodKind.Constructor, IsImplicitlyDeclared: true } copy when ConstructorSteps.IsCopyConstructor(copy) && state.IsUnique(copy.ContainingType) => Flaws.Borrowed,
@@ -95,6 +96,9 @@ internal sealed class BodyProofs(DeterminismEngine engine, StateGraph state, boo
         IMethodSymbol method when operation.Kind == OperationKind.MethodReference && ForeignCode.Stores(method) && method.Parameters.Any(one => state.IsUnique(one.Type)) => Flaws.Borrowed,
         _ => Foreign.Flaw(used, operation),
     };
+
+    private static bool WritesLog(ISymbol member) =>
+        member is IMethodSymbol { MethodKind: not MethodKind.DelegateInvoke, ContainingType: not null } method && LoggerCalls.Writes(method);
 
     private static bool IsTupleWithOperators(ITypeSymbol? type, bool isInTuple = false) => type is not (null or { SpecialType: >= SpecialType.System_Void and <= SpecialType.System_String })
         && ((isInTuple && !type.IsOfFramework() && type.Levels().Any(level => level.GetMembers().Any(member => member is IMethodSymbol { MethodKind: MethodKind.Conversion })))

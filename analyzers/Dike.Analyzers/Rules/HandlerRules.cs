@@ -32,6 +32,7 @@ internal static class HandlerRules
         Fault.Unsafe => DIKE0043_UnsafeCodeInHandler.Descriptor,
         Fault.Dynamic => DIKE0044_DynamicInHandler.Descriptor,
         Fault.Services => DIKE0045_ServicesInHandler.Descriptor,
+        Fault.Configuration => DIKE0128_ConfigurationInHandler.Descriptor,
         Fault.Regex => DIKE0046_RegexInHandler.Descriptor,
         Fault.Json => DIKE0047_JsonInHandler.Descriptor,
         Fault.ReplyWrite => DIKE0050_StateChangedInReply.Descriptor,

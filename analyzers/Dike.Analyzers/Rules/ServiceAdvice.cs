@@ -30,7 +30,9 @@ internal static class ServiceAdvice
 
     private static string? ForKnown(ITypeSymbol type) => type.Name switch
     {
-        "ILogger" or "ILoggerFactory" => "; to log, remove it and return Reply.Done.Then(reply => reply.Logger.LogInformation(...))",
+        "ILogger" or "ILoggerFactory" => "; to log, remove it and use context.Logger of a CommandContext or QueryContext parameter",
+        "IConfiguration" or "IConfigurationSection" or "IOptions" or "IOptionsMonitor" or "IOptionsSnapshot" =>
+            "; for a setting, remove it and call context.GetSetting on a CommandContext or QueryContext parameter",
         "IDikeClient" or "DikeClient" => Outbox,
         "TimeProvider" => "; for the time, remove it and read context.Time of a CommandContext or QueryContext parameter",
         _ => null,

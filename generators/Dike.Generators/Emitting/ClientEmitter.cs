@@ -26,6 +26,11 @@ internal static class ClientEmitter
             }
 
             EmitDeclarations(writer, machine, kind);
+            if (!kind.HasKey && ChosenKeysEmitter.Applies(machine))
+            {
+                new ChosenKeysEmitter(writer, machine).EmitDeclarations();
+            }
+
             if (kind.ListsKeys && machine.Indexes.Count > 0)
             {
                 new IndexEmitter(writer, machine).EmitDeclarations();
@@ -116,6 +121,11 @@ internal static class ClientEmitter
             writer.Line($"global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, {TokenType} cancellationToken) =>");
             writer.Line("    this._channel.Ring.KeysAsync(prefix, cancellationToken);").Line();
             writer.Line($"{TaskType}<long> global::Dike.IKeyListing.CountAsync({TokenType} cancellationToken) =>").Line("    this._channel.Ring.CountAsync(cancellationToken);");
+        }
+
+        if (ChosenKeysEmitter.Applies(machine))
+        {
+            new ChosenKeysEmitter(writer, machine).EmitProxy(codecs);
         }
 
         if (machine.Indexes.Count > 0)
@@ -241,7 +251,7 @@ internal static class ClientEmitter
     {
         EmitSignature(writer, kind, handler, $"{machine.Interface}{kind.Suffix}.", " =>");
         writer.Line($"    this._channel.{kind.Member}<{arguments.Type}{(result is null ? "" : ", ")}{result?.Type}>(");
-        writer.Part($"        {machine.ContractClass}.Method_{Suffix(handler.Tag)}, {arguments.Value}, {arguments.Encode}");
+        writer.Part($"        {kind.FirstArgument}{machine.ContractClass}.Method_{Suffix(handler.Tag)}, {arguments.Value}, {arguments.Encode}");
         if (result is not null)
         {
             writer.Part($", {machine.CodecClass}.Decode{result.Name}");

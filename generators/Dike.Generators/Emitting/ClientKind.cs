@@ -32,6 +32,20 @@ internal sealed record ClientKind(string Suffix, string Summary, Func<HandlerMod
     /// <summary>The queries of a look-up. It has no accessor.</summary>
     public static ClientKind Matches { get; } = Keys with { Suffix = $"{Keys.Suffix}.{Shapes.IndexShape.Matches}", Member = "ReadKeysAsync" };
 
+    /// <summary>The queries of chosen keys. It has no accessor.</summary>
+    public static ClientKind Chosen { get; } = new(
+        $"{Partitions.Suffix}.{ChosenKeysEmitter.Interface}",
+        "",
+        IsQuery,
+        "Ring.ReadManyAsync",
+        value => $"{TaskType}<{Collections}.IReadOnlyList<global::Dike.DikeKeyResult<{value}>>>")
+    {
+        FirstArgument = "this._keys, ",
+    };
+
+    /// <summary>What its methods pass to their channel before the method.</summary>
+    public string FirstArgument { get; private init; } = "";
+
     public bool HasKey => Suffix != Partitions.Suffix;
 
     public bool ListsKeys => ReferenceEquals(this, Keys);

@@ -152,6 +152,9 @@ internal sealed record MachineModel(
     /// <summary>Whether it declares events, and no other extension method has the name of their feed.</summary>
     public bool HasFeed { get; init; }
 
+    /// <summary>Whether the project has an extension method <c>Keys</c> for its partitions, which a generated one would hide.</summary>
+    public bool IsKeysTaken { get; init; }
+
     public EquatableArray<ArgumentCheckModel> ArgumentChecks { get; init; }
 
     public EquatableArray<IndexModel> Indexes { get; init; }

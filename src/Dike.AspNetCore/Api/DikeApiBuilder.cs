@@ -75,6 +75,18 @@ public sealed class DikeApiBuilder
         return Add(machine => methods.SelectMany(machine.Find).Select(method => new CallRoute(machine, method)));
     }
 
+    /// <summary>
+    /// Serves queries on many keys at once, as <c>GET method-name?key=a&amp;key=b</c>. <see cref="KeyFrom"/> applies to each key. The policy runs
+    /// once with an empty route value <c>key</c>, and then once for each key.
+    /// </summary>
+    /// <param name="queries">Names in C# or on the wire.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ExposeKeys(params string[] queries)
+    {
+        ArgumentNullException.ThrowIfNull(queries);
+        return Add(machine => queries.SelectMany(machine.Find).Select(query => new KeysRoute(machine, query)));
+    }
+
     /// <summary>Serves all events of a key as server-sent events, at <c>GET {key}/events</c>.</summary>
     /// <returns>This builder.</returns>
     public DikeApiBuilder ExposeEvents() => Add(machine => [new EventsRoute(machine)]);

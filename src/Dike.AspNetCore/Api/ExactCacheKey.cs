@@ -45,6 +45,17 @@ internal sealed class ExactCacheKey(ApiRoute route, IOutputCachePolicy? inner) :
     public ValueTask ServeFromCacheAsync(OutputCacheContext context, CancellationToken cancellation) =>
         inner?.ServeFromCacheAsync(context, cancellation) ?? ValueTask.CompletedTask;
 
-    public ValueTask ServeResponseAsync(OutputCacheContext context, CancellationToken cancellation) =>
-        inner?.ServeResponseAsync(context, cancellation) ?? ValueTask.CompletedTask;
+    public async ValueTask ServeResponseAsync(OutputCacheContext context, CancellationToken cancellation)
+    {
+        if (inner is not null)
+        {
+            await inner.ServeResponseAsync(context, cancellation).ConfigureAwait(false);
+        }
+
+        // A cached answer would bypass the policy's check of each key.
+        if (route is KeysRoute)
+        {
+            context.AllowCacheStorage = false;
+        }
+    }
 }

@@ -46,7 +46,7 @@ internal sealed class RouteAudit(ApiMachine machine, IReadOnlySet<string> suppre
             Warn("Authorize", $"the route {name} ignores [Authorize] on {guarded.Name}. Call RequireAuthorization on MapDike with the same policy");
         }
 
-        bool IsKeyOfPage(string parameter) => route is PageRoute && RequestTemplate.IsKey(parameter);
+        bool IsKeyOfPage(string parameter) => route is PageRoute or KeysRoute && RequestTemplate.IsKey(parameter);
     }
 
     private void Warn(string subject, string problem)

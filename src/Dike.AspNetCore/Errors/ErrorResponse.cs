@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Dike.Client;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Mvc;
@@ -55,6 +56,15 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
 
         return response;
     }
+
+    /// <summary>The problem as a part of another answer.</summary>
+    public JsonObject ToJson() => new(Problem.Extensions.Select(one => KeyValuePair.Create(one.Key, (JsonNode?)(string?)one.Value)))
+    {
+        ["type"] = Problem.Type,
+        ["title"] = Problem.Title,
+        ["status"] = Problem.Status,
+        ["detail"] = Problem.Detail,
+    };
 
     private static ProblemDetails Describe(IdempotencyHeaderException error) => new()
     {

@@ -94,13 +94,7 @@ internal sealed class StreamPump(HttpContext http)
     {
         ErrorResponse response = http.RequestServices.GetService<DikeExceptionHandler>()?.Describe(http, error)
             ?? ErrorResponse.Of(error, new() { IncludeCommandId = false }, isDevelopment: false)!;
-        return new(response.Problem.Extensions.Select(one => KeyValuePair.Create(one.Key, (JsonNode?)(string?)one.Value)))
-        {
-            ["type"] = response.Problem.Type,
-            ["title"] = response.Problem.Title,
-            ["status"] = response.Problem.Status,
-            ["detail"] = response.Problem.Detail,
-        };
+        return response.ToJson();
     }
 
     private void Start()

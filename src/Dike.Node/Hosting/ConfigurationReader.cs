@@ -147,6 +147,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
                 ["MaxResidentKeys"] = Number(value => machine.MaxResidentKeys = value),
                 ["Partitions"] = Number(value => machine.Partitions = value),
                 ["Replicas"] = Number(value => machine.Replicas = value),
+                ["Settings"] = settings => machine.Settings = settings,
             });
         }
     }

@@ -130,6 +130,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             Require(machine.MaxEventBytes is >= 4 << 10 and <= 1 << 30, $"{path}:MaxEventBytes", $"is {machine.MaxEventBytes}: give 4KiB to 1GiB");
             Range($"{path}:Partitions", machine.Partitions ?? 1, 1, FrameLimits.MaxPartitions);
             Require(machine.Replicas is null or 1 or 3 or 5, $"{path}:Replicas", $"is {machine.Replicas}: give 1, 3 or 5");
+            string? unusable = machine.Settings is { } settings ? MachineSettings.TryRead(settings, out _) : null;
+            Require(unusable is null, $"{path}:Settings", $"{unusable}");
         }
     }
 

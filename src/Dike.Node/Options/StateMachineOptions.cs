@@ -1,4 +1,5 @@
 using Dike.Node.Replicated;
+using Microsoft.Extensions.Configuration;
 
 namespace Dike.Node;
 
@@ -69,6 +70,12 @@ public sealed class StateMachineOptions
     /// <c>AddRing</c> together.
     /// </summary>
     public long MaxEventBytes { get => _maxEventBytes ?? FeedPolicy.Default.Retention.Bytes; set => _maxEventBytes = value; }
+
+    /// <summary>
+    /// The section that handlers read with <see cref="CommandContext.GetSetting{T}(string)"/>. The node follows its reloads. The leader writes it
+    /// to the log with each batch of commands, so it must hold no secret, and at most 4 KiB. Default: none.
+    /// </summary>
+    public IConfigurationSection? Settings { get; set; }
 
     internal bool SetsMaxEventBytes => _maxEventBytes is not null;
 

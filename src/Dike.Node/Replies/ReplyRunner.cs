@@ -28,8 +28,11 @@ internal sealed class ReplyRunner(
 
     public required NodeTelemetry Telemetry { get; init; }
 
-    /// <summary>Whether any delegate is running.</summary>
-    public bool IsBusy => Volatile.Read(ref _running) > 0;
+    /// <summary>Writes the lines of handlers, for which a planned stop waits too.</summary>
+    public required HandlerLogWriter Lines { get; init; }
+
+    /// <summary>Whether any delegate is running, or any line is not written yet.</summary>
+    public bool IsBusy => Volatile.Read(ref _running) > 0 || Lines.IsBusy;
 
     /// <inheritdoc/>
     public void Run(GroupId group, ReplyWork work)
@@ -58,6 +61,7 @@ internal sealed class ReplyRunner(
             try
             {
                 var context = new ReplyContext(scope?.ServiceProvider ?? _services, work.Key, work.CommandId, loggers.CreateLogger(work.Machine), stopping);
+                HandlerLogger.UseInReply(context.Logger);
                 if (work.Computation is not null)
                 {
                     byte[] value = await work.Computation.RunAsync(context).ConfigureAwait(false);

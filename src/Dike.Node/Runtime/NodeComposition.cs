@@ -47,7 +47,7 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = GroupOptionsOf(tuning.Groups, options, host) with { Telemetry = telemetry, Work = effects },
+            GroupOptions = GroupOptionsOf(tuning.Groups, options, host, logger) with { Telemetry = telemetry, Work = effects },
             RingLimits = new(options.Limits, options.StateMachines),
             SavesAtRest = options.SavesAtRest,
             Stops = host.Stops,
@@ -72,6 +72,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
+            WriteLog = replies.Lines.Add,
             Effects = effects,
             CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
             AddressOf = host.AddressOf,
@@ -97,6 +98,7 @@ internal static class NodeComposition
         {
             Platform = options.Platform,
             Telemetry = telemetry,
+            Lines = new(host.Identity.Name, host.Loggers, logger, options.Platform),
         };
 
     /// <summary>Each shard has its own watch, but a node reports each finding once.</summary>
@@ -122,7 +124,7 @@ internal static class NodeComposition
         }
     }
 
-    private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host) => tuned with
+    private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host, ILogger logger) => tuned with
     {
         ClusterLevel = () => host.Features.Active,
         NextSecret = options.Platform.NextSecret,
@@ -131,6 +133,7 @@ internal static class NodeComposition
         SavesBeforeAnswering = options.SavesBeforeAnswering,
         FeedOf = options.StateMachines.FeedOf,
         DurabilityOf = options.StateMachines.DurabilityOf,
+        SettingsOf = MachineSettings.AllOf(host.Identity.Name, options.StateMachines, logger),
         Cluster = host.Membership.ClusterId,
     };
 }

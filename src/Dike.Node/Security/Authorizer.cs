@@ -122,6 +122,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         uint? method = call.Scan is { NamesMethod: false } ? null : call.Method;
         return call.Scan switch
         {
+            { Keys.All: { } keys } => keys.Select(key => Ask(key, null)).FirstOrDefault(refusal => refusal is not null),
+
             // It begins a query to all replicas. Rules written for 0.2 allow it as a count.
             { AsksOnlyForSlot: true } => Ask(null, "") is null ? null : Ask(call.Key, null),
             { Kind: ScanKind.InspectState or ScanKind.InspectWork } => AskRule(caller, ring, call.Machine, StateRead, call.Key, null),

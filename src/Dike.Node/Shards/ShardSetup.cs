@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
+using Dike.Node.Replicated;
 using Dike.Node.Shards.Backup;
 using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
@@ -99,6 +100,9 @@ internal sealed record ShardSetup
     public required ISnapshotRunner Snapshots { get; init; }
 
     public required IReplyRunner Replies { get; init; }
+
+    /// <summary>Takes what a handler in a ring has logged, and returns at once.</summary>
+    public required Action<string, HandlerLog> WriteLog { get; init; }
 
     public required IEffectRunner Effects { get; init; }
 

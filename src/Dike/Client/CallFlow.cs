@@ -512,9 +512,9 @@ internal sealed class CallFlow(
             return true;
         }
 
-        if (link.Protocol < Protocols.Claims && call.Request is KeyedRequest { Extras: { HomePart: not null } or { IsLookup: true } })
+        if (AnswerOfOlder(link, call.Request) is { } answer)
         {
-            End(call, CallResult.Unclaimed, null);
+            End(call, answer, null);
             return true;
         }
 
@@ -532,6 +532,14 @@ internal sealed class CallFlow(
 
         return TrySendFrame(call, request, placement, link, now);
     }
+
+    /// <summary>The answer that makes the caller take the slower way, which a node of an earlier release knows.</summary>
+    private static CallResult? AnswerOfOlder(NodeLink link, CallRequest request) => (link.Protocol, request) switch
+    {
+        ( < Protocols.Claims, KeyedRequest { Extras: { HomePart: not null } or { IsLookup: true } }) => CallResult.Unclaimed,
+        ( < Protocols.ChosenKeys, KeyedRequest { Aim.Scan.Keys: not null }) => CallResult.NoChosenKeys,
+        _ => null,
+    };
 
     private static string? LackOf(NodeLink link, CallRequest request) => (link.Protocol, request) switch
     {

@@ -26,6 +26,7 @@ internal static class CallTranslation
 
     /// <summary>Converts the value of a command or query, or the values of a scan.</summary>
     public static ReadOnlyMemory<byte> ConvertValue(ReadOnlyMemory<byte> value, Scan? scan, ValueConverter? converter) => converter is null ? value
+        : scan?.Keys is not null ? ConvertOutcomes(value.Span, converter)
         : scan is not null ? ConvertScan(value.Span, scan.ListsValues, converter)
         : converter.Convert(value.Span);
 
@@ -99,6 +100,18 @@ internal static class CallTranslation
         return plan.Commands.All(command => FitOf(command, node) is null)
             ? request
             : request with { Arguments = plan.Encode(command => ToNode(command, node).ToStep()) };
+    }
+
+    private static ReadOnlyMemory<byte> ConvertOutcomes(ReadOnlySpan<byte> value, ValueConverter converter)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        foreach (KeyOutcome outcome in KeyOutcome.ReadAll(value))
+        {
+            KeyOutcome converted = outcome.Status == CallStatus.Done ? outcome with { Value = converter.Convert(outcome.Value.Span) } : outcome;
+            converted.Write(new WireWriter(output));
+        }
+
+        return output.WrittenMemory;
     }
 
     /// <summary>See <see cref="ScanKind"/> for the bytes.</summary>

@@ -122,6 +122,23 @@ internal static class Fail
         };
     }
 
+    /// <summary>The error of one key in a read of many, as a call of that key alone would have it.</summary>
+    public static DikeException OfKey(KeyedRequest query, KeyOutcome outcome, long slot)
+    {
+        string name = $"Query {query.Machine}.{query.Method.Name} of key '{ShownKey(query.Key)}' in ring '{query.Ring}'";
+        if (outcome.Status == CallStatus.Rejected)
+        {
+            return new CommandRejectedException(outcome.Code, outcome.Message.Length == 0 ? null : outcome.Message, CommandId.None, name);
+        }
+
+        return new CommandFailedException(outcome.Code, outcome.Message, slot, CommandId.None, name)
+        {
+            Machine = query.Machine,
+            Command = query.Method.Name,
+            Key = query.Key,
+        };
+    }
+
     public static DikeAbortedException Aborted(PendingCall call, string message) =>
         new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.RetryId)
         {

@@ -77,6 +77,21 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
             (key, value) => (key, KeyChannel.DecodeValue(method, value, decode, channel.Machine.HasPackables)),
             cancellationToken);
 
+    public async Task<IReadOnlyList<DikeKeyResult<TResult>>> ReadManyAsync<TArguments, TResult>(
+        IEnumerable<string> keys,
+        MethodContract method,
+        TArguments arguments,
+        Encode<TArguments> encode,
+        Decode<TResult> decode,
+        CancellationToken cancellationToken)
+    {
+        string[] all = ManyKeyRead<TResult>.Check(keys);
+        var read = new ManyKeyRead<TResult>(Shell, RequestOf(method, arguments, encode), Decode, cancellationToken);
+        return await read.RunAsync(all).ConfigureAwait(false);
+
+        TResult Decode(ReadOnlyMemory<byte> value) => KeyChannel.DecodeValue(method, value.Span, decode, channel.Machine.HasPackables);
+    }
+
     public IAsyncEnumerable<string> KeysAsync(string prefix = "", CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(prefix);

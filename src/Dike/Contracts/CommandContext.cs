@@ -234,6 +234,7 @@ public sealed partial class CommandContext
     internal void Freeze()
     {
         _frozen = true;
+        (_logger as HandlerLogger)?.IsFrozen = true;
         _random?.Freeze();
     }
 

@@ -36,4 +36,26 @@ public interface IRingChannel : IKeyListing
     /// <returns>Keys and results, as <see cref="IKeyListing.KeysAsync"/> has them.</returns>
     IAsyncEnumerable<(string Key, TResult Result)> ReadKeysAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken);
+
+    /// <summary>Runs a query on each of the given keys.</summary>
+    /// <typeparam name="TArguments">The arguments, as for <see cref="ICallChannel"/>.</typeparam>
+    /// <typeparam name="TResult">The value's type.</typeparam>
+    /// <param name="keys">The keys.</param>
+    /// <param name="method">The query.</param>
+    /// <param name="arguments">The arguments.</param>
+    /// <param name="encode">Writes the arguments.</param>
+    /// <param name="decode">Reads a value.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>One result for each key, in their order.</returns>
+    /// <exception cref="ArgumentException">A key is null or invalid.</exception>
+    /// <exception cref="PartitionsFailedException">A partition with some of the keys could not be read.</exception>
+    /// <exception cref="NotSupportedException">The channel is a fake that does not implement it.</exception>
+    Task<IReadOnlyList<DikeKeyResult<TResult>>> ReadManyAsync<TArguments, TResult>(
+        IEnumerable<string> keys,
+        MethodContract method,
+        TArguments arguments,
+        Encode<TArguments> encode,
+        Decode<TResult> decode,
+        CancellationToken cancellationToken) =>
+        throw new NotSupportedException($"{GetType()} does not read many keys. Implement {nameof(IRingChannel)}.{nameof(ReadManyAsync)}.");
 }

@@ -33,8 +33,7 @@ public ref struct MachineCall
     public readonly CommandContext Context => _scratch.Context;
 
     /// <summary>The context of the query. Not for commands.</summary>
-    public readonly QueryContext QueryContext =>
-        new(_scratch.Query.Key, _scratch.Query.Partition, new DateTimeOffset(_scratch.Query.UtcTicks, TimeSpan.Zero));
+    public readonly QueryContext QueryContext => _scratch.QueryContext;
 
     /// <summary>Whether the handler has neither thrown nor rejected: what it has changed stays.</summary>
     public readonly bool IsKept => _scratch.IsCompleted && _scratch.Tail?.Code is null;

@@ -14,6 +14,7 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
     private ArrayBufferWriter<byte> _result = new(256);
     private Func<CommandContext>? _makeContext;
     private CommandContext? _context;
+    private QueryContext? _queryContext;
 
     public MemoryPackReaderOptionalState ReaderState { get; private set; } = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
 
@@ -22,6 +23,15 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
 
     /// <summary>What the context of the coming query is made from.</summary>
     public (string Key, int Partition, long UtcTicks) Query { get; set; }
+
+    /// <summary>The node's own settings of the machine, for queries.</summary>
+    public Func<string?>? OwnSettings { get; init; }
+
+    public QueryContext QueryContext =>
+        _queryContext ??= new(Query.Key, Query.Partition, new DateTimeOffset(Query.UtcTicks, TimeSpan.Zero)) { Settings = OwnSettings?.Invoke() };
+
+    /// <summary>What the handler has logged; null if nothing.</summary>
+    public List<HandlerLine>? Lines => _context?.Lines ?? _queryContext?.Lines;
 
     public bool IsCompleted { get; private set; }
 
@@ -59,6 +69,7 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
 
         _result.ResetWrittenCount();
         _context = null;
+        _queryContext = null;
         IsCompleted = false;
         IsUnknownMethod = false;
         ArgumentsDecoded = false;

@@ -38,7 +38,7 @@ internal static class FeatureLevels
     /// <summary>Schedules, failed timers as dead letters, cancelled effects, chains of messages, and consumers that park or rewind.</summary>
     public const int Background = 6;
 
-    /// <summary>Batches carry a secret, from which commands and workflows derive their ids by a keyed hash.</summary>
+    /// <summary>Batches carry a secret, from which commands and workflows derive their ids by a keyed hash, and may carry settings.</summary>
     public const int KeyedIds = 7;
 
     /// <summary>A workflow's cancel goes by where a step stands in the code, not by its name. Early signals expire.</summary>

@@ -100,7 +100,7 @@ internal sealed record Call(
             return $"a bound of {MaxStalenessMs} ms belongs to stale queries only and is 0 or more";
         }
 
-        if (Scan is not null && (!IsQuery || Scan is { Kind: > ScanKind.InspectState and not ScanKind.InspectWork, Index: null }))
+        if (Scan is not null && (!IsQuery || Scan is { Kind: > ScanKind.InspectState and not ScanKind.InspectWork, Index: null, Keys: null }))
         {
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }
@@ -109,6 +109,11 @@ internal sealed record Call(
         if (Scan?.Index is not null && (Scan.Prefix.Length > 0 || Poll is not null))
         {
             return "a scan of an index has a prefix, or is part of a poll";
+        }
+
+        if (Scan?.Keys?.Invalid(this) is { } fault)
+        {
+            return fault;
         }
 
         if (Method == TransactionPart.Tag && Arguments.Span is [(byte)SystemCommandKind.Described, ..])

@@ -79,6 +79,9 @@ internal sealed record CallResult(
     /// <summary>The answer if a look-up finds no match, or a coordinator leaves the claim of an idempotency key to the client.</summary>
     public static CallResult Unclaimed { get; } = new(0, CallStatus.Aborted, Outcome.Refused, 0, "unclaimed", "", default);
 
+    /// <summary>What a client answers itself if a node lacks <see cref="ScanKind.ChosenKeys"/>. It is never on the wire.</summary>
+    public static CallResult NoChosenKeys { get; } = new(0, CallStatus.Done, Outcome.NotApplied, 0, "", "", default);
+
     public bool IsUnclaimed => Status == CallStatus.Aborted && Code == Unclaimed.Code;
 
     /// <summary>The message of a node that is shutting down. Nodes of 0.1 send it with <see cref="CallStatus.Overloaded"/>.</summary>

@@ -49,6 +49,9 @@ internal enum ScanKind : byte
 
     /// <summary>For an operator: the timers and outbox entries of the call's key, as a <c>KeyWork</c>.</summary>
     InspectWork = 15,
+
+    /// <summary>A <see cref="KeyOutcome"/> for each of the first <see cref="Scan.Keys"/>, and at least for one.</summary>
+    ChosenKeys = 16,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -64,7 +67,10 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     /// <summary>Set for the kinds from <see cref="ScanKind.IndexCount"/> to <see cref="ScanKind.CheckIndexes"/>.</summary>
     public IndexRange? Index { get; init; }
 
-    public bool NamesMethod => ListsValues || Kind is ScanKind.Replica or ScanKind.ValueInFeed;
+    /// <summary>Set for <see cref="ScanKind.ChosenKeys"/>.</summary>
+    public ChosenKeys? Keys { get; init; }
+
+    public bool NamesMethod => ListsValues || Kind is ScanKind.Replica or ScanKind.ValueInFeed or ScanKind.ChosenKeys;
 
     public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues;
 
@@ -86,7 +92,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
 
     /// <summary>What it adds to a call.</summary>
     public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After)
-        + (Index?.Bytes ?? 0);
+        + (Index?.Bytes ?? 0) + (Keys?.Bytes ?? 0);
 
     /// <summary>Both travel as a negative read index, which nodes before protocol 4 ignore: they list more keys, and fail at a rejection.</summary>
     public Scan Limited(int limit, bool skipsRejected) => this with { ReadIndex = ~((2L * limit) + (skipsRejected ? 1 : 0)) };
@@ -95,6 +101,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
         ? new Scan(kind, reader.String(KeyRing.MaxKeyBytes), reader.String(KeyRing.MaxKeyBytes), reader.Int64())
         {
             Index = kind is >= ScanKind.IndexCount and <= ScanKind.CheckIndexes ? IndexRange.Read(ref reader) : null,
+            Keys = kind == ScanKind.ChosenKeys ? ChosenKeys.Read(ref reader) : null,
         }
         : null;
 
@@ -107,6 +114,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
             writer.String(scan.After);
             writer.Int64(scan.ReadIndex);
             scan.Index?.Write(writer);
+            scan.Keys?.Write(writer);
         }
     }
 }

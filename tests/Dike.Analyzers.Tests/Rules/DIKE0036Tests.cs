@@ -5,6 +5,39 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0036Tests
 {
+    private const string Helpers = """
+        private static readonly ILogger Log = null!;
+        private static readonly Action<ILogger, int, Exception?> Defined = LoggerMessage.Define<int>(LogLevel.Debug, default, "{N}");
+        [LoggerMessage(1, LogLevel.Debug, "{N}")] private static partial void Sold(ILogger logger, int n);
+        private static partial void Sold(ILogger logger, int n) => logger.LogDebug("{N}", n);
+        private static void Outer(ILogger logger) => Inner(logger);
+        private static void Inner(ILogger logger) => logger.LogDebug("inner");
+        private static Reply Later(ILogger logger) => Reply.Done.Then(_ => logger.LogDebug("later"));
+
+        """;
+
+    [Theory]
+    [InlineData("""context.Logger.LogInformation("{Tags} {Order} {Stock}", tags, current, stock);""")]
+    [InlineData("""ILogger log = context.Logger; if (log.IsEnabled(LogLevel.Debug)) log.LogDebug($"{count / 3m} at {context.Time}");""")]
+    [InlineData("""using (context.Logger.BeginScope("{N}", count)) { Sold(context.Logger, count); Defined(context.Logger, 1, null); }""")]
+    [InlineData("Outer(context.Logger); _ = Later(Log);")]
+    public Task LoggerOfTheContext_IsQuiet(string body) => Shop.IsQuietAsync(
+        $"{Helpers} [Command] public void A(CommandContext context) {{ {body} }} [Query] public int B(QueryContext context) {{ {body} return 1; }}");
+
+    [Fact]
+    public Task ProvenCommand_MayLog() => Shop.IsQuietAsync(Helpers + """
+        [Command(Proven = true)]
+        public void A(CommandContext context) { context.Logger.LogInformation("{Order} {N}", current, count); Sold(context.Logger, ++count); }
+        """);
+
+    [Theory]
+    [InlineData("[|Sold(Log, 1)|];")]
+    [InlineData("[|Defined(Log, 1, null)|];")]
+    [InlineData("[|Outer(Log)|];")]
+    [InlineData("""ILogger log = count > 0 ? Log : context.Logger; [|log.LogDebug("either")|];""")]
+    public Task AnotherLogger_IsFlagged_AlsoThroughHelpers(string body) =>
+        Shop.FlagsAsync("DIKE0036", $"{Helpers} [Command] public void A(CommandContext context) {{ {body} }}");
+
     [Theory]
     [InlineData("""private static readonly ILogger Log = null!; [Command] public void A(int n) => [|Log.LogInformation($"sold {n}")|];""")]
     [InlineData("[Command] public void A() => [|Debug.WriteLine(name)|];")]

@@ -83,12 +83,25 @@ public sealed class BatchCodecTests
     }
 
     [Fact]
+    public void Settings_HaveTheirStoredBytes_AndASkipIsFoundAfterThem()
+    {
+        var header = new BatchHeader(1, 2, 3, 4, 5) { Secret = new IdSecret(UInt128.Zero), Settings = "Tea\02\0" };
+        byte[] stored = Convert.FromHexString(
+            "0400" + "01000000" + "0200000000000000" + "0300000000000000" + "0400000000000000" + "05000000" + new string('0', 32) + "00"
+            + "06000000" + "546561003200" + "01000000" + $"{(byte)LogEntryKind.SkipSlot:x2}" + "0700000000000000");
+
+        Assert.Equal(stored, BatchCodec.Encode(header, [LogEntry.Skip(7)]));
+        Assert.Equal(header.Settings, BatchCodec.Decode(stored).Header.Settings);
+        Assert.Equal(new Paxos.Slot(7), BatchCodec.SkippedSlot(new Paxos.EntryBatch(new Paxos.Slot(9), 1, Paxos.EntryKind.Commands, stored)));
+    }
+
+    [Fact]
     public void Decode_UnknownFormatVersion_IsRefused()
     {
         byte[] payload = BatchCodec.Encode(Header, [Command]);
-        payload[0] = 4;
+        payload[0] = 5;
 
-        Assert.Contains("format version 4", Refused(payload), StringComparison.Ordinal);
+        Assert.Contains("format version 5", Refused(payload), StringComparison.Ordinal);
     }
 
     [Fact]

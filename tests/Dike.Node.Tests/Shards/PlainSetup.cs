@@ -46,6 +46,7 @@ internal static class PlainSetup
             DiskProbeInterval = TimeSpan.Zero,
             ProbeDisk = static () => { },
             Running = new RunningHandler(),
+            WriteLog = (_, _) => { },
             Shards = [],
             RunShard = static _ => { },
             CallGroup = static (_, _) => { },

@@ -230,7 +230,9 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private StoredResult Evaluate(Call call, Moment now, GroupOutputs outputs)
     {
-        StoredResult result = ResultOf(call, clock.TimeOfQuery(now));
+        long utcTicks = clock.TimeOfQuery(now);
+        StoredResult result = call.Scan?.Keys is { } keys ? ChosenKeyReads.Run(call, keys, applier, utcTicks, outputs) : ResultOf(call, utcTicks);
+        applier.MoveQueryLogs(outputs);
         if (result.TakeError() is { } thrown)
         {
             string key = call.Scan is { ListsValues: true } ? "*" : call.Key;

@@ -69,6 +69,7 @@ internal sealed class GroupCore
         Invariant.Require(state?.Slot == recovered.Snapshot?.Slot, $"a state of slot {state?.Slot} for a log behind {recovered.Snapshot}");
         SnapshotRecovery.Restore(_applier, state);
         _applier.InheritedThrough = long.MaxValue;
+        _applier.OwnSettings = () => options.SettingsOf(machine.Contract.Name);
         Log = new StoredLog(_replica, options, read);
         _loop = new ApplyLoop(_replica, Log, _applier, new ApplyGuard(start, recovered.Last), new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation));
         _loop.Snapshots = _snapshots = new GroupSnapshots(_replica, _loop, recovered.Snapshot, description.Group, machine, options);

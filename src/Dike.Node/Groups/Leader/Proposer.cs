@@ -270,7 +270,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
         if (_entries.Count == 0)
         {
-            _batchBytes = BatchCodec.HeaderBytes + BatchCodec.Format3Bytes;
+            _batchBytes = BatchCodec.HeaderBytes + BatchCodec.Format3Bytes + BatchCodec.SizeOf(options.SettingsOf(applier.Contract.Name));
         }
 
         _entries.Add(entry);
@@ -290,6 +290,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         {
             Secret = hasSecret ? new IdSecret(options.NextSecret()) : null,
             IsStrict = hasSecret && options.IsStrict,
+            Settings = hasSecret ? options.SettingsOf(applier.Contract.Name) : null,
         };
     }
 

@@ -81,6 +81,9 @@ internal sealed record GroupOptions
     /// <summary>The node's setting for a machine.</summary>
     public Func<string, Durability> DurabilityOf { get; init; } = static _ => Durability.Synced;
 
+    /// <summary>The node's current <see cref="HandlerSettings"/> of a machine, or null.</summary>
+    public Func<string, string?> SettingsOf { get; init; } = static _ => null;
+
     /// <summary>Goes into the cursors of event feeds.</summary>
     public Guid Cluster { get; init; }
 

@@ -83,6 +83,7 @@ internal sealed class GroupOutputs : ApplyOutputs
     {
         FailedTimers.Clear();
         FailedHandlers.Clear();
+        Logs.Clear();
         Calls.Clear();
         UnusedVotes.Clear();
         FailedWork.Clear();

@@ -27,6 +27,7 @@ internal sealed class Applier
     private readonly int _checkpointEvery;
     private readonly LogConfiguration _founding;
     private readonly IHandlerNotes? _notes;
+    private readonly List<HandlerLog> _queryLogs = [];
     private RecordTable _tables;
     private CommandRunner _runner;
     private Evictor _evictor;
@@ -116,6 +117,9 @@ internal sealed class Applier
     /// <summary>Only the holder counts a command, so neither other replicas nor a restart count it again.</summary>
     public RingActivity? Activity { get; set; }
 
+    /// <summary>This node's settings of the machine. Only queries read them; a command has those of its batch.</summary>
+    public Func<string?>? OwnSettings { get; set; }
+
     public OutboxProducers Producers { get; } = new();
 
     public KeepingCommands Keepers { get; } = new();
@@ -195,8 +199,23 @@ internal sealed class Applier
     public StoredResult Query(Call call, string key, long utcTicks)
     {
         StoredResult result = _runner.Query(call, key, Applied, Math.Max(LogTime, utcTicks), IsGone(key, utcTicks));
+        if (_runner.TakeLog(call.Method, key, Applied) is { } log)
+        {
+            _queryLogs.Add(log);
+        }
+
         _evictor.Trim();
         return result;
+    }
+
+    /// <summary>Hands over what queries have logged since the last call.</summary>
+    public void MoveQueryLogs(ApplyOutputs outputs)
+    {
+        if (_queryLogs.Count > 0)
+        {
+            outputs.Logs.AddRange(_queryLogs);
+            _queryLogs.Clear();
+        }
     }
 
     /// <inheritdoc cref="KeyExpiry.IsGone"/>
@@ -257,6 +276,7 @@ internal sealed class Applier
         _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes)
         {
             Level = () => _tables.Level,
+            OwnSettings = () => OwnSettings?.Invoke(),
             Erasure = new ErasureGuard(_tables, _description.Ring),
         };
         TransactionRunner = new TransactionRunner(this, _runner);
@@ -304,7 +324,7 @@ internal sealed class Applier
             BeginBatch(header);
         }
 
-        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed, header.Secret));
+        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed, header.Secret, header.Settings));
     }
 
     private void BeginBatch(BatchHeader header)
@@ -566,6 +586,12 @@ internal sealed class Applier
         if (result.TakeError() is { } thrown && isHolder)
         {
             outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
+        }
+
+        // The command of an aborted result runs again, and logs then.
+        if (_runner.TakeLog(entry.Method, entry.Key, at.Slot) is { } log && isHolder && result.Status != CallStatus.Aborted)
+        {
+            outputs.Logs.Add(log);
         }
 
         if (hasRun && isHolder && !outcome.Result.AwaitsLevel)

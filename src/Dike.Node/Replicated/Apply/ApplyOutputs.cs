@@ -15,6 +15,9 @@ internal class ApplyOutputs
     /// <summary>Handlers that threw, for the node's log.</summary>
     public List<FailedHandler> FailedHandlers { get; } = [];
 
+    /// <summary>What handlers have logged for calls that this node holds.</summary>
+    public List<HandlerLog> Logs { get; } = [];
+
     public List<FailedWork> FailedWork { get; } = [];
 
     /// <summary>What erasures have dropped, for the node's log.</summary>

@@ -51,6 +51,9 @@ internal sealed class CommandRunner
     private HeldCommand? _held;
     private RunHandover? _handover;
 
+    // Those of the handler's last run. A rehearsal comes before the run that counts, and a rollback does not set them.
+    private List<HandlerLine>? _lines;
+
     // A slot runs one command in place. The expiry of its key may have run on a copy before it.
     private Slot _lastRun;
 
@@ -65,7 +68,7 @@ internal sealed class CommandRunner
         _states = states;
         _timers = timers;
         _makeContext = MakeContext;
-        _scratch = new MachineCallScratch(type.Contract.HasPackables) { RefusesErasure = RefusesErasure };
+        _scratch = new MachineCallScratch(type.Contract.HasPackables) { RefusesErasure = RefusesErasure, OwnSettings = () => OwnSettings() };
         _undo = states.Points = new UndoPoints(type, notes);
         _tracked = type.HasStateCollections ? new TrackedState(type) : null;
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
@@ -79,6 +82,21 @@ internal sealed class CommandRunner
 
     /// <summary>The group's logged level.</summary>
     public Func<int> Level { get; init; } = static () => 0;
+
+    /// <inheritdoc cref="Applier.OwnSettings"/>
+    public Func<string?> OwnSettings { get; init; } = static () => null;
+
+    /// <summary>Takes what the command or query that has just run has logged, or null.</summary>
+    public HandlerLog? TakeLog(uint method, string key, Slot slot)
+    {
+        if (_lines is not { } lines)
+        {
+            return null;
+        }
+
+        _lines = null;
+        return new HandlerLog(_type.Contract, method, key, slot, lines);
+    }
 
     /// <summary>The next commands are of this stretch.</summary>
     public void Enter(in BatchStretch stretch) => _undo.Enter(stretch, _timers.BytesEverSet);
@@ -161,7 +179,7 @@ internal sealed class CommandRunner
         _notes?.Enter(new HandlerCall(_description, _type.Contract, call.Method, key, applied));
         try
         {
-            object? machine = isExpired ? null : _states.Find(key, caches: call.Scan is null);
+            object? machine = isExpired ? null : _states.Find(key, caches: call.Scan is null or { Keys: not null });
             if (machine is null && _type.Contract.NeedsKey(call.Method))
             {
                 return StoredResult.NotFound(applied);
@@ -209,6 +227,7 @@ internal sealed class CommandRunner
                 at.Slot, $"Dike 0.4 has compiled the workflow {_type.Contract.Name}, and the group is at feature level 7. Recompile its project.");
         }
 
+        Invariant.Require(_lines is null, $"lines of an earlier handler at slot {at.Slot}");
         (_key, _commandId, _at, _held) = (entry.Key, entry.CommandId, at, held);
         _scratch.Prepare(_makeContext);
         _notes?.Enter(new HandlerCall(_description, _type.Contract, entry.Method, entry.Key, at.Slot));
@@ -270,6 +289,7 @@ internal sealed class CommandRunner
         Sender = (_held as OutboxItem)?.Sender,
         Level = Level(),
         Secret = _at.Header.Secret,
+        Settings = _at.Header.Settings,
         HeldOrigin = _held?.OriginOfRun(),
         Handover = _handover,
         WasErased = _type.HasWorkflow && Erasure.WasErased(_key),
@@ -301,6 +321,7 @@ internal sealed class CommandRunner
         CommandOutcome outcome = RunOn(ref kept, entry, _type.Contract.Undo, out _, _tracked?.Log);
         if (needsKey && !Erasure.KeepOnlyErasure(_scratch.ContextIfUsed, outcome.Result, entry.Method))
         {
+            _lines = null;
             return new CommandOutcome(StoredResult.NotFound(_at.Slot), null, null);
         }
 
@@ -565,6 +586,7 @@ internal sealed class CommandRunner
         DueAt = command.Held?.DueAt,
         Sender = (command.Held as OutboxItem)?.Sender,
         Secret = command.Stretch.Secret,
+        Settings = command.Stretch.Settings,
         HeldOrigin = command.Held?.OriginOfRun(),
         Handover = handover,
     };
@@ -616,6 +638,7 @@ internal sealed class CommandRunner
         finally
         {
             _scratch.IsAsked = false;
+            _lines = _scratch.Lines;
             DeferralScope.Leave();
         }
 

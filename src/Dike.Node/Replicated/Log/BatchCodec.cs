@@ -16,6 +16,7 @@ namespace Dike.Node.Replicated;
 /// <code>
 /// UInt16 format version = 2 | Int32 machine version | Int64 log time | UInt64 seed | Int64 session expiry | Int32 most timers | UInt32 entries
 /// format version 3 has UInt128 secret | Bool is strict before the number of entries
+/// format version 4 is version 3 with String settings after that
 /// per entry: Byte kind
 ///   Command:    Int64 session start | UInt64 session nonce | UInt64 sequence | UInt64 answered up to
 ///               | UInt64 holder's incarnation | UInt64 holder's boot | UInt32 method | String key | Bytes arguments
@@ -40,6 +41,9 @@ internal static class BatchCodec
     /// <summary>Needs <see cref="FeatureLevels.KeyedIds"/>.</summary>
     public const ushort FormatWithSecret = 3;
 
+    /// <summary>Needs <see cref="FeatureLevels.KeyedIds"/>. Only a machine that has settings pays for them.</summary>
+    public const ushort FormatWithSettings = 4;
+
     /// <summary>The bytes of a payload without a secret before its first entry.</summary>
     public const int HeaderBytes = sizeof(ushort) + sizeof(int) + sizeof(long) + sizeof(ulong) + sizeof(long) + sizeof(int) + sizeof(uint);
 
@@ -58,6 +62,9 @@ internal static class BatchCodec
 
     /// <summary>The least bytes of any entry.</summary>
     private const int MinEntryBytes = StateCheckBytes;
+
+    /// <summary>The bytes that settings add to a payload.</summary>
+    public static int SizeOf(string? settings) => settings is null ? 0 : sizeof(uint) + Encoding.UTF8.GetByteCount(settings);
 
     /// <summary>The bytes that an entry adds to a payload.</summary>
     public static int SizeOf(in LogEntry entry) => entry.Kind switch
@@ -93,8 +100,15 @@ internal static class BatchCodec
         }
 
         ReadOnlySpan<byte> payload = batch.Payload.Span;
-        int start = HeaderBytes + (BinaryPrimitives.ReadUInt16LittleEndian(payload) == FormatWithSecret ? Format3Bytes : 0);
-        return payload[Math.Min(start, payload.Length)..];
+        ushort format = BinaryPrimitives.ReadUInt16LittleEndian(payload);
+        long start = HeaderBytes + (format is FormatWithSecret or FormatWithSettings ? Format3Bytes : 0);
+        if (format == FormatWithSettings && start <= payload.Length)
+        {
+            // The length of the settings stands where format 3 has the number of entries.
+            start += sizeof(uint) + BinaryPrimitives.ReadUInt32LittleEndian(payload[(int)(start - sizeof(uint))..]);
+        }
+
+        return payload[(int)Math.Min(start, payload.Length)..];
     }
 
     /// <summary>The log time in a payload's header, or 0 if the payload is not in memory.</summary>
@@ -104,7 +118,8 @@ internal static class BatchCodec
     public static byte[] Encode(BatchHeader header, ReadOnlySpan<LogEntry> entries)
     {
         Invariant.Require(entries.Length > 0);
-        int size = HeaderBytes + (header.Secret is null ? 0 : Format3Bytes);
+        Invariant.Require(header.Secret is not null || header.Settings is null);
+        int size = HeaderBytes + (header.Secret is null ? 0 : Format3Bytes) + SizeOf(header.Settings);
         foreach (ref readonly LogEntry entry in entries)
         {
             size += SizeOf(entry);
@@ -203,7 +218,7 @@ internal static class BatchCodec
 
     private static void WriteHeader(WireWriter writer, in BatchHeader header)
     {
-        writer.UInt16(header.Secret is null ? FormatVersion : FormatWithSecret);
+        writer.UInt16(header.Secret is null ? FormatVersion : header.Settings is null ? FormatWithSecret : FormatWithSettings);
         writer.Int32(header.MachineVersion);
         writer.Int64(header.LogTime);
         writer.UInt64(header.Seed);
@@ -214,20 +229,26 @@ internal static class BatchCodec
             writer.UInt128(secret.Value);
             writer.Bool(header.IsStrict);
         }
+
+        if (header.Settings is { } settings)
+        {
+            writer.String(settings);
+        }
     }
 
     private static BatchHeader ReadHeader(ref WireReader reader)
     {
         ushort format = reader.UInt16();
-        if (format is not (FormatVersion or FormatWithSecret))
+        if (format is < FormatVersion or > FormatWithSettings)
         {
-            throw new InvalidFrameException($"the batch has format version {format}, this build reads {FormatVersion} and {FormatWithSecret}");
+            throw new InvalidFrameException($"the batch has format version {format}, this build reads {FormatVersion} to {FormatWithSettings}");
         }
 
         var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32())
         {
-            Secret = format == FormatWithSecret ? new IdSecret(reader.UInt128()) : null,
-            IsStrict = format == FormatWithSecret && reader.Bool(),
+            Secret = format >= FormatWithSecret ? new IdSecret(reader.UInt128()) : null,
+            IsStrict = format >= FormatWithSecret && reader.Bool(),
+            Settings = format == FormatWithSettings ? reader.String(HandlerSettings.MostBytes) : null,
         };
         if (header is not { MachineVersion: >= 1, LogTime: >= 0, SessionExpiry: > 0, MaxTimers: >= 0 } || header.LogTime > DateTime.MaxValue.Ticks)
         {

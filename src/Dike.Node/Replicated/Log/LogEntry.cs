@@ -130,6 +130,9 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
     /// <summary>The proposer's setting <c>Dike:Strict</c>, so that all replicas refuse the same commands. Only logged with a secret.</summary>
     public bool IsStrict { get; init; }
 
+    /// <summary>The proposer's <see cref="HandlerSettings"/> of the machine, or null if it has none. Only logged with a secret.</summary>
+    public string? Settings { get; init; }
+
     /// <summary>
     /// Keeps the command ids of timers apart, because groups and slots repeat after a restore. It is 0 below <see cref="FeatureLevels.KeyedIds"/>.
     /// </summary>

@@ -20,7 +20,9 @@ internal readonly record struct PastCommand(Slot Slot, LogEntry Entry, BatchStre
 /// <param name="LogTime">The log time in ticks, which may be ahead of the batch's own.</param>
 /// <param name="Seed">The seed of their random numbers.</param>
 /// <param name="Secret">The secret of their ids, if the batch has one.</param>
-internal readonly record struct BatchStretch(EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed, IdSecret? Secret = null)
+/// <param name="Settings">The settings that they read, if the batch has any.</param>
+internal readonly record struct BatchStretch(
+    EntryBatch Batch, Slot First, int Version, long LogTime, ulong Seed, IdSecret? Secret = null, string? Settings = null)
 {
     /// <inheritdoc cref="BatchHeader.TimerSalt"/>
     public ulong TimerSalt => Secret is null ? 0 : Seed;
@@ -64,7 +66,7 @@ internal struct PastCommands()
         }
 
         // Member by member: the JIT copies a whole struct with a reference into the heap by `rep movs`, which is slow to start.
-        _stretches[_count++] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed, stretch.Secret);
+        _stretches[_count++] = new(stretch.Batch, stretch.First, stretch.Version, stretch.LogTime, stretch.Seed, stretch.Secret, stretch.Settings);
         _latest = stretch.First;
         Bytes += stretch.Batch.Payload.Length;
         Slots = (int)(stretch.Batch.Last.Value + 1 - _first.Value);

@@ -134,7 +134,8 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
         // The session of a command that waited for a transaction does keep the text above, so every build must have the same.
         LocalMessage = "messages, effects, events and cancelling timers need feature level 5. "
-            + "Schedules, requests, cancelling effects and the newer orders need level 6. 'dike status' shows which node holds it back",
+            + "Schedules, requests, cancelling effects and the newer orders need level 6. Settings need level 7. "
+            + "'dike status' shows which node holds it back",
     };
 
     /// <summary>A scan that cannot be answered yet, and that the client repeats. No command has this result.</summary>

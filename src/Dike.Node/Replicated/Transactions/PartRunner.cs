@@ -21,6 +21,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
 
     private readonly SortedList<string, KeyChange> _changes = new(StringComparer.Ordinal);
     private readonly List<ReplyWork> _replies = [];
+    private readonly List<HandlerLog> _logs = [];
     private readonly List<PendingChanges> _pending = [];
     private ArrayBufferWriter<byte>? _values;
     private CommandOutput _output = CommandOutput.None;
@@ -78,12 +79,14 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
             effects = new TransactionEffects([.. _changes.Values], _output)
             {
                 Replies = [.. _replies],
+                Logs = [.. _logs],
                 Values = _values?.WrittenMemory ?? default,
             };
         }
 
         _changes.Clear();
         _replies.Clear();
+        _logs.Clear();
         _pending.Clear();
         (_values, _output, _timersSet) = (null, CommandOutput.None, 0);
         return refusal is null;
@@ -111,12 +114,32 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         BatchHeader header = _at.Header with { Seed = seed, MaxTimers = _at.Header.MaxTimers - _output.Timers.Length };
         var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, step.Method, step.Key, step.Arguments);
         CommandOutcome outcome = runner.RunOnCopy(ref machine, entry, _at with { Header = header }, pending?.Log, out CommandContext? context);
+        HandlerLog? log = runner.TakeLog(step.Method, step.Key, _at.Slot);
         if (lacksKey && !runner.Erasure.KeepOnlyErasure(context, outcome.Result, step.Method))
         {
             return StoredResult.NotFound(_at.Slot);
         }
 
-        return TakeReply(step, outcome, outputs) ?? Keep(step.Key, machine, pending, context);
+        StoredResult? refusal = TakeReply(step, outcome, outputs) ?? Keep(step.Key, machine, pending, context);
+        return log is null ? refusal : TakeLog(log, refusal, outputs);
+    }
+
+    /// <summary>A command that succeeds logs with the commit, and one that refuses the transaction logs at once.</summary>
+    /// <returns>Why the command refuses the transaction, or null.</returns>
+    private StoredResult? TakeLog(HandlerLog log, StoredResult? refusal, ApplyOutputs outputs)
+    {
+        if (refusal is not null && _isAttempt)
+        {
+            // An attempt may be repeated. Its other refusals take the ordered path anyway, and log there.
+            return refusal.Status == CallStatus.Rejected ? StoredResult.Aborted(_at.Slot, "its rejection has log lines") : refusal;
+        }
+
+        if (_isHolder && refusal?.Status != CallStatus.Aborted)
+        {
+            (refusal is null ? _logs : outputs.Logs).Add(log);
+        }
+
+        return refusal;
     }
 
     /// <returns>Why the command's reply refuses the transaction, or null.</returns>

@@ -33,6 +33,9 @@ internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, Com
     /// <summary>The delegates that this very process is to run. Not replicated: they are in no snapshot, and gone after a restart.</summary>
     public ImmutableArray<ReplyWork> Replies { get; init; } = [];
 
+    /// <summary>What the commands have logged, if this process is to write it. Like <see cref="Replies"/>, it is not replicated.</summary>
+    public ImmutableArray<HandlerLog> Logs { get; init; } = [];
+
     /// <summary>This part's <see cref="TransactionValues"/>; empty unless the caller wants them.</summary>
     public ReadOnlyMemory<byte> Values { get; init; }
 }

@@ -280,5 +280,6 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
 
         effects.Output.Commit(applier.Tables, applied);
         outputs.Replies.AddRange(effects.Replies.AsSpan());
+        outputs.Logs.AddRange(effects.Logs.AsSpan());
     }
 }

@@ -116,9 +116,14 @@ internal sealed class TransactionTable(StateScope scope)
             return false;
         }
 
-        return query.Scan is { IsForKey: false }
-            ? _prepared.Values.Any(IsInDoubt)
-            : _locks.TryGetValue(PlaceOf(query.Key), out PreparedTransaction? holder) && IsInDoubt(holder);
+        if (query.Scan?.Keys is { } chosen)
+        {
+            return Array.Exists(chosen.All, IsLockedInDoubt);
+        }
+
+        return query.Scan is { IsForKey: false } ? _prepared.Values.Any(IsInDoubt) : IsLockedInDoubt(query.Key);
+
+        bool IsLockedInDoubt(string key) => _locks.TryGetValue(PlaceOf(key), out PreparedTransaction? holder) && IsInDoubt(holder);
 
         bool IsInDoubt(PreparedTransaction transaction) => transaction.IsInDoubt && transaction.Slot <= readIndex;
     }

@@ -26,6 +26,11 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
     public void Run(GroupHost host)
     {
         GroupOutputs outputs = host.Outputs;
+        foreach (HandlerLog log in outputs.Logs)
+        {
+            setup.WriteLog(host.Description.Ring, log);
+        }
+
         foreach (ReplyWork work in outputs.Replies)
         {
             host.RunningReplies += work.Computation is null ? 0 : 1;

@@ -5,6 +5,7 @@ internal abstract class CrateBase
 {
     private string? _shelf;
     private decimal _weight;
+    private long _fees;
 
     protected abstract int Number { get; set; }
 
@@ -18,6 +19,14 @@ internal abstract class CrateBase
         Number = Math.Max(Number, number);
         _shelf = ShelfOf(Number);
         _weight = WeightOf(Number);
+    }
+
+    /// <summary>Each start of a node has another fee, so replicas differ unless they take it from the log.</summary>
+    [Command]
+    public Reply Charge(CommandContext context)
+    {
+        _fees += context.GetSetting<int>("Fee");
+        return Number == 0 ? Reply.Reject("empty") : Reply.Done;
     }
 
     /// <summary>Must be rolled back.</summary>

@@ -1,5 +1,6 @@
 using Dike.Node;
 using Dike.Node.Replicated;
+using Microsoft.Extensions.Configuration;
 using Found = System.Collections.Generic.KeyValuePair<string, (string? Shelf, decimal Weight)>;
 
 namespace Dike.Testing.Workloads;
@@ -20,6 +21,7 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
     private readonly List<(string Key, int Number)> _open = [];
     private int _lastNumber;
     private int _acknowledged;
+    private int _starts;
 
     public override int Acknowledged => _acknowledged;
 
@@ -41,7 +43,8 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
 
     protected override DikeTestClusterOptions DrawOptions(int nodes)
     {
-        DikeTestClusterOptions options = base.DrawOptions(nodes);
+        DikeTestClusterOptions options = base.DrawOptions(nodes).Configure(node => node.StateMachines.OptionsOf(Machine).Settings =
+            new ConfigurationBuilder().AddInMemoryCollection([new("Crates:Fee", $"{++_starts}")]).Build().GetSection("Crates"));
         if (_deployer is not null)
         {
             options.ConfigureNode += _deployer.Install;
@@ -77,6 +80,9 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
                 2 => WriteAsync(pair, number, run.Client.TransactAsync(all => Array.ForEach(pair, one => all.Crate(one).Put(number)))),
                 3 when !_open.Exists(write => write.Key == key) => ScrapAsync(),
                 4 or 5 => LookUpAsync(run, byWeight: _deployer is not null && number % 3 == 0),
+                6 when number % 3 == 0 => run.Client.Crate(key, new() { Timeout = TimeSpan.FromSeconds(1) }).ChargeAsync(),
+                6 => ReadManyAsync(run, [.. Enumerable.Range(0, run.Random.Next(20)).Select(_ => _keys[run.Random.Next(_keys.Length)])]),
+                7 when number % 2 == 0 => WriteAndReadAsync(run, pair, number),
                 _ => WriteAsync([key], number, run.Client.Crate(key).PutAsync(number)),
             }).ConfigureAwait(true);
         }
@@ -128,6 +134,28 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
         await call.ConfigureAwait(true);
         Array.ForEach(keys, key => _open.Remove((key, number)));
         _acknowledged++;
+    }
+
+    /// <summary>The read comes while the transaction's other group may still hold its lock.</summary>
+    private async Task WriteAndReadAsync(SimulationContext run, string[] keys, int number)
+    {
+        await WriteAsync(keys, number, run.Client.TransactAsync(all => Array.ForEach(keys, key => all.Crate(key).Put(number)))).ConfigureAwait(true);
+        await ReadManyAsync(run, keys).ConfigureAwait(true);
+    }
+
+    private async Task ReadManyAsync(SimulationContext run, string[] keys)
+    {
+        KeyValuePair<string, int>[] before = [.. Known];
+        IReadOnlyList<DikeKeyResult<(string? Shelf, decimal Weight)>> results =
+            await run.Client.CratePartitions(new() { Timeout = TimeSpan.FromSeconds(3) }).Keys(keys).ReadAsync().ConfigureAwait(true);
+        run.Require(results.Select(result => result.Key).SequenceEqual(keys), $"A read of {string.Join(' ', keys)} gave other keys.");
+        Dictionary<string, int> steady = before.Intersect(Known).ToDictionary();
+        foreach (DikeKeyResult<(string? Shelf, decimal Weight)> result in results.Where(one => steady.ContainsKey(one.Key)))
+        {
+            int number = steady[result.Key];
+            (string?, decimal) expected = number == Scrapped ? default : (CrateBase.ShelfOf(number), CrateBase.WeightOf(number));
+            run.Require(result.Value == expected, $"A read of many keys gave {result.Value} for {result.Key}, whose last write left {expected}.");
+        }
     }
 
     private async Task LookUpAsync(SimulationContext run, bool byWeight)

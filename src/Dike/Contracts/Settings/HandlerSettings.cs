@@ -1,0 +1,89 @@
+using System.Globalization;
+
+namespace Dike;
+
+/// <summary>
+/// A machine's settings as one string, which the log stores: each name and each value ends with U+0000. Commands read them in replays too, so a
+/// change of any result needs a feature level.
+/// </summary>
+internal static class HandlerSettings
+{
+    /// <summary>In UTF-8. Every batch of the machine's log has a copy.</summary>
+    public const int MostBytes = 4 << 10;
+
+    private const char End = '\0';
+
+    /// <summary>Adds a setting, which hides any other of its name.</summary>
+    /// <exception cref="ArgumentException">The name or the value has the character U+0000.</exception>
+    public static string Prepend(string? settings, string name, string value)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ArgumentNullException.ThrowIfNull(value);
+        if (name.Contains(End, StringComparison.Ordinal) || value.Contains(End, StringComparison.Ordinal))
+        {
+            throw new ArgumentException($"The setting '{PlainText.Escape(name)}' has the character U+0000. Remove it.");
+        }
+
+        return $"{name}{End}{value}{End}{settings}";
+    }
+
+    public static T Get<T>(string? settings, string name) => Find(settings, name) is { } text
+        ? Parse<T>(name, text)
+        : throw new InvalidOperationException(
+            $"The setting '{name}' is missing. Add it on every node to the section that the machine's option Settings names, or pass a default.");
+
+    public static T Get<T>(string? settings, string name, T defaultValue) => Find(settings, name) is { } text ? Parse<T>(name, text) : defaultValue;
+
+    private static string? Find(string? settings, string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        ReadOnlySpan<char> all = settings;
+        MemoryExtensions.SpanSplitEnumerator<char> parts = all.Split(End);
+        while (parts.MoveNext())
+        {
+            bool isWanted = all[parts.Current].Equals(name, StringComparison.OrdinalIgnoreCase);
+            if (parts.MoveNext() && isWanted)
+            {
+                return all[parts.Current].ToString();
+            }
+        }
+
+        return null;
+    }
+
+    private static T Parse<T>(string name, string text)
+    {
+        Type type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
+        try
+        {
+            return (T)Parse(type, text);
+        }
+        catch (Exception error) when (error is FormatException or OverflowException or ArgumentException)
+        {
+            throw new InvalidOperationException($"The setting '{name}' is '{text}', which is no {type.Name}. Correct it on every node.", error);
+        }
+    }
+
+    /// <summary>Numbers take no group separator, or the price "4,90" would be 490. No parser may depend on the clock or the time zone.</summary>
+    private static object Parse(Type type, string text)
+    {
+        CultureInfo culture = CultureInfo.InvariantCulture;
+        return type switch
+        {
+            _ when type == typeof(string) => text,
+            _ when type == typeof(bool) => bool.Parse(text),
+            _ when type == typeof(decimal) => decimal.Parse(text, NumberStyles.Float, culture),
+            _ when type == typeof(double) => double.Parse(text, NumberStyles.Float, culture),
+            _ when type == typeof(float) => float.Parse(text, NumberStyles.Float, culture),
+            _ when type == typeof(Guid) => Guid.Parse(text),
+            _ when type == typeof(TimeSpan) => TimeSpan.Parse(text, culture),
+            _ when type == typeof(DateOnly) => DateOnly.ParseExact(text, "yyyy-MM-dd", culture),
+            _ when type == typeof(TimeOnly) => TimeOnly.ParseExact(text, ["HH:mm", "HH:mm:ss.FFFFFFF"], culture),
+            _ when type == typeof(DateTimeOffset) => DateTimeOffset.ParseExact(
+                text, ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"], culture, DateTimeStyles.AssumeUniversal),
+            { IsEnum: true } => Enum.Parse(type, text, ignoreCase: true),
+            _ when Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64 => Convert.ChangeType(text, type, culture),
+            _ => throw new NotSupportedException($"A setting cannot be read as {type.Name}. Read each of its values by its path, or read a string."),
+        };
+    }
+}

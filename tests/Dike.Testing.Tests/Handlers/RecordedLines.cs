@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+
+namespace Dike.Testing.Tests.Handlers;
+
+/// <summary>Keeps the lines of the machine <see cref="Stall"/> from all nodes, and the nodes' event ids.</summary>
+internal sealed class RecordedLines : ILoggerFactory, ILogger
+{
+    private readonly Stack<object> _scopes = new();
+
+    public ConcurrentQueue<(string Text, Dictionary<string, object?> Properties, string Scopes)> All { get; } = [];
+
+    public bool Throws { get; set; }
+
+    public ILogger CreateLogger(string categoryName) =>
+        categoryName == nameof(Stall) ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+
+    /// <summary>The key and the text of each line since the last call.</summary>
+    public string[] Take()
+    {
+        string[] lines = [.. All.Select(line => $"{line.Properties.GetValueOrDefault("DikeKey")}: {line.Text}")];
+        All.Clear();
+        return lines;
+    }
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
+
+    public IDisposable BeginScope<TState>(TState state)
+        where TState : notnull
+    {
+        _scopes.Push(state);
+        return new Scope(_scopes);
+    }
+
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        All.Enqueue((formatter(state, exception), new((IEnumerable<KeyValuePair<string, object?>>)state!), string.Join(" > ", _scopes.Reverse())));
+        if (Throws)
+        {
+            throw new IOException("The provider has failed.");
+        }
+    }
+
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+    public void Dispose()
+    {
+    }
+
+    private sealed class Scope(Stack<object> open) : IDisposable
+    {
+        public void Dispose() => open.Pop();
+    }
+}
