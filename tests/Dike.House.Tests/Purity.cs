@@ -36,6 +36,7 @@ internal static class Purity
         "src/Dike/Contracts/Ids/WorkOrigins.cs",
         "src/Dike/Contracts/Outbox/CommandContext.cs",
         "src/Dike/Contracts/Schedules/",
+        "src/Dike/Contracts/Settings/",
         "src/Dike/Contracts/Collections/",
         "src/Dike/Contracts/DikeKeyExpiry.cs",
         "src/Dike/Client/ClientCore.cs",

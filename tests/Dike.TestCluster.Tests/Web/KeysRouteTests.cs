@@ -17,16 +17,16 @@ public sealed class KeysRouteTests
             configure: options => options.AddStateMachine<Pantry>());
         await app.Cluster.Client.Pantry("a/b,c").AddAsync("tea");
 
-        JsonArray items = (await app.GetAsync("/pantries/count-of?item=tea&key=none&key=a%2Fb,c&key=none"))["items"]!.AsArray();
+        JsonArray items = (await app.GetAsync("/pantries/count-of?name=tea&key=none&key=a%2Fb,c&key=none"))["items"]!.AsArray();
 
         Assert.Equal(["none", "a/b,c", "none"], items.Select(item => $"{item!["key"]}"));
         Assert.Equal("1", $"{items[1]!["value"]}");
-        Assert.Equal("CommandRejected", $"{items[0]!["problem"]!["code"]}");
-        Assert.Matches("^200 .*'status':500,'detail':'[^N]*Nothing", await app.SendAsync("/pantries/later?key=a"));
-        Assert.Equal("200 {'items':[]}", await app.SendAsync("/pantries/count-of?item=tea"));
-        Assert.Matches("^400 .*'place':'key'", await app.SendAsync("/pantries/count-of?item=tea&key=a&key="));
-        Assert.Matches("^400 .*'place':'key'", await app.SendAsync($"/pantries/count-of?item=tea&key={new string('x', 513)}"));
-        Assert.Matches("^400 .*at most 1000", await app.SendAsync($"/pantries/count-of?item=tea{string.Concat(Enumerable.Repeat("&key=a", 1001))}"));
+        Assert.Equal("404 not-found", $"{items[0]!["problem"]!["status"]} {items[0]!["problem"]!["rejectionCode"]}");
+        Assert.Matches("^200 (?!.*NotSupported).*CommandFailed.*'status':500", await app.SendAsync("/pantries/later?key=a"));
+        Assert.Equal("200 {'items':[]}", await app.SendAsync("/pantries/count-of?name=tea"));
+        Assert.Matches("^400 .*'place':'key'", await app.SendAsync("/pantries/count-of?name=tea&key=a&key="));
+        Assert.Matches("^400 .*'place':'key'", await app.SendAsync($"/pantries/count-of?name=tea&key={new string('x', 513)}"));
+        Assert.Matches("^400 .*at most 1000", await app.SendAsync($"/pantries/count-of?name=tea{string.Concat(Enumerable.Repeat("&key=a", 1001))}"));
     }
 
     [Fact]

@@ -14,7 +14,8 @@ public sealed class HandlerSettingsTests
     [Fact]
     public async Task Reload_ReachesEveryKindOfCommand_AndRollbacksAndReplaysKeepTheOldValue()
     {
-        await using DikeTestCluster cluster = await StartAsync(node => node.StateMachines.OptionsOf("Stall").Settings = _configuration.GetSection("Shop"));
+        await using DikeTestCluster cluster = await StartAsync(
+            node => node.StateMachines.OptionsOf("Stall").Settings = _configuration.GetSection("Shop"));
         IStall stall = cluster.Client.Stall("a");
         await stall.SellAsync("tea");
         await stall.SellAsync("tea");
@@ -40,18 +41,17 @@ public sealed class HandlerSettingsTests
     [Fact]
     public async Task NodesThatDiffer_AllUseTheLeadersValue()
     {
-        var prices = new Dictionary<string, int>();
-        await using DikeTestCluster cluster = await StartAsync(node =>
+        var options = new DikeTestClusterOptions
         {
-            prices.TryAdd(node.Node.Name, 10 + prices.Count);
-            node.StateMachines.OptionsOf("Stall").Settings = ConfigurationOf($"{prices[node.Node.Name]}").GetSection("Shop");
-        });
+            ConfigureNode = (node, own) => own.StateMachines.OptionsOf("Stall").Settings = ConfigurationOf(node.Name[^1..]).GetSection("Shop"),
+        };
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options.AddStateMachine<Stall>());
 
         for (int round = 0; round < 3; round++)
         {
             decimal price = await cluster.Client.Stall("a").SellAsync("tea");
             DikeTestNode leader = cluster.LeaderOf<Stall>("a");
-            Assert.Equal(prices[leader.Name], price);
+            Assert.Equal(leader.Name[^1] - '0', price);
             await leader.KillAsync();
             await cluster.Client.Stall("a").SellAsync("tea");
             await leader.RestartAsync();

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
