@@ -48,7 +48,7 @@ internal static class NodeComposition
             Store = host.Store,
             Recovered = host.Recovered,
             Machines = options.StateMachines,
-            GroupOptions = GroupOptionsOf(tuning.Groups, options, host) with { Telemetry = telemetry, Work = effects },
+            GroupOptions = GroupOptionsOf(tuning.Groups, options, host, logger) with { Telemetry = telemetry, Work = effects },
             RingLimits = new(options.Limits, options.StateMachines),
             SavesAtRest = options.SavesAtRest,
             Stops = host.Stops,
@@ -73,6 +73,7 @@ internal static class NodeComposition
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,
+            WriteLog = replies.Lines.Add,
             Effects = effects,
             CallGroup = caller.Call,
             AddressOf = host.AddressOf,
@@ -98,6 +99,7 @@ internal static class NodeComposition
         {
             Platform = options.Platform,
             Telemetry = telemetry,
+            Lines = new(host.Identity.Name, host.Loggers, logger, options.Platform),
         };
 
     /// <summary>Each shard has its own watch, but a node reports each finding once.</summary>
@@ -123,7 +125,7 @@ internal static class NodeComposition
         }
     }
 
-    private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host) => tuned with
+    private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host, ILogger logger) => tuned with
     {
         ClusterLevel = () => host.Features.Active,
         NextSecret = options.Platform.NextSecret,
@@ -132,6 +134,7 @@ internal static class NodeComposition
         SavesBeforeAnswering = options.SavesBeforeAnswering,
         FeedOf = options.StateMachines.FeedOf,
         DurabilityOf = options.StateMachines.DurabilityOf,
+        SettingsOf = MachineSettings.AllOf(host.Identity.Name, options.StateMachines, logger),
         Cluster = host.Membership.ClusterId,
     };
 }

@@ -176,6 +176,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
 
         effects.Output.Commit(applier.Tables, applied);
         outputs.Replies.AddRange(effects.Replies.AsSpan());
+        outputs.Logs.AddRange(effects.Logs.AsSpan());
     }
 
     /// <summary>Some of the values that a dropped part would have gained may be claimed.</summary>
