@@ -45,6 +45,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
             CallRoute call => WriteCall(call.Method),
             PageRoute page => WritePage(page, path),
             KeysRoute keys => WriteKeys(keys.Method),
+            OwnerRoute owner => WriteOwner(owner, path),
             _ => WriteEvents((EventsRoute)route),
         };
         ProblemResponses.Add(operation, context, errors);
@@ -134,6 +135,28 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
             Content = Content(Json, ObjectOf(("items", ListOf(item)))),
         };
         return [];
+    }
+
+    private int[] WriteOwner(OwnerRoute owner, RoutePattern path)
+    {
+        operation.Summary ??= "Finds the key that holds a unique value.";
+        foreach ((string name, UniqueMember member) in owner.Members)
+        {
+            if (owner.TemplateOf(name) is null && !path.Parameters.Any(parameter => IndexFilter.Gives(parameter.Name, name)))
+            {
+                Add(name, member.Values is { } names ? Choice(names.Select(one => one.Split('=')[0])) : Scalar(member.Scalar), null).Required = true;
+            }
+        }
+
+        OpenApiSchema item = ObjectOf(("key", Text()));
+        if (owner.Method is { } query)
+        {
+            AddArguments(query);
+            item = ObjectOf(("key", Text()), ("value", ResultOf(query)));
+        }
+
+        _responses["200"] = new OpenApiResponse { Description = "The owner.", Content = Content(Json, item) };
+        return [404];
     }
 
     private int[] WriteEvents(EventsRoute events)

@@ -87,6 +87,19 @@ public sealed class DikeApiBuilder
         return Add(machine => queries.SelectMany(machine.Find).Select(query => new KeysRoute(machine, query)));
     }
 
+    /// <summary>
+    /// Serves the look-up of a <see cref="DikeUniqueAttribute"/>, as <c>GET owner-of-email?email=a@example.org</c>. Like a page, it can find any
+    /// key, and its policy runs with an empty route value <c>key</c>.
+    /// </summary>
+    /// <param name="rule">The name in the attribute.</param>
+    /// <param name="query">A query whose result comes with the key.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ExposeUnique(string rule, string? query = null)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return Add(machine => [new OwnerRoute(machine, rule, query)]);
+    }
+
     /// <summary>Serves all events of a key as server-sent events, at <c>GET {key}/events</c>.</summary>
     /// <returns>This builder.</returns>
     public DikeApiBuilder ExposeEvents() => Add(machine => [new EventsRoute(machine)]);

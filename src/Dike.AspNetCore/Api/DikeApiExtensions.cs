@@ -42,7 +42,7 @@ public static class DikeApiExtensions
         foreach (ApiRoute route in api.Build(machine))
         {
             // A list has the empty key and not null, which would equal the name of an anonymous user.
-            RoutePattern pattern = route is PageRoute or KeysRoute || !machine.Key.HasKey
+            RoutePattern pattern = route is PageRoute or KeysRoute or OwnerRoute || !machine.Key.HasKey
                 ? RoutePatternFactory.Parse(route.Pattern, new RouteValueDictionary { [RouteKey.Name] = "" }, null)
                 : RoutePatternFactory.Parse(route.Pattern, null, new RouteValueDictionary { [RouteKey.Name] = new RouteKey() });
             RequestDelegate serve = route.ServeAsync;

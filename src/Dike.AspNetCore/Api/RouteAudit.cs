@@ -24,7 +24,7 @@ internal sealed class RouteAudit(ApiMachine machine, IReadOnlySet<string> suppre
 
         foreach (string parameter in pattern.Parameters.Select(one => one.Name).Except([RouteKey.Name, .. used], StringComparer.OrdinalIgnoreCase))
         {
-            if (route is not PageRoute { Index: { } index } || !index.IsFixedBy(parameter))
+            if ((route as PageRoute)?.Index?.IsFixedBy(parameter) != true && (route as OwnerRoute)?.Takes(parameter) != true)
             {
                 Warn(parameter, $"the route {name} ignores {{{parameter}}}, so every value of it reaches the same keys. "
                     + $"Call KeyFrom(\"{{{parameter}}}:{{key}}\"), or fill an argument or a member of the index with ArgumentFrom");
@@ -46,7 +46,7 @@ internal sealed class RouteAudit(ApiMachine machine, IReadOnlySet<string> suppre
             Warn("Authorize", $"the route {name} ignores [Authorize] on {guarded.Name}. Call RequireAuthorization on MapDike with the same policy");
         }
 
-        bool IsKeyOfPage(string parameter) => route is PageRoute or KeysRoute && RequestTemplate.IsKey(parameter);
+        bool IsKeyOfPage(string parameter) => route is PageRoute or KeysRoute or OwnerRoute && RequestTemplate.IsKey(parameter);
     }
 
     private void Warn(string subject, string problem)

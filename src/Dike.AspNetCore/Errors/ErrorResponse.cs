@@ -32,6 +32,13 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
                 response.Problem.Detail = "The workflow cannot resume.";
             }
 
+            if (rejection.UniqueName is { } unique)
+            {
+                // Dike's message names a key and its private members.
+                response.Problem.Detail = $"The value of '{unique}' is taken.";
+                response.Problem.Extensions["uniqueName"] = unique;
+            }
+
             response.Problem.Extensions["rejectionCode"] = rejection.RejectionCode;
             if (options.RejectionStatusCodes.TryGetValue(rejection.RejectionCode, out int status))
             {

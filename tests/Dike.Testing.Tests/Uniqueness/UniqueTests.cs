@@ -66,20 +66,109 @@ public sealed class UniqueTests
     }
 
     [Fact]
-    public async Task Claim_ForAKeyThatExpires_IsRefused()
+    public async Task Claim_ForAKeyThatExpires_EndsWithTheLastKeyOfThatName()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        IDikeClient dike = cluster.Client;
+        await ClaimAsync("short", "ann", subscriber: "bob");
+        await ClaimAsync("long", "cy", subscriber: "cy");
+
+        await cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(61));
+
+        Assert.Null(await dike.Unique("email", "short").OwnerAsync());
+        Assert.Equal("cy", await dike.Unique("email", "long").OwnerAsync());
+        await ClaimAsync("short", "dee", subscriber: "dee");
+        Assert.Equal("email", (await Assert.ThrowsAsync<CommandRejectedException>(() => ClaimAsync("long", "dee", "dee"))).UniqueName);
+
+        Task ClaimAsync(string value, string owner, string subscriber) => dike.TransactAsync(tx =>
+        {
+            tx.Unique("email", value).Claim(owner);
+            tx.Signup(owner).Visit();
+            tx.Subscriber(subscriber).SetEmail(value);
+        });
+    }
+
+    [Theory]
+    [InlineData(false, null)]
+    [InlineData(true, null)]
+    [InlineData(false, "once")]
+    public async Task Claim_OfAnOwnerThatIsGone_TakesTheValue_ButAReservationStays(bool erases, string? idempotencyKey)
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        IDikeClient dike = cluster.Client;
+        await dike.Unique("email", "admin@b").ClaimAsync("reserved");
+        await SignUpAsync(dike, "ann", "a@b");
+
+        await dike.Subscriber("ann").LeaveAsync(erases);
+        await SignUpAsync(dike, "bob", "A@b", new() { IdempotencyKey = idempotencyKey });
+
+        Assert.Equal("bob", await dike.Unique("email", "a@b", ignoreCase: true).OwnerAsync());
+        await Assert.ThrowsAsync<CommandRejectedException>(() => SignUpAsync(dike, "cy", "admin@b"));
+        await Assert.ThrowsAsync<CommandRejectedException>(() => SignUpAsync(dike, "cy", "a@b"));
+    }
+
+    [Fact]
+    public async Task OwnerThatReturns_RacesWithARival_AndOnlyOneHasTheValue()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        IDikeClient dike = cluster.Client;
+        for (int round = 0; round < 24; round++)
+        {
+            string email = $"{round}@b";
+            await SignUpAsync(dike, $"old{round}", email);
+            await dike.Subscriber($"old{round}").LeaveAsync(erases: false);
+
+            ValueTask<Exception?> rival = Record.ExceptionAsync(() => SignUpAsync(dike, $"new{round}", email));
+            for (int step = 0; step < round; step++)
+            {
+                await dike.Subscriber("other").EmailAsync();
+            }
+
+            Exception?[] errors = [await Record.ExceptionAsync(() => SignUpAsync(dike, $"old{round}", email)), await rival];
+            Assert.Single(errors, error => error is null);
+        }
+    }
+
+    [Fact]
+    public async Task EmptyValue_IsNoValue()
     {
         await using DikeTestCluster cluster = await StartAsync();
 
-        Assert.Matches("'Signup' cannot own", (await Assert.ThrowsAsync<InvalidOperationException>(() => ClaimAsync("bob"))).Message);
-        Assert.Null(await cluster.Client.Unique("email", "a@b").OwnerAsync());
-        await ClaimAsync("ann");
+        await SignUpAsync(cluster.Client, "ann", "");
+        await SignUpAsync(cluster.Client, "bob", "");
+        await cluster.Client.Unique("email", null).ClaimAsync("cy");
 
-        Task ClaimAsync(string subscriber) => cluster.Client.TransactAsync(tx =>
+        Assert.Null(await cluster.Client.Unique("email", "").OwnerAsync());
+        Assert.Equal(0, await RegistrySize.OfAsync(cluster.Client));
+    }
+
+    [Theory]
+    [InlineData("customer-address-email")]
+    [InlineData("customer-address-phone")]
+    public async Task Refusal_NamesTheSetThatIsTaken(string taken)
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        await cluster.Client.Unique(taken, "x").ClaimAsync("ann");
+
+        var refusal = await Assert.ThrowsAsync<CommandRejectedException>(() => cluster.Client.TransactAsync(tx =>
         {
-            tx.Unique("email", "a@b").Claim("ann");
-            tx.Signup("ann").Visit();
-            tx.Subscriber(subscriber).SetEmail("a@b");
-        });
+            tx.Unique("customer-address-email", "x").Claim("bob");
+            tx.Unique("customer-address-phone", "x").Claim("bob");
+        }));
+
+        Assert.Equal(taken, refusal.UniqueName);
+    }
+
+    [Fact]
+    public async Task Purge_RemovesTheClaimOfAnErasedOwner()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        await SignUpAsync(cluster.Client, "ann", "a@b");
+        await cluster.Client.Subscriber("ann").LeaveAsync(erases: true);
+
+        await cluster.Client.Admin.PurgeAsync();
+
+        Assert.Equal(0, await RegistrySize.OfAsync(cluster.Client));
     }
 
     [Fact]
@@ -154,6 +243,14 @@ public sealed class UniqueTests
         Assert.Null(await dike.Unique("email", "old", ignoreCase: true).OwnerAsync());
     }
 
+    private static Task SignUpAsync(IDikeClient dike, string id, string email, DikeCallOptions? options = null) => dike.TransactAsync(
+        tx =>
+        {
+            tx.Unique("email", email, ignoreCase: true).Claim(id);
+            tx.Subscriber(id).SetEmail(email);
+        },
+        options);
+
     private static Task<DikeTestCluster> StartAsync() => DikeTestCluster.StartAsync(
         new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Subscriber>().AddStateMachine<Signup>().AddUniqueValues());
 }
@@ -178,6 +275,20 @@ public sealed partial class Subscriber
     {
         _email = email;
         return ++_changes;
+    }
+
+    [Command]
+    public void Leave(bool erases, CommandContext context)
+    {
+        _changes++;
+        if (erases)
+        {
+            context.Erase();
+        }
+        else
+        {
+            context.Forget();
+        }
     }
 
     [Command]

@@ -562,7 +562,7 @@ internal sealed class Applier
             ExpiryRules.ExpireKeysOf(command, entry.Holder, context);
             outcome = new(command.Execute(entry, context), null, null);
         }
-        else if (Transactions.IsLocked(entry.Key))
+        else if (Transactions.IsLocked(entry.Key) || (held is null && MustKeepOrder(entry.Key)))
         {
             _runner.Pass(at.Slot);
             outcome = new(TransactionRunner.Enqueue(entry, at), null, null);
@@ -585,6 +585,9 @@ internal sealed class Applier
 
         return Commit(entry, outcome, runsNow, context);
     }
+
+    /// <summary>A claim makes plain commands wait, and their callers expect them to run in the order in which they were logged.</summary>
+    private bool MustKeepOrder(string key) => _type.HasUniqueRules && Transactions.IsContended(key);
 
     private CommandOutcome Run(in LogEntry entry, HeldCommand? held, in SystemContext context, out bool hasRun)
     {

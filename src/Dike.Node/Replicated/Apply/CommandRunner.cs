@@ -136,6 +136,12 @@ internal sealed class CommandRunner
                 runs!.Offer(entry.Key, run, at.LogTime);
             }
 
+            if (UniqueResults.IsMustClaim(outcome.Result))
+            {
+                // It runs again at once, and that run logs.
+                _lines = null;
+            }
+
             return outcome.Result.KeepsChanges && _scratch.ContextIfUsed is not null ? outcome with { Output = TakeOutput() } : outcome;
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception) && exception is not GroupHaltedException)

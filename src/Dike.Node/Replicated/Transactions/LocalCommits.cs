@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;

@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Dike.TestCluster.Tests.Web;
+
+public sealed class OwnerRouteTests
+{
+    [Fact]
+    public async Task Lookup_FindsTheOwnerOfItsTenant_AndARefusalNamesTheRule()
+    {
+        await using PurseApp app = await JarApp.StartAsync(
+            web =>
+            {
+                web.MapOpenApi();
+                web.MapDike<Locker>("/t/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Label").ExposeUnique("Tag", "Read").ExposeUnique("Door"))
+                    .AllowAnonymous();
+            },
+            services => services.AddOpenApi().AddDikeOpenApi(),
+            configure: options => options.AddStateMachine<Locker>());
+        await app.Cluster.Client.Locker("acme:1").LabelAsync("Red", DayOfWeek.Monday, 7);
+
+        Assert.Equal("200 {'key':'1','value':7}", await app.SendAsync("/t/acme/owner-of-tag?tag=red"));
+        Assert.Equal("200 {'key':'1'}", await app.SendAsync("/t/acme/owner-of-door?day=Monday&number=07"));
+        Assert.StartsWith("404", await app.SendAsync("/t/other/owner-of-tag?tag=red"), StringComparison.Ordinal);
+        Assert.StartsWith("404", await app.SendAsync("/t/acme/owner-of-tag?tag="), StringComparison.Ordinal);
+        Assert.Matches("^400 .*'place':'tag'", await app.SendAsync("/t/acme/owner-of-tag"));
+        Assert.Matches("^400 .*'place':'number'", await app.SendAsync("/t/acme/owner-of-door?day=Monday&number=x"));
+        Assert.Matches("^422 (?!.*_tag).*'uniqueName':'Tag'", await app.SendAsync("/t/acme/2/label", "{'tag':'RED','day':'Friday','number':1}"));
+        JsonNode operation = (await app.GetAsync("/openapi/v1.json"))["paths"]!["/t/{tenant}/owner-of-door"]!["get"]!;
+        Assert.Equal(["tenant", "day", "number"], operation["parameters"]!.AsArray().Select(parameter => $"{parameter!["name"]}"));
+    }
+}
+
+[StateMachine, DikeUnique("Tag", nameof(_tag), IgnoreCase = true), DikeUnique("Door", nameof(_day), nameof(_number))]
+public sealed partial class Locker
+{
+    private string _tag = "";
+    private DayOfWeek _day;
+    private int _number;
+
+    [Command]
+    public void Label(string tag, DayOfWeek day, int number)
+    {
+        _tag = tag;
+        _day = day;
+        _number = number;
+    }
+
+    [Query]
+    public int Read() => _number;
+}
