@@ -2,14 +2,13 @@ using System.ComponentModel.DataAnnotations;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using Dike;
-using Dike.Uniqueness;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Shop;
 
 public sealed record Login([Required, EmailAddress, MaxLength(254)] string Email);
 
-/// <summary>Sign-up, sign-in and erasure. Each changes several keys in one transaction.</summary>
+/// <summary>Sign-up, sign-in and erasure. The first two change several keys in one transaction.</summary>
 public static class AccountRoutes
 {
     public static async Task SignUpAsync(Login login, HttpContext http, IDikeClient dike)
@@ -18,7 +17,6 @@ public static class AccountRoutes
         string secret = RandomNumberGenerator.GetHexString(SessionAuthentication.SecretLength);
         await dike.TransactAsync(tx =>
         {
-            tx.Unique("email", login.Email, ignoreCase: true).Claim(tenant);
             tx.Tenant(tenant).SignUp(login.Email);
             tx.Session(Session.KeyOf(secret)).Open(tenant);
         });
@@ -27,7 +25,7 @@ public static class AccountRoutes
 
     public static async Task MailCodeAsync(Login login, IDikeClient dike)
     {
-        if (await dike.Unique("email", login.Email, ignoreCase: true).OwnerAsync() is { } tenant)
+        if (await dike.TenantPartitions().OwnerOfEmailAsync(login.Email) is { } tenant)
         {
             string secret = RandomNumberGenerator.GetHexString(SessionAuthentication.SecretLength);
             await dike.TransactAsync(tx =>
@@ -43,13 +41,7 @@ public static class AccountRoutes
 
     public static async Task EraseAsync(ClaimsPrincipal user, HttpResponse response, IDikeClient dike)
     {
-        string tenant = user.Identity!.Name!;
-        Profile profile = await dike.Tenant(tenant).ReadAsync();
-        await dike.TransactAsync(tx =>
-        {
-            tx.Unique("email", profile.Email, ignoreCase: true).Release(tenant);
-            tx.Tenant(tenant).Erase();
-        });
+        await dike.Tenant(user.Identity!.Name!).EraseAsync();
         response.Cookies.Delete(SessionAuthentication.Cookie);
     }
 }

@@ -10,8 +10,7 @@ builder.AddDike(dike => dike
     .AddRing<Invoice>()
     .AddRing<Product>()
     .AddRing<Order>()
-    .AddRing<Session>()
-    .AddUniqueValues());
+    .AddRing<Session>());
 builder.Services.AddDikeProblemDetails().Configure<DikeHttpOptions>(http =>
 {
     http.HideInternals = true;

@@ -6,6 +6,7 @@ public sealed record Profile(string Email, long OwedCents, bool IsSuspended);
 
 /// <summary>A customer with a monthly membership. The key is a random id, so no other machine holds personal data.</summary>
 [StateMachine]
+[DikeUnique("Email", nameof(_email), IgnoreCase = true)]
 public sealed partial class Tenant
 {
     private const long MonthlyFee = 2_900;

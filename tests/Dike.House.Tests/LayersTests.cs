@@ -18,7 +18,8 @@ public sealed class LayersTests
         + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
     [InlineData(
         "src/Dike.Node/Groups",
-        "Messages Disk Divergence Poison Model Members Log Watches Calls Versions Leader Snapshots Deploys Outbox Timers Events Unique Transactions Core")]
+        "Messages Disk Divergence Poison Model Members Log Watches Calls Versions Leader Snapshots Deploys Outbox Timers Events "
+        + "Unique Transactions Core")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {
         SourceFile[] files = [.. Repository.SourcesBelow(project)];

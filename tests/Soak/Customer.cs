@@ -1,4 +1,3 @@
-using Dike.Uniqueness;
 using Dike.Workflows;
 using Shop;
 
@@ -45,7 +44,6 @@ internal sealed class Customer(IDikeClient dike, ImpatientCalls calls, string na
         string session = $"session-of-{tenant}";
         await TransactAsync(parts =>
         {
-            parts.Unique("email", email, ignoreCase: true).Claim(tenant);
             parts.Tenant(tenant).SignUp(email);
             parts.Session(session).Open(tenant);
         });
@@ -57,7 +55,6 @@ internal sealed class Customer(IDikeClient dike, ImpatientCalls calls, string na
 
         await TransactAsync(parts =>
         {
-            parts.Unique("email", email, ignoreCase: true).Release(tenant);
             parts.Tenant(tenant).Erase();
             parts.Session(session).Close();
         });

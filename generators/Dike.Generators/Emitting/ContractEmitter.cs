@@ -125,7 +125,7 @@ internal static class ContractEmitter
         }
 
         properties.AddRange(new MigrationEmitter(machine).Properties());
-        properties.AddRange(machine.Migration.Fault is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
+        properties.AddRange((machine.Migration.Fault ?? machine.UniqueFault) is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
         return properties;
     }
 

@@ -18,7 +18,7 @@ internal sealed class UniqueEmitter(CodeWriter writer, MachineModel machine)
         {
             writer.Line($"/// <summary>The key that holds this value of <c>{rule.Name}</c>, or null.</summary>");
             writer.Line($"{(rule.IsPublic ? "" : "internal ")}{Owner("", rule)} = default);").Line();
-            writer.Line($"/// <summary>For each value of <c>{rule.Name}</c> that several keys still hold from before the rule, those keys.</summary>");
+            writer.Line($"/// <summary>The keys that share a value of <c>{rule.Name}</c> from before the rule, value by value.</summary>");
             writer.Line($"{Duplicates("", rule)} = default);").Line();
         }
     }

@@ -162,6 +162,9 @@ internal sealed record MachineModel(
     /// <summary>In ordinal order of names.</summary>
     public EquatableArray<UniqueModel> UniqueRules { get; init; }
 
+    /// <summary>Null unless a unique rule is invalid. The machine must then not run, because its callers rely on the rule.</summary>
+    public string? UniqueFault { get; init; }
+
     public MigrationModel Migration { get; init; } = MigrationModel.None;
 
     /// <inheritdoc cref="ClientModel.Name"/>

@@ -30,7 +30,7 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
     public static List<UniqueShape> Find(MachineShape machine)
     {
         List<UniqueShape> rules = [];
-        foreach (AttributeData attribute in machine.Type.GetAttributes())
+        foreach (AttributeData attribute in MachineLevels.Of(machine.Type).SelectMany(level => level.GetAttributes()))
         {
             if (machine.Problem == MachineProblem.None && attribute is { AttributeClass: { } type, ConstructorArguments: { Length: 2 } arguments }
                 && SymbolNames.Is(type, KnownNames.UniqueAttribute))
@@ -74,7 +74,8 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
         string[] names = path.Split('.');
         if (machine.State.FirstOrDefault(member => member.Name == names[0]) is not { } root)
         {
-            return $"{NameOf(machine.Type)} stores no member '{names[0]}'; use one of {string.Join(", ", machine.State.Select(member => member.Name))}, "
+            string stored = string.Join(", ", machine.State.Select(member => member.Name));
+            return $"{NameOf(machine.Type)} stores no member '{names[0]}'; use one of {stored}, "
                 + "and write a nested member with its path, as \"_profile.Email\"";
         }
 
@@ -98,7 +99,8 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
         members.Add(new UniqueMemberShape(path, shape.Type.WithNullableAnnotation(NullableAnnotation.NotAnnotated), suffix));
         return shape switch
         {
-            { Form: TypeForm.Enum } when !types.IsVisibleToCallers(shape.Type) => $"callers cannot access {NameOf(shape.Type)}; make it internal or public",
+            { Form: TypeForm.Enum } when !types.IsVisibleToCallers(shape.Type) =>
+                $"callers cannot access {NameOf(shape.Type)}; make it internal or public",
             { Form: TypeForm.Enum } => null,
             { Form: TypeForm.Scalar } when IsExact(shape.Type) => null,
             { Object.Members: { Length: > 0 } parts } => $"'{path}' is an object; name one of its members, as \"{path}.{parts[0].Name}\"",
@@ -109,8 +111,9 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
     private static TypeShape WithoutNull(TypeShape shape, TypeClassifier types) =>
         shape.Form == TypeForm.Nullable ? types.Classify(shape.Arguments[0]) : shape;
 
-    private static bool IsExact(ITypeSymbol type) => type.Name is "String" or "Boolean" or "Guid" or "DateOnly" or "TimeOnly" or "DateTime" or "DateTimeOffset"
-        or "Byte" or "SByte" or "Int16" or "UInt16" or "Int32" or "UInt32" or "Int64" or "UInt64";
+    private static bool IsExact(ITypeSymbol type) =>
+        type.Name is "String" or "Boolean" or "Guid" or "DateOnly" or "TimeOnly" or "DateTime" or "DateTimeOffset"
+            or "Byte" or "SByte" or "Int16" or "UInt16" or "Int32" or "UInt32" or "Int64" or "UInt64";
 
     private static string NameOf(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat);
 }

@@ -22,19 +22,23 @@ internal sealed class OwnerRoute : ApiRoute
         _rule = declared;
         Method = query is null ? null : machine.Find(query)[0];
         Members = [.. declared.Members.Select(member => (string.Join('.', member.Path.Split('.').Select(WebJson.NameOf)), member))];
-        machine.Require(Method is null or { Contract.IsQuery: true, Result: not null }, $"a look-up needs a query with a result, and {query} is none");
+        machine.Require(
+            Method is null or { Contract.IsQuery: true, Result: not null }, $"a look-up needs a query with a result, and {query} is none");
         machine.RequireDistinct(
-            Members.Select(one => one.Name).Concat(Method?.Parameters.Select(one => one.Name) ?? []), $"parameters of a look-up. Rename that of {query}");
+            Members.Select(one => one.Name).Concat(Method?.Parameters.Select(one => one.Name) ?? []),
+            $"parameters of a look-up. Rename that of {query}");
         machine.Require(machine.Key.EndsWithKey, "a look-up gives a key, so the template of KeyFrom must end with {key}. Map it in another call");
         machine.Require(
-            !Templates.Any(template => template != machine.Key && template.HasKey), "a look-up has no {key} for ArgumentFrom. Map it in another call");
+            !Templates.Any(template => template != machine.Key && template.HasKey),
+            "a look-up has no {key} for ArgumentFrom. Map it in another call");
     }
 
     public override ApiMethod? Method { get; }
 
     public (string Name, UniqueMember Member)[] Members { get; }
 
-    public override IEnumerable<RequestTemplate> Templates => base.Templates.Concat(Members.Select(one => TemplateOf(one.Name)).OfType<RequestTemplate>());
+    public override IEnumerable<RequestTemplate> Templates =>
+        base.Templates.Concat(Members.Select(one => TemplateOf(one.Name)).OfType<RequestTemplate>());
 
     /// <summary>What <c>ArgumentFrom</c> fixes a member to, or null.</summary>
     public RequestTemplate? TemplateOf(string member) =>

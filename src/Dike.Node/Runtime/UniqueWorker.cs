@@ -113,7 +113,7 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
         }
 
         // All transactions claim in one order, so none waits for one that waits for it.
-        foreach ((RingRoute ring, UniqueValue value) in gains.OrderBy(gain => $"{gain.Ring.Name} {gain.Value.Rule} {gain.Value.Hash}", StringComparer.Ordinal))
+        foreach ((RingRoute ring, UniqueValue value) in gains.OrderBy(PlaceOf, StringComparer.Ordinal))
         {
             int registry = await shell.Readiness.WaitAsync(calls, ring, value.Rule, value.RuleId).ConfigureAwait(false);
             if (!await ValueOf(calls, ring, value).TryClaimAsync(value.Key, call.Id.Stamp).ConfigureAwait(false))
@@ -128,5 +128,7 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
         }
 
         return Done();
+
+        static string PlaceOf((RingRoute Ring, UniqueValue Value) gain) => $"{gain.Ring.Name} {gain.Value.Rule} {gain.Value.Hash}";
     }
 }

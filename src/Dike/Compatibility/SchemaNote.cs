@@ -89,7 +89,7 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>An index, at the place of its name: <c>_profile.City:String _status:Int32:Open=0,Paid=1</c>. Only clients get it.</summary>
     public const string Index = "index";
 
-    /// <summary>A unique rule, at the place of its name: <see cref="IgnoreCase"/> or <see cref="Exact"/>, then its members. Only clients get it.</summary>
+    /// <summary>A unique rule, at the place of its name: <see cref="IgnoreCase"/> or <see cref="Exact"/>, then its members.</summary>
     public const string Unique = "unique";
     public const string IgnoreCase = "ignore-case";
     public const string Exact = "exact";

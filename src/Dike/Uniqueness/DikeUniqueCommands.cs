@@ -14,7 +14,7 @@ public sealed class DikeUniqueCommands
     }
 
     /// <summary>Gives the value to an owner. Rejects with <see cref="DikeUniqueValue.TakenCode"/> if it has another one.</summary>
-    /// <param name="owner">A key, such as the customer's. If the transaction has a command for that key, the value is free once the key is gone.</param>
+    /// <param name="owner">A key. If the transaction has a command for that key, the value is free once the key is gone.</param>
     public void Claim(string owner) =>
         _channel?.Ring.SendOneWay(UniqueContract.Claim, (UniqueContract.Checked(owner), _spelling), UniqueContract.WriteClaim);
 

@@ -33,8 +33,8 @@ public sealed class DikeUniqueValue
             return null;
         }
 
-        string? owner = await _channel.CallAsync(UniqueContract.Owner, _spelling, UniqueContract.WriteText, UniqueContract.ReadOwner, cancellationToken)
-            .ConfigureAwait(false);
+        string? owner = await _channel
+            .CallAsync(UniqueContract.Owner, _spelling, UniqueContract.WriteText, UniqueContract.ReadOwner, cancellationToken).ConfigureAwait(false);
         return owner is not null && Open(cancellationToken) is var (claims, value)
             ? await claims.ConfirmAsync(value, owner).ConfigureAwait(false)
             : owner;
@@ -51,7 +51,8 @@ public sealed class DikeUniqueValue
             ? claims.SendAsync([new ManualClaim(value, owner, _spelling)], _hasOneTry, Send)
             : Send();
 
-        Task Send() => _channel?.CallAsync(UniqueContract.Claim, (owner, _spelling), UniqueContract.WriteClaim, cancellationToken) ?? Task.CompletedTask;
+        Task Send() =>
+            _channel?.CallAsync(UniqueContract.Claim, (owner, _spelling), UniqueContract.WriteClaim, cancellationToken) ?? Task.CompletedTask;
     }
 
     /// <inheritdoc cref="DikeUniqueCommands.Release"/>

@@ -53,7 +53,7 @@ internal enum ScanKind : byte
     /// <summary>A <see cref="KeyOutcome"/> for each of the first <see cref="Scan.Keys"/>, and at least for one.</summary>
     ChosenKeys = 16,
 
-    /// <summary>The answer to the <see cref="UniqueQuestion"/> in the arguments. It waits for no lock, because the lock's holder may be asking.</summary>
+    /// <summary>The answer to the <see cref="UniqueQuestion"/> in the arguments. It waits for no lock, because its holder may be asking.</summary>
     UniqueOfKey = 40,
 
     /// <summary>The same for a question whose answer lists keys.</summary>

@@ -1,6 +1,5 @@
 using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Workflows;
-using Dike.Uniqueness;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -45,7 +44,6 @@ internal sealed class BankCalls(IDikeClient client, IReadOnlyList<string> keys)
         string email = $"{member}@example.org";
         return client.TransactAsync(transaction =>
         {
-            transaction.Unique("email", email).Claim(member);
             transaction.Member(member).SignUp(email);
             transaction.Login(NewId()).Open(member);
         });

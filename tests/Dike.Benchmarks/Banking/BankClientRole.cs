@@ -3,7 +3,6 @@ using System.Diagnostics;
 using Dike.Benchmarks.Control;
 using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Killing;
-using Dike.Uniqueness;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -41,7 +40,7 @@ internal sealed class BankClientRole
     {
         _client = await DikeClient.ConnectAsync(nodes, new DikeClientOptions { Timeout = CallTimeout });
         await Client.Checking(_keys[0]).AddAsync(1);
-        await Client.Unique("email", "nobody").OwnerAsync();
+        await Client.MemberPartitions().OwnerOfEmailAsync("nobody");
         if (layout.SpreadsLeaders)
         {
             await Client.Admin.Cluster.WaitAsync(status => status.IsBalanced);

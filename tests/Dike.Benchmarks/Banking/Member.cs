@@ -1,7 +1,7 @@
 namespace Dike.Benchmarks.Banking;
 
 /// <summary>A customer, like a row of the table <c>member</c> in <see cref="PostgresBank"/>.</summary>
-[StateMachine]
+[StateMachine, DikeUnique("Email", nameof(_email))]
 internal sealed partial class Member
 {
     private string _email = "";

@@ -13,8 +13,8 @@ public sealed class OwnerRouteTests
             web =>
             {
                 web.MapOpenApi();
-                web.MapDike<Locker>("/t/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Label").ExposeUnique("Tag", "Read").ExposeUnique("Door"))
-                    .AllowAnonymous();
+                web.MapDike<Locker>("/t/{tenant}", api => api.KeyFrom("{tenant}:{key}")
+                    .Expose("Label").ExposeUnique("Tag", "Read").ExposeUnique("Door")).AllowAnonymous();
             },
             services => services.AddOpenApi().AddDikeOpenApi(),
             configure: options => options.AddStateMachine<Locker>());

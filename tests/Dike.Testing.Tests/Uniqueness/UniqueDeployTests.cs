@@ -12,7 +12,8 @@ public sealed class UniqueDeployTests
     {
         IDikeClient dike = run.Client;
         await run.RollAsync(Build<LooseBadge>, run.Nodes);
-        await Task.WhenAll(Enumerable.Range(0, 600).Select(id => dike.Badge($"{id}").SetAsync(id < 50 ? "crowd" : id is 50 or 599 ? "pair" : $"n{id}")));
+        await Task.WhenAll(Enumerable.Range(0, 600)
+            .Select(id => dike.Badge($"{id}").SetAsync(id < 50 ? "crowd" : id is 50 or 599 ? "pair" : $"n{id}")));
 
         await run.RollAsync(Build<Badge>, run.Nodes);
 
@@ -30,7 +31,7 @@ public sealed class UniqueDeployTests
 
         Assert.Equal("0", await dike.BadgePartitions().OwnerOfNameAsync("crowd"));
         Assert.Empty(await dike.BadgePartitions().DuplicatesOfNameAsync().ToListAsync());
-        await run.WaitAsync(120);
+        await run.WaitAsync(60);
         Assert.False(HasWarning(run));
     });
 

@@ -159,14 +159,17 @@ public sealed class UniqueTests
         Assert.Equal(taken, refusal.UniqueName);
     }
 
-    [Fact]
-    public async Task Purge_RemovesTheClaimOfAnErasedOwner()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task PurgeOrSweep_RemovesTheClaimOfAnErasedOwner(bool purges)
     {
         await using DikeTestCluster cluster = await StartAsync();
         await SignUpAsync(cluster.Client, "ann", "a@b");
         await cluster.Client.Subscriber("ann").LeaveAsync(erases: true);
 
-        await cluster.Client.Admin.PurgeAsync();
+        await (purges ? cluster.Client.Admin.PurgeAsync() : cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(61)));
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
 
         Assert.Equal(0, await RegistrySize.OfAsync(cluster.Client));
     }

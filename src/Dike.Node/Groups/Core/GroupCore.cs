@@ -175,6 +175,9 @@ internal sealed class GroupCore
     /// <inheritdoc cref="LeaderJob.IsDue"/>
     public bool HasDueTimer(in Moment now) => _proposer.HasDueWork(now);
 
+    /// <inheritdoc cref="LeaderJob.IsWaiting"/>
+    public bool HasWaitingJob => Array.Exists(_proposer.Jobs, static job => job.IsWaiting);
+
     /// <inheritdoc cref="LeaderJob.FindWarning"/>
     public string?[] FindWarnings(long utcTicks) => Array.ConvertAll(_proposer.Jobs, job => job.FindWarning(utcTicks));
 

@@ -14,6 +14,9 @@ internal abstract class LeaderJob
     /// <summary>Whether an attempt has ended that the log does not show yet, so that another leader would repeat it.</summary>
     public virtual bool HasUnlogged => false;
 
+    /// <summary>Whether it is going to be due, although nobody calls and the group has no timer.</summary>
+    public virtual bool IsWaiting => false;
+
     /// <summary>Whether time has made a command due, so that the group needs a turn although nobody calls.</summary>
     public virtual bool IsDue(in Moment now) => false;
 

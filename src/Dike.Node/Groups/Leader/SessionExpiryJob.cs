@@ -18,7 +18,7 @@ internal sealed class SessionExpiryJob(Replica replica, Applier applier, Propose
     private Slot _proposed;
 
     /// <summary>Whether it is going to be due unless commands come.</summary>
-    public bool IsWaiting => applier.Sessions.Bytes >= LeastBytes && replica.IsLeader;
+    public override bool IsWaiting => applier.Sessions.Bytes >= LeastBytes && replica.IsLeader;
 
     public override bool IsDue(in Moment now)
     {

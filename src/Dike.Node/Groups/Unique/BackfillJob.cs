@@ -20,6 +20,9 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
 
     public override bool IsBusy => IsActive && (FindUnclaimed() is not null || Array.Exists(Rules, rule => IsToAudit(rule, Current)));
 
+    /// <summary>The next audit, or a change of the cluster's level or rings, may bring work.</summary>
+    public override bool IsWaiting => Applier.Type.HasUniqueRules && Replica.IsLeader;
+
     /// <summary>An unused group has nothing to claim, and an entry would tie it to a build.</summary>
     private bool IsActive => Applier.Type.HasUniqueRules && Replica.IsLeader && Applier.Version.Number > 0 && !Applier.IsClosed
         && Math.Max(Applier.Tables.Level, options.ClusterLevel()) >= FeatureLevels.UniqueRules;
@@ -30,8 +33,8 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     private int Registry => options.Routes().Rings.FirstOrDefault(static ring => ring.Name == UniqueContract.Name)?.Partitions[0].Group ?? 0;
 
     /// <summary>An idle group gets its level only for work that is due.</summary>
-    public override bool IsDue(in Moment now) =>
-        IsActive && (Applier.Tables.Level < FeatureLevels.UniqueRules || (now.MonotonicMs >= Current?.AuditAtMs && Array.Exists(Rules, HasDuplicates)));
+    public override bool IsDue(in Moment now) => IsActive
+        && (Applier.Tables.Level < FeatureLevels.UniqueRules || (now.MonotonicMs >= Current?.AuditAtMs && Array.Exists(Rules, HasDuplicates)));
 
     public override string? FindWarning(long utcTicks)
     {

@@ -22,7 +22,9 @@ internal sealed class ReleaseJob(Replica replica, Applier applier) : LeaderJob
 
     public override bool IsBusy => applier.LostValues is { Count: > 0 };
 
-    public override bool IsDue(in Moment now) => now.MonotonicMs >= _sweepAtMs && _underWay is null && applier.States.Count > 0;
+    public override bool IsWaiting => _isRegistry && replica.IsLeader && applier.States.Count > 0;
+
+    public override bool IsDue(in Moment now) => now.MonotonicMs >= _sweepAtMs && _underWay is null && IsWaiting;
 
     public override void Follow(in Moment now, GroupOutputs outputs)
     {

@@ -56,7 +56,8 @@ internal static class LocalCommits
         }
 
         // A ticket is named by the slot at which its command ran.
-        StoredResult result = commits ? ready with { Slot = ready.IsDeferred ? ready.Slot : context.At.Slot.Value } : decision with { Slot = context.At.Slot.Value };
+        StoredResult end = commits ? ready : decision;
+        StoredResult result = end with { Slot = end.IsDeferred ? end.Slot : context.At.Slot.Value };
         result.ValueLayout = transaction.Layout;
         if (item is not null)
         {
@@ -77,7 +78,8 @@ internal static class LocalCommits
         StoredResult? kept = applier.Sessions.EndWait(transaction.CommandId, result);
         if (kept is not null || result.Reply is not null)
         {
-            context.Applied.Add(new AppliedCommand(transaction.CommandId, result.Reply is null ? Admission.Known : Admission.Execute, kept ?? result));
+            Admission admission = result.Reply is null ? Admission.Known : Admission.Execute;
+            context.Applied.Add(new AppliedCommand(transaction.CommandId, admission, kept ?? result));
         }
 
         if (item is not null)

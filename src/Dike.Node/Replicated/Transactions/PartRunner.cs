@@ -43,7 +43,8 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         var address = new GroupAddress(applier.Description.Ring, applier.Contract.Name, entry.Key);
         var begin = new BeginTransaction([new TransactionPart(address, [new TransactionStep(entry.Method, entry.Key, entry.Arguments)])]);
         _single = (entry.Holder, held);
-        bool succeeds = TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects, out StoredResult? refusal, outputs);
+        bool isHolder = applier.Holds(entry.Holder);
+        bool succeeds = TryRun(begin, at, entry.CommandId, isHolder, out TransactionEffects? effects, out StoredResult? refusal, outputs);
         StoredResult result = succeeds ? _singleResult! : refusal! with { Value = default };
         _single = null;
         _singleResult = null;

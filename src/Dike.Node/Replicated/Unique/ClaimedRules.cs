@@ -26,8 +26,8 @@ internal sealed record MarkClaimed(ClaimedRule Claimed) : SystemCommand(SystemCo
     public static MarkClaimed? TryRead(ref WireReader reader) =>
         reader.Byte() == (byte)SystemCommandKind.MarkClaimed ? new(ClaimedRule.Read(ref reader)) : null;
 
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
-        throw new GroupHaltedException(context.At.Slot, "a command holds a leader's entry. Start this node with the build that the other members run.");
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context) => throw new GroupHaltedException(
+        context.At.Slot, "a command holds a leader's entry. Start this node with the build that the other members run.");
 
     public override bool Apply(in SystemContext context)
     {
@@ -46,7 +46,7 @@ internal sealed record MarkClaimed(ClaimedRule Claimed) : SystemCommand(SystemCo
     protected override void Write(WireWriter writer) => Claimed.Write(writer);
 }
 
-/// <summary>The <see cref="RecordTable.ClaimedRules"/>. A backup leaves them out, because it does not capture claims and keys at one instant.</summary>
+/// <summary>The <see cref="RecordTable.ClaimedRules"/>. A backup leaves them out, because its claims and keys are of other instants.</summary>
 internal sealed class ClaimedRuleRecords() : RecordKind<ClaimedRule>(SnapshotSection.ClaimedRules)
 {
     protected override int Count(RecordTable table) => table.ClaimedRules.Count;

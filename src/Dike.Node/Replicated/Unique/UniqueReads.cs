@@ -89,7 +89,8 @@ internal static class UniqueReads
         string last = "";
         foreach ((int count, string key) in applier.States.KeysBehind(question.After.Length > 0 ? question.After : null).Index())
         {
-            if (HashOf(applier.States.Find(key, caches: false), rule, applier.Type) is { } hash && (question.Hash.Length == 0 || hash == question.Hash))
+            string? hash = HashOf(applier.States.Find(key, caches: false), rule, applier.Type);
+            if (hash is not null && (question.Hash.Length == 0 || hash == question.Hash))
             {
                 values.Add(UniqueValue.Of(key, rule, hash));
             }

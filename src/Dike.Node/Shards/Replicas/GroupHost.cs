@@ -271,7 +271,7 @@ internal sealed class GroupHost
         }
         else
         {
-            _isAtRest = Core.NextTimerDue is null && Core.Watches.DueMs == long.MaxValue && !Core.SessionExpiry.IsWaiting;
+            _isAtRest = Core.NextTimerDue is null && Core.Watches.DueMs == long.MaxValue && !Core.HasWaitingJob;
         }
     }
 

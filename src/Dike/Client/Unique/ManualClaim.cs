@@ -23,7 +23,8 @@ internal sealed record ManualClaim(string Value, string Owner, string Spelling)
     public static string LinkKeyOf(string value, string owner) => $"{value}~{UniqueContract.Hash(owner)[..OwnerHashLength]}";
 
     /// <summary>The value that a key of <c>dike.unique</c> has a link of, or null if it is of another kind.</summary>
-    public static string? LinkedBy(string key) => key.Length > OwnerHashLength && key[^(OwnerHashLength + 1)] == '~' ? key[..^(OwnerHashLength + 1)] : null;
+    public static string? LinkedBy(string key) =>
+        key.Length > OwnerHashLength && key[^(OwnerHashLength + 1)] == '~' ? key[..^(OwnerHashLength + 1)] : null;
 
     public static ManualClaim OfLink(string value, string link)
     {

@@ -154,7 +154,8 @@ internal sealed class ManualClaims(UniqueCalls calls)
     {
         foreach (string name in claim.Rings)
         {
-            if (await calls.FindRingAsync(name).ConfigureAwait(false) is not { } ring || await calls.ExistsAsync(ring, claim.Owner).ConfigureAwait(false))
+            if (await calls.FindRingAsync(name).ConfigureAwait(false) is not { } ring
+                || await calls.ExistsAsync(ring, claim.Owner).ConfigureAwait(false))
             {
                 return true;
             }

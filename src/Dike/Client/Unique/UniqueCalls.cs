@@ -138,7 +138,7 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
         {
             CallStatus.Done => answer,
             CallStatus.Rejected => null,
-            _ => throw new DikeUnavailableException($"The ring '{UniqueContract.Name}' refuses: {answer.Message}", CommandId.None, Outcome.NotApplied),
+            _ => throw new DikeUnavailableException($"The ring '{UniqueContract.Name}' refuses: {answer.Message}", CommandId.None),
         };
     }
 

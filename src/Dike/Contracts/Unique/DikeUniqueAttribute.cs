@@ -4,9 +4,9 @@ namespace Dike;
 /// Lets at most one key of a ring hold each value of a stored member. A command that would give a key another key's value is rejected
 /// with <c>unique-taken</c>. Null, an empty string and an empty GUID are no value.
 /// </summary>
-/// <param name="name">Names the rule in refusals and look-ups: <c>"Email"</c> gives <c>dike.CustomerPartitions().OwnerOfEmailAsync(email)</c>.</param>
+/// <param name="name">Names the rule in refusals and look-ups: <c>"Email"</c> gives <c>OwnerOfEmailAsync(email)</c>.</param>
 /// <param name="members">One to eight stored members, which are unique together. Write a nested one as <c>"_profile.Email"</c>.</param>
-[AttributeUsage(AttributeTargets.Class, AllowMultiple = true, Inherited = false)]
+[AttributeUsage(AttributeTargets.Class, AllowMultiple = true)]
 public sealed class DikeUniqueAttribute(string name, params string[] members) : Attribute
 {
     /// <summary>Names the rule in refusals and look-ups.</summary>
