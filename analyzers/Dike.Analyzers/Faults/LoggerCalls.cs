@@ -68,6 +68,14 @@ internal static class LoggerCalls
         return isDefined || SymbolNames.HasAttribute(method, Logging + "LoggerMessageAttribute");
     }
 
+    /// <summary>Whether a call runs only .NET's or its generator's code, and passes <c>context.Logger</c> and values that fit a condition.</summary>
+    public static bool GoesToContext(IMethodSymbol method, IOperation call, Func<IOperation, bool> fits)
+    {
+        bool isKnown = HasRow(method) || (method is { IsStatic: true, IsPartialDefinition: true, PartialImplementationPart: null } && Writes(method));
+        return isKnown && LoggersOf(call).All(logger => logger is IPropertyReferenceOperation && IsOfContext(logger))
+            && call.Arguments().All(argument => IsLogger(argument.Value.Type) || fits(argument.Value));
+    }
+
     private static bool IsLogger(ITypeSymbol? type) => type?.Name == "ILogger" && (type.Is(Logging + "ILogger") || type.Is(Logging + "ILogger`1"));
 
     private static bool HasRow(IMethodSymbol method) => IsLogger(method.ContainingType) || method.ContainingType.Is(Logging + "LoggerExtensions");

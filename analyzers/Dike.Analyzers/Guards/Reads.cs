@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Faults;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -154,6 +155,11 @@ internal sealed class Reads(IMethodSymbol command, BodyLocator bodies, Cancellat
 
     private bool Calls(IMethodSymbol method, IOperation use)
     {
+        if (LoggerCalls.GoesToContext(method, use, FrameworkReads.IsInert))
+        {
+            return true;
+        }
+
         if (method.IsOfFramework())
         {
             return _framework.OnlyReads(method, use, lambda => !lambda.Symbol.IsAsync && OnlyReads(lambda.Body));

@@ -54,7 +54,7 @@ internal static class DIKE0127_PageAfterOperator
 
     private static string AdviceOn(string linq) => linq switch
     {
-        "Skip" or "SkipWhile" or "Take" or "TakeWhile" => "pass the page's NextCursor for the next page",
+        "Skip" or "SkipWhile" or "Take" or "TakeWhile" => "pass the page's NextCursor for the next page, or use ToOffsetPageAsync on a look-up",
         "Where" => "filter by a member of an index, or reject in the query",
         "OrderBy" or "OrderByDescending" or "Order" or "OrderDescending" or "Reverse" => "order by an index, with Descending() to reverse it",
         _ => $"apply {linq} to the page's Items",

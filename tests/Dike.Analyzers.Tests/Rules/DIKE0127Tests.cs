@@ -17,7 +17,7 @@ public sealed class DIKE0127Tests
     [InlineData("return fake.Where(key => key != null).ToKeyPageAsync(5);", null)]
     public async Task Page_IsFlaggedAfterAnOperatorOnAScan(string body, string? expected)
     {
-        ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.WithUsings($$"""
+        using var project = new UserProject($$"""
             [StateMachine, StateIndex("ByAge", nameof(_age))]
             public sealed partial class Post
             {
@@ -26,7 +26,9 @@ public sealed class DIKE0127Tests
                 [Query] public int Read() => _age;
             }
             static class Caller { static Task Run(IPostPartitions all, IAsyncEnumerable<string> fake) { {{body}} } }
-            """));
+            """);
+
+        ImmutableArray<Diagnostic> said = (await project.DiagnosticsAsync()).RemoveAll(one => one.Id == "DIKE0020");
 
         Assert.Equal(expected is null ? [] : ["DIKE0127"], said.Select(one => one.Id));
         Assert.All(said, one => Assert.Matches(expected!, one.GetMessage(null)));

@@ -34,6 +34,7 @@ internal sealed class Consumer
         .. Net100.References.All,
         MetadataReference.CreateFromFile(typeof(IDikeClient).Assembly.Location),
         MetadataReference.CreateFromFile(typeof(MemoryPackReader).Assembly.Location),
+        MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Logging.ILogger).Assembly.Location),
     ];
 
     private readonly CSharpCompilation _output;

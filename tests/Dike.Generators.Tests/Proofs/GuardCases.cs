@@ -71,6 +71,7 @@ internal static class GuardCases
 
     public static readonly string[] Guarded =
     [
+        """Microsoft.Extensions.Logging.LoggerExtensions.LogWarning(context.Logger, "{N} at {Time}", N, context.Time); return No;""",
         """if (N == 0) return Reply.Reject("no", $"{N} at {context.Time:O} in {Stage}"); N++; return Reply.Done;""",
         """if (!Orders.TryGetValue(2, out Order? order) || order.Amount > 0) return No; order.Amount++; return Reply.Done;""",
         """if (Orders.GetValueOrDefault(1) is not { IsOpen: true, Lines.Count: > 0 } order) return No; order.Amount++; return Reply.Done;""",
@@ -102,6 +103,7 @@ internal static class GuardCases
     public static readonly string[] Writing =
     [
         "N++; return No;",
+        """Microsoft.Extensions.Logging.LoggerExtensions.LogWarning(context.Logger, "{All}", sent.Select(_ => N++)); return No;""",
         "N = 1; return No;",
         "N += 1; return No;",
         "Slots[0] = 7; return No;",

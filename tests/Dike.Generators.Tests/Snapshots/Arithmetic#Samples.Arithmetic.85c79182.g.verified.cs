@@ -96,6 +96,19 @@ public interface IArithmeticPartitions : global::Dike.IKeyListing
     /// <summary>Query <c>Read</c>.</summary>
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Collections.Generic.IAsyncEnumerable<(string Key, long Result)> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
+
+    /// <summary>Chooses keys for a query, which then takes one call to each of their partitions. Cheap; sends nothing.</summary>
+    /// <param name="keys">Any number of keys, also repeated ones. Each query enumerates them once.</param>
+    global::Samples.IArithmeticPartitions.IChosenKeys Keys(global::System.Collections.Generic.IEnumerable<string> keys) =>
+        throw new global::System.NotSupportedException(this.GetType() + " does not implement Keys. Add that method to it.");
+
+    /// <summary>The queries, on chosen keys. Each gives one result for each key, in their order.</summary>
+    public interface IChosenKeys
+    {
+        /// <summary>Query <c>Read</c>.</summary>
+        /// <param name="cancellationToken">Stops the waiting, not the command.</param>
+        global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.DikeKeyResult<long>>> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
+    }
 }
 
 /// <summary>Adds <c>dike.Arithmetic(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
@@ -450,6 +463,19 @@ file sealed class ArithmeticProxy : global::Samples.IArithmetic, global::Samples
 
     global::System.Threading.Tasks.Task<long> global::Dike.IKeyListing.CountAsync(global::System.Threading.CancellationToken cancellationToken) =>
         this._channel.Ring.CountAsync(cancellationToken);
+
+    global::Samples.IArithmeticPartitions.IChosenKeys global::Samples.IArithmeticPartitions.Keys(global::System.Collections.Generic.IEnumerable<string> keys) => new ChosenKeys(this._channel, keys);
+
+    private sealed class ChosenKeys : global::Samples.IArithmeticPartitions.IChosenKeys
+    {
+        private readonly global::Dike.ICallChannel _channel;
+        private readonly global::System.Collections.Generic.IEnumerable<string> _keys;
+        internal ChosenKeys(global::Dike.ICallChannel channel, global::System.Collections.Generic.IEnumerable<string> keys) => (this._channel, this._keys) = (channel, keys);
+
+        global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.DikeKeyResult<long>>> global::Samples.IArithmeticPartitions.IChosenKeys.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
+            this._channel.Ring.ReadManyAsync<global::System.ValueTuple, long>(
+                this._keys, global::Samples.ArithmeticContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Samples.ArithmeticProxy.EncodeNothing, global::Samples.ArithmeticCodec.DecodeInt64, cancellationToken);
+    }
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]

@@ -78,6 +78,19 @@ internal interface IRegisterPartitions
     /// <summary>Query <c>Read</c>.</summary>
     /// <param name="cancellationToken">Stops the waiting, not the command.</param>
     global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.PartitionResult<(int Count, int Limit)>>> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
+
+    /// <summary>Chooses keys for a query, which then takes one call to each of their partitions. Cheap; sends nothing.</summary>
+    /// <param name="keys">Any number of keys, also repeated ones. Each query enumerates them once.</param>
+    global::Shop.@event.IRegisterPartitions.IChosenKeys Keys(global::System.Collections.Generic.IEnumerable<string> keys) =>
+        throw new global::System.NotSupportedException(this.GetType() + " does not implement Keys. Add that method to it.");
+
+    /// <summary>The queries, on chosen keys. Each gives one result for each key, in their order.</summary>
+    public interface IChosenKeys
+    {
+        /// <summary>Query <c>Read</c>.</summary>
+        /// <param name="cancellationToken">Stops the waiting, not the command.</param>
+        global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.DikeKeyResult<(int Count, int Limit)>>> ReadAsync(global::System.Threading.CancellationToken cancellationToken = default);
+    }
 }
 
 /// <summary>Adds <c>dike.Register(key)</c> and its siblings to <see cref="global::Dike.IDikeClient"/> and to transactions.</summary>
@@ -418,6 +431,20 @@ file sealed class RegisterProxy : global::Shop.@event.IRegister, global::Shop.@e
         global::Shop.@event.RegisterCodec.WriteInt32(ref writer, arguments.Item1);
         global::Shop.@event.RegisterCodec.WriteString(ref writer, arguments.Item2);
     };
+
+
+    global::Shop.@event.IRegisterPartitions.IChosenKeys global::Shop.@event.IRegisterPartitions.Keys(global::System.Collections.Generic.IEnumerable<string> keys) => new ChosenKeys(this._channel, keys);
+
+    private sealed class ChosenKeys : global::Shop.@event.IRegisterPartitions.IChosenKeys
+    {
+        private readonly global::Dike.ICallChannel _channel;
+        private readonly global::System.Collections.Generic.IEnumerable<string> _keys;
+        internal ChosenKeys(global::Dike.ICallChannel channel, global::System.Collections.Generic.IEnumerable<string> keys) => (this._channel, this._keys) = (channel, keys);
+
+        global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.DikeKeyResult<(int Count, int Limit)>>> global::Shop.@event.IRegisterPartitions.IChosenKeys.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
+            this._channel.Ring.ReadManyAsync<global::System.ValueTuple, global::System.ValueTuple<int, int>>(
+                this._keys, global::Shop.@event.RegisterContract.Method_9b9a8d05, default(global::System.ValueTuple), global::Shop.@event.RegisterProxy.EncodeNothing, global::Shop.@event.RegisterCodec.DecodeTupleOfInt32AndInt32, cancellationToken);
+    }
 }
 
 [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
