@@ -11,4 +11,7 @@ internal static partial class HandlerEvents
 
     [LoggerMessage(2521, LogLevel.Error, "Node {Node} keeps the earlier settings of {Machine}, because the reloaded ones cannot be used: {Reason}")]
     public static partial void SettingsKept(ILogger logger, string node, string machine, string reason);
+
+    [LoggerMessage(2522, LogLevel.Warning, "Node {Node}: a log provider threw for a line of a handler. Later failures are not reported")]
+    public static partial void ProviderFailed(ILogger logger, string node, Exception error);
 }

@@ -15,6 +15,7 @@ internal sealed class HandlerLogWriter(string node, ILoggerFactory loggers, ILog
     private int _waitingLines;
     private long _dropped;
     private bool _isBusy;
+    private bool _hasFailed;
 
     /// <summary>Whether any line waits or is being written.</summary>
     public bool IsBusy => Volatile.Read(ref _isBusy);
@@ -42,18 +43,22 @@ internal sealed class HandlerLogWriter(string node, ILoggerFactory loggers, ILog
         _ = platform.RunAsync(WriteAllAsync);
     }
 
-    /// <summary>A provider may throw anything. There is no other log in which to report that.</summary>
-    private static void Try(Action write)
+    /// <summary>Only the first failure is reported, because the report goes to the same providers.</summary>
+    private void Try(Action write)
     {
         try
         {
             write();
         }
-#pragma warning disable CA1031
-        catch (Exception)
+#pragma warning disable CA1031 // A provider may throw anything, and later lines must still be written.
+        catch (Exception error)
 #pragma warning restore CA1031
         {
-            // The other providers have the line, and later lines may succeed.
+            if (!_hasFailed)
+            {
+                _hasFailed = true;
+                Try(() => HandlerEvents.ProviderFailed(logger, node, error));
+            }
         }
     }
 

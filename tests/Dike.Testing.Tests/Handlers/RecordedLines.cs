@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Testing.Tests.Handlers;
 
-/// <summary>Keeps the lines of the machine <see cref="Stall"/> from all nodes, and the nodes' event ids.</summary>
+/// <summary>Keeps the lines of the machine <see cref="Stall"/> from all nodes.</summary>
 internal sealed class RecordedLines : ILoggerFactory, ILogger
 {
     private readonly Stack<object> _scopes = new();
