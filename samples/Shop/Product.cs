@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Dike;
 
 namespace Shop;
@@ -6,11 +7,13 @@ public sealed record Offer(string Name, long Cents, long InStock);
 
 /// <summary>An article and its stock. The key is the article's code.</summary>
 [StateMachine]
+[StateIndex("ByTag", nameof(_tags), nameof(_cents), IgnoreCase = [nameof(_tags)])]
 public sealed partial class Product
 {
     private string _name = "";
     private long _cents;
     private long _inStock;
+    private string[] _tags = [];
 
     /// <summary>Takes a delivery. Each row of products.csv is one call.</summary>
     [Command(Creates = true)]
@@ -20,6 +23,10 @@ public sealed partial class Product
         _cents = cents;
         _inStock += count;
     }
+
+    /// <summary>Replaces the tags by which buyers find it.</summary>
+    [Command]
+    public void Tag([MaxLength(10)] string[] tags) => _tags = [.. tags];
 
     [Query]
     public Offer Read() => new(_name, _cents, _inStock);

@@ -26,7 +26,8 @@ builder.Services.AddAuthorizationBuilder()
 WebApplication app = builder.Build();
 app.UseFileServer();
 app.MapOpenApi();
-app.MapDike<Product>("/products", api => api.ExposePages(nameof(Product.Read))).AllowAnonymous();
+app.MapDike<Product>("/products", api => api.ExposePages(nameof(Product.Read))
+    .ExposeIndex("ByTag", nameof(Product.Read)).AllowOffsets().ExposeDistinct("ByTag", "tags")).AllowAnonymous();
 
 app.MapPost("/account/sign-up", AccountRoutes.SignUpAsync);
 app.MapPost("/account/mail-code", AccountRoutes.MailCodeAsync);
@@ -41,6 +42,7 @@ own.MapDike<Order>("/orders", api => api.KeyFrom("{user:id}:{key}").ArgumentFrom
     .Expose(nameof(Order.Place), nameof(Order.Read), nameof(Order.Cancel)).ExposeIndex("ByTenant", nameof(Order.Read)));
 
 RouteGroupBuilder staff = app.MapGroup("/staff").RequireAuthorization("staff");
+staff.MapDike<Product>("/products", api => api.Expose(nameof(Product.Tag)));
 staff.MapDike<Order>("/orders", api => api.Expose(nameof(Order.Signal)).ExposeIndex("ByStatus", nameof(Order.Read)));
 staff.MapDike<Invoice>("/tenants/{tenant}/invoices", api => api.KeyFrom("{tenant}:{key}").Expose(nameof(Invoice.Signal), nameof(Invoice.Status)));
 app.MapDikeDashboard("/dike").RequireAuthorization("staff");

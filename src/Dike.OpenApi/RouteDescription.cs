@@ -55,6 +55,9 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         _ => "",
     };
 
+    /// <summary>A number of keys is far below the integers that JavaScript rounds, so it is no string.</summary>
+    private static OpenApiSchema Count() => new() { Type = JsonSchemaType.Integer, Minimum = "0" };
+
     private int[] WriteCall(ApiMethod method)
     {
         XElement? comment = _comments.Of(method);
@@ -82,7 +85,12 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
 
     private int[] WritePage(PageRoute page, RoutePattern path)
     {
-        operation.Summary ??= page.Index is null ? "Lists keys in order." : "Looks up keys in the order of an index.";
+        operation.Summary ??= page.Index switch
+        {
+            null => "Lists keys in order.",
+            { Distinct: null } => "Looks up keys in the order of an index.",
+            _ => "Lists the distinct values of an indexed member, with the numbers of their keys.",
+        };
         Add(PageRoute.Limit, Scalar("Int32"), $"1 to {PageRoute.MaxLimit}. Default: {PageRoute.DefaultLimit}.");
         Add(PageRoute.Cursor, Text(), "The nextCursor of the previous page.");
         if (page.Index is null)
@@ -94,7 +102,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
             AddFilter(page.Index, path);
         }
 
-        OpenApiSchema item = Text();
+        OpenApiSchema item = page.Index?.Distinct is (_, Layout type) ? ObjectOf(("value", _output.Of(type)), ("count", Count())) : Text();
         if (page.Method is { } query)
         {
             AddArguments(query);
@@ -102,6 +110,13 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         }
 
         OpenApiSchema body = ObjectOf(("items", ListOf(item)), ("nextCursor", OrNull(Text())));
+        if (page.MaxOffset is { } most)
+        {
+            Add(PageRoute.Offset, Scalar("Int32"), $"How many matches to skip: 0 to {most}.");
+            Add(PageRoute.WithCount, Scalar("Boolean"), $"Adds {PageRoute.TotalCount}, the number of all matches.");
+            body.Properties![PageRoute.TotalCount] = Count();
+        }
+
         _responses["200"] = new OpenApiResponse { Description = "A page. The last one has null as its nextCursor.", Content = Content(Json, body) };
         return [];
     }
@@ -121,8 +136,12 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
 
     private void AddFilter(IndexFilter index, RoutePattern path)
     {
-        Add(IndexFilter.Descending, Scalar("Boolean"), "Reads the index from its end.");
-        foreach ((string name, IndexMember member) in index.Members)
+        if (index.Distinct is null)
+        {
+            Add(IndexFilter.Descending, Scalar("Boolean"), "Reads the index from its end.");
+        }
+
+        foreach ((string name, IndexMember member) in index.Members.Take(index.Distinct?.Place + 1 ?? index.Members.Length))
         {
             if (index.TemplateOf(name) is not null || path.Parameters.Any(parameter => IndexFilter.Gives(parameter.Name, name)))
             {
@@ -130,8 +149,13 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
             }
 
             OpenApiSchema value = member.Values is { } names ? Choice(names.Select(one => one.Split('=')[0])) : Scalar(member.Scalar);
-            Add(name, value, "Equal to this. Each filter needs values for all earlier members of the index.");
-            Add(name + IndexFilter.IsNull, new OpenApiSchema { Type = JsonSchemaType.Boolean, Enum = [true] }, "Equal to null.");
+            if (index.Names.Contains(name))
+            {
+                Add(name, value, "Equal to this. Each filter needs values for all earlier members of the index.");
+                Add(name + IndexFilter.In, ListOf(value), "Equal to any of these. Only one member can have several values.");
+                Add(name + IndexFilter.IsNull, new OpenApiSchema { Type = JsonSchemaType.Boolean, Enum = [true] }, "Equal to null.");
+            }
+
             foreach ((string suffix, bool isUpper, bool isIncluded) in IndexFilter.Bounds)
             {
                 Add(name + suffix, value, $"{(isUpper ? "Less" : "Greater")} than this{(isIncluded ? ", or equal" : "")}.");

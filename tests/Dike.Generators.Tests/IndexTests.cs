@@ -35,6 +35,52 @@ public sealed class IndexTests
         """).AssertClean();
 
     [Fact]
+    public void CallersAndTestDoubles_OfRelease04_StillCompile() => Consumer.Of("""
+        [StateMachine, StateIndex("ByCity", "City", "Age")]
+        public partial class M
+        {
+            string? City { get; set; } int? Age { get; set; }
+            [Query] public int Distinct() => 1;
+            static object Use(IMPartitions all) => (all.ByCity(null), all.ByCity(default, null), all.ByCity(["a", null], 1).KeysAsync());
+            static IAsyncEnumerable<(string, int)> Own(IMPartitions all) => all.ByCity().DistinctAsync();
+            static object Values(IMPartitions all) => (all.ByCity().DikeDistinctAsync(), all.ByCity("a", new List<int>()));
+        }
+
+        public sealed class Fake : IMPartitions.IRange<int>
+        {
+            public IMPartitions.IRange<int> From(int value) => this;
+            public IMPartitions.IRange<int> After(int value) => this;
+            public IMPartitions.IRange<int> UpTo(int value) => this;
+            public IMPartitions.IRange<int> Before(int value) => this;
+            public IMPartitions.IMatches Descending() => this;
+            public IAsyncEnumerable<string> KeysAsync(System.Threading.CancellationToken token) => throw new();
+            public Task<long> CountAsync(System.Threading.CancellationToken token) => throw new();
+            public IAsyncEnumerable<(string Key, int Result)> DistinctAsync(System.Threading.CancellationToken token) => throw new();
+        }
+        """).AssertClean();
+
+    [Theory]
+    [InlineData("int[] C { get; } = [2, 1, 2];", "C", 2)]
+    [InlineData("int[]? C { get; }", "C", 1)]
+    [InlineData("System.Collections.Immutable.ImmutableArray<long?> C { get; } = [1, null, 3];", "C", 3)]
+    [InlineData("Stack<string> C { get; } = new([\"a\", \"b\"]);", "C", 2)]
+    [InlineData("SortedSet<char> C { get; } = ['a', 'b'];", "C[]", 2)]
+    [InlineData("ReadOnlyMemory<short> C { get; } = new short[] { 1, 2 };", "C", 2)]
+    [InlineData("readonly StateList<bool> C = [true, false, true];", "C", 2)]
+    [InlineData("readonly StateDictionary<string, int> C = new() { [\"a\"] = 1, [\"b\"] = 1 };", "C.Keys", 2)]
+    [InlineData("OrderedDictionary<int, T> C { get; } = new() { [1] = new(5), [2] = new(5), [3] = new(6) };", "C.Values[].Count", 2)]
+    [InlineData("List<int[]> C { get; } = [[1], [2], [], [1, 2]];", "C[].Length", 3)]
+    public void Collection_HasAnEntryForEachDistinctItem(string member, string path, int entries)
+    {
+        MachineProbe machine = Build("", $$"""sealed record T(int Count); [StateMachine, StateIndex("By", "{{path}}")] partial class M { {{member}} }""");
+
+        List<byte[]> found = machine.Type.Indexes[0].EntriesOf("k", machine.Export(machine.Create()));
+
+        Assert.Equal(entries, found.Count);
+        Assert.DoesNotContain(found, entry => entry[0] == IndexEncoding.Unreadable);
+    }
+
+    [Fact]
     public void AppendedMembers_ThatTheBytesLeaveOut_HaveTheirInitialValues()
     {
         MachineProbe old = Build("", "record T(int Z); [StateMachine] partial class M { T Held { get; } = new(1); int Z { get; } = 9; }");

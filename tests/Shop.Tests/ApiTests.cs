@@ -48,6 +48,24 @@ public sealed class ApiTests : ShopTest
     }
 
     [Fact]
+    public async Task Products_AreFoundByTag_CheapestFirst()
+    {
+        await using WebApplicationFactory<Program> app = StartApp();
+        using HttpClient http = app.CreateClient();
+        await Client.Product("lamp").RestockAsync("Lamp", 3_900, 5);
+        await Client.Product("desk").TagAsync(["office", "wood"]);
+        Assert.Equal(HttpStatusCode.NoContent, await PostAsync(http, "/staff/products/lamp/tag", new { tags = (string[])["Office", "light"] }));
+
+        JsonNode second = await GetAsync(http, "/products/by-tag?tags=OFFICE&offset=1&withCount=true");
+        JsonNode either = await GetAsync(http, "/products/by-tag?tags.in=office&tags.in=light");
+        JsonNode tags = await GetAsync(http, "/products/by-tag/distinct-tags");
+
+        Assert.Equal(("desk", 2), ($"{second["items"]!.AsArray().Single()!["key"]}", (int)second["totalCount"]!));
+        Assert.Equal(["lamp", "desk"], either["items"]!.AsArray().Select(item => $"{item!["key"]}"));
+        Assert.Equal(["LIGHT 1", "OFFICE 2", "WOOD 1"], tags["items"]!.AsArray().Select(tag => $"{tag!["value"]} {tag["count"]}".ToUpperInvariant()));
+    }
+
+    [Fact]
     public async Task Tenant_PagesThroughItsOwnOrders_AndReachesNoOthers()
     {
         await using WebApplicationFactory<Program> app = StartApp();

@@ -11,6 +11,13 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
     private const string Channel = "global::Dike.DikeIndexChannel";
     private const string Keys = "global::Dike.IDikeIndexKeys";
 
+    private const string Values = "global::Dike.DikeKeyPage<global::Dike.DikeValueCount<TBound>>";
+
+    /// <summary>The body of a member that release 0.4 lacked, so that a test double of that release still compiles.</summary>
+    private const string Missing = "    throw new global::System.NotSupportedException(\"This test double does not implement the look-up.\");";
+
+    private const int NoList = -1;
+
     private static readonly (string Name, string Meaning, string Flags)[] Bounds =
     [
         ("From", "at least", "isUpper: false, isIncluded: true"),
@@ -22,20 +29,21 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
     private readonly string _matches = $"{machine.Interface}Partitions.{IndexShape.Matches}";
     private readonly string _range = $"{machine.Interface}Partitions.{IndexShape.Range}";
 
-    private IEnumerable<(IndexModel Index, IndexMemberModel[] Equal, IndexMemberModel? Next)> Methods =>
+    private IEnumerable<Method> Methods =>
         from index in machine.Indexes
         from count in Enumerable.Range(0, index.Members.Count + 1)
-        select (index, index.Members.Take(count).ToArray(), index.Members.ElementAtOrDefault(count));
+        from list in Enumerable.Range(NoList, index.TakesLists ? count + 1 : 1)
+        select new Method(index, index.Members.Take(count).ToArray(), list, index.Members.ElementAtOrDefault(count));
+
+    /// <summary>A query of that name keeps it.</summary>
+    private string Distinct => machine.Handlers.Any(handler => handler.ClientMethod == "DistinctAsync") ? "DikeDistinctAsync" : "DistinctAsync";
 
     /// <summary>Inside the interface for all partitions.</summary>
     public void EmitDeclarations()
     {
-        foreach ((IndexModel index, IndexMemberModel[] equal, IndexMemberModel? next) in Methods)
+        foreach (Method method in Methods)
         {
-            string order = string.Concat(index.Members.Skip(equal.Length).Select(member => $"<c>{member.Name}</c>, then "));
-            string which = equal.Length == 0 ? "All keys" : "The keys that hold these values";
-            writer.Line($"/// <summary>{which}, ordered by {order}key. Cheap; sends nothing.</summary>");
-            writer.Line($"{(index.IsPublic ? "" : "internal ")}{Signature("", index, equal, next)};").Line();
+            EmitDeclaration(method);
         }
 
         writer.Line("/// <summary>The queries, on every key that a look-up matches, in the order of its index.</summary>");
@@ -51,6 +59,12 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
             writer.Line($"{_range}<TBound> {name}(TBound value);").Line();
         }
 
+        writer.Line("/// <summary>Lists the values of the next member in ascending order, each with the number of its keys. Null is left out.</summary>");
+        writer.Line("/// <param name=\"limit\">The size of the page: 1 to 10,000.</param>");
+        writer.Line("/// <param name=\"cursor\">The previous page's <c>NextCursor</c>; null for the first page.</param>");
+        writer.Line("/// <param name=\"cancellationToken\">Stops the waiting.</param>");
+        writer.Line($"{TaskType}<{Values}> {Distinct}(int limit = 1000, string? cursor = null, {TokenType} cancellationToken = default) =>");
+        writer.Line(Missing);
         writer.Close().Line();
     }
 
@@ -58,11 +72,13 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
     public void EmitProxy(Dictionary<string, CodecModel> codecs)
     {
         writer.Line();
-        foreach ((IndexModel index, IndexMemberModel[] equal, IndexMemberModel? next) in Methods)
+        foreach (Method method in Methods)
         {
-            string values = string.Join(", ", equal.Select(member => Identifier(member.Name)));
-            writer.Line($"{Signature(machine.Interface + "Partitions.", index, equal, next)} =>");
-            writer.Line($"    new Lookup<{next?.Type ?? "object"}>({Channel}.Of(this._channel, {Text(index.Name)}, new object?[] {{ {values} }}));");
+            string values = string.Join(", ", method.Equal.Select((member, place) =>
+                place == method.List ? $"{Channel}.AnyOf({Identifier(member.Name)})" : Identifier(member.Name)));
+            string lookup = $"{Channel}.Of(this._channel, {Text(method.Index.Name)}, new object?[] {{ {values} }})";
+            writer.Line($"{Signature(machine.Interface + "Partitions.", method)} =>");
+            writer.Line($"    new Lookup<{method.Next?.Type ?? "object"}>({lookup});");
         }
 
         writer.Line().Open($"private sealed class Lookup<TBound> : {_range}<TBound>");
@@ -75,6 +91,8 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
         writer.Line($"public {_matches} Descending() => new Lookup<TBound>(this._channel.Descending());");
         writer.Line($"global::System.Collections.Generic.IAsyncEnumerable<string> {Keys}.KeysAsync({TokenType} token) =>");
         writer.Line("    this._channel.KeysAsync(token);");
+        writer.Line($"{TaskType}<{Values}> {_range}<TBound>.{Distinct}(int limit, string? cursor, {TokenType} token) =>");
+        writer.Line("    this._channel.DistinctAsync<TBound>(limit, cursor, token);");
         writer.Line($"{TaskType}<long> {Keys}.CountAsync({TokenType} token) => this._channel.CountAsync(token);").Line();
         foreach ((ClientKind kind, HandlerModel query) in
             machine.Handlers.Where(handler => handler.IsValid).SelectMany(handler => ClientKind.Matches.MethodsOf(machine, handler)))
@@ -85,7 +103,35 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
         writer.Close().Line();
     }
 
-    private string Signature(string owner, IndexModel index, IndexMemberModel[] equal, IndexMemberModel? next) =>
-        $"{(next is null ? _matches : $"{_range}<{next.Type}>")} {owner}{Identifier(index.Name)}("
-        + $"{string.Join(", ", equal.Select(member => $"{member.Type}{(member.MayBeNull ? "?" : "")} {Identifier(member.Name)}"))})";
+    /// <summary>A list of a value type has no nulls, or a <c>List&lt;int&gt;</c> would not fit.</summary>
+    private static string TypeOf(IndexMemberModel member, bool isList) => isList
+        ? $"global::System.Collections.Generic.IEnumerable<{member.Type}{(member is { MayBeNull: true, IsString: true } ? "?" : "")}>"
+        : $"{member.Type}{(member.MayBeNull ? "?" : "")}";
+
+    private void EmitDeclaration(Method method)
+    {
+        string order = string.Concat(method.Index.Members.Skip(method.Equal.Length).Select(member => $"<c>{member.Name}</c>, then "));
+        string which = method.Equal.Length == 0 ? "All keys" : "The keys that hold these values";
+        string any = method.List == NoList ? "" : $" and any of <c>{method.Equal[method.List].Name}</c>";
+        string declaration = $"{(method.Index.IsPublic ? "" : "internal ")}{Signature("", method)}";
+        writer.Line($"/// <summary>{which}{any}, ordered by {order}key. Cheap; sends nothing.</summary>");
+        if (method.List == NoList)
+        {
+            writer.Line($"{declaration};").Line();
+            return;
+        }
+
+        writer.Line("[global::System.Runtime.CompilerServices.OverloadResolutionPriority(-1)]");
+        writer.Line($"{declaration} =>").Line(Missing).Line();
+    }
+
+    private string Signature(string owner, Method method) =>
+        $"{(method.Next is null ? _matches : $"{_range}<{method.Next.Type}>")} {owner}{Identifier(method.Index.Name)}("
+        + $"{string.Join(", ", method.Equal.Select((member, place) => $"{TypeOf(member, place == method.List)} {Identifier(member.Name)}"))})";
+
+    /// <param name="Index">The index.</param>
+    /// <param name="Equal">The members that it takes values for.</param>
+    /// <param name="List">The place of the one that takes several, or <see cref="NoList"/>.</param>
+    /// <param name="Next">The member after those, or null.</param>
+    private sealed record Method(IndexModel Index, IndexMemberModel[] Equal, int List, IndexMemberModel? Next);
 }

@@ -5,10 +5,15 @@ namespace Dike.Generators.Models;
 /// <param name="Definition">The value of its <see cref="Compatibility.SchemaNote.Index"/> note.</param>
 /// <param name="IsPublic">Whether the types of all its members are.</param>
 /// <param name="Members">In the order of sorting.</param>
-internal sealed record IndexModel(string Name, string Definition, bool IsPublic, EquatableArray<IndexMemberModel> Members);
+internal sealed record IndexModel(string Name, string Definition, bool IsPublic, EquatableArray<IndexMemberModel> Members)
+{
+    /// <summary>Whether it gets the overloads for several values. Before C# 13, they would make a null argument ambiguous.</summary>
+    public bool TakesLists { get; init; }
+}
 
 /// <summary>One member of an index, as a parameter.</summary>
 /// <param name="Name">The parameter's name, not escaped.</param>
 /// <param name="Type">Its type, without null.</param>
 /// <param name="MayBeNull">Whether a caller may ask for null.</param>
-internal sealed record IndexMemberModel(string Name, string Type, bool MayBeNull);
+/// <param name="IsString">Whether a list with nulls and one without have the same type.</param>
+internal sealed record IndexMemberModel(string Name, string Type, bool MayBeNull, bool IsString);

@@ -16,9 +16,12 @@ internal static class IndexParser
         let root = machine.Snapshots.IsEmpty ? "" : SchemaNote.Snapshot + "."
         select new IndexModel(
             index.Name,
-            string.Join(" ", index.Members.Select(member => $"{root}{member.Path}:{Describe(member.Type)}")),
+            string.Join(" ", index.Members.Select(member => $"{root}{member.Path}{(member.IgnoresCase ? "~" : "")}:{Describe(member.Type)}")),
             index.Members.All(member => MachineParser.IsPublic(member.Type)),
-            new(ParametersOf(index))));
+            new(ParametersOf(index)))
+        {
+            TakesLists = machine.Types.Compilation is CSharpCompilation { LanguageVersion: >= LanguageVersion.CSharp13 },
+        });
 
     private static string Describe(ITypeSymbol type) => type is INamedTypeSymbol { EnumUnderlyingType: { } number }
         ? $"{number.Name}:{string.Join(",", ValuesOf(type).OrderBy(value => value, StringComparer.Ordinal))}"
@@ -33,7 +36,7 @@ internal static class IndexParser
         HashSet<string> taken = [];
         foreach (IndexedMember member in index.Members)
         {
-            string name = string.Concat(member.Path.Split(['.', '_'], StringSplitOptions.RemoveEmptyEntries)
+            string name = string.Concat(member.Path.Split(['.', '_', '[', ']'], StringSplitOptions.RemoveEmptyEntries)
                 .Select((word, place) => (place == 0 ? char.ToLowerInvariant(word[0]) : char.ToUpperInvariant(word[0])) + word.Substring(1)));
             name = SyntaxFacts.IsValidIdentifier(name) ? name : "value";
             while (!taken.Add(name))
@@ -41,7 +44,8 @@ internal static class IndexParser
                 name += "_";
             }
 
-            yield return new IndexMemberModel(name, TypeNames.ForCodec(member.Type), member.MayBeNull);
+            bool isString = member.Type.SpecialType == SpecialType.System_String;
+            yield return new IndexMemberModel(name, TypeNames.ForCodec(member.Type), member.MayBeNull, isString);
         }
     }
 }

@@ -5,10 +5,15 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Dike.Generators.Shapes;
 
 /// <summary>One member of an index.</summary>
-/// <param name="Path">As the attribute has it.</param>
+/// <param name="Path">As the definition has it: with brackets after a collection whose items count, and <c>Count</c> for a length.</param>
 /// <param name="Type">Its scalar or enum, without null.</param>
-/// <param name="MayBeNull">Whether it, or a member on the way to it, is declared so.</param>
-internal sealed record IndexedMember(string Path, ITypeSymbol Type, bool MayBeNull);
+/// <param name="MayBeNull">Whether it, or a member on the way to it, is declared so. A collection without items counts as null.</param>
+internal sealed record IndexedMember(string Path, ITypeSymbol Type, bool MayBeNull)
+{
+    public const string Items = "[]";
+
+    public bool IgnoresCase { get; init; }
+}
 
 /// <summary>An index that a machine declares.</summary>
 /// <param name="Attribute">Its <c>[StateIndex]</c>.</param>
@@ -35,12 +40,12 @@ internal sealed record IndexShape(AttributeData Attribute, string Name, Immutabl
             if (machine.Problem == MachineProblem.None && attribute.ConstructorArguments is { Length: 2 } arguments)
             {
                 string name = arguments[0].Value as string ?? "";
-                string[] paths = arguments[1] is { Kind: TypedConstantKind.Array, IsNull: false } list
-                    ? [.. list.Values.Select(path => path.Value as string ?? "")]
-                    : [];
+                string[] paths = StringsOf(arguments[1]);
+                string[] folded = StringsOf(attribute.NamedArguments.FirstOrDefault(named => named.Key == "IgnoreCase").Value);
                 List<IndexedMember> members = [];
                 string? problem = FindProblem(machine, name, paths, indexes)
-                    ?? paths.Select(path => AddMember(machine, path, members)).FirstOrDefault(found => found is not null);
+                    ?? paths.Select(path => AddMember(machine, path, folded.Contains(path), members)).FirstOrDefault(found => found is not null)
+                    ?? FindProblem(members, folded.Except(paths).FirstOrDefault());
                 indexes.Add(new IndexShape(attribute, name, [.. members], problem));
             }
         }
@@ -61,45 +66,29 @@ internal sealed record IndexShape(AttributeData Attribute, string Name, Immutabl
         _ => null,
     };
 
-    /// <returns>Why the path cannot be indexed, or null.</returns>
-    private static string? AddMember(MachineShape machine, string path, List<IndexedMember> members)
+    private static string? FindProblem(List<IndexedMember> members, string? strayFolded) => members switch
     {
-        TypeClassifier types = machine.Types;
-        TypeShape? shape = machine.Snapshots.IsEmpty ? null : types.Classify(machine.Snapshots[0].Type);
-        bool mayBeNull = false;
-        foreach (string name in path.Split('.'))
+        _ when strayFolded is not null => $"IgnoreCase names '{strayFolded}', which is none of its members; spell it as in the list of members",
+        _ when members.Find(member => member.IgnoresCase && member.Type.SpecialType != SpecialType.System_String) is { } other =>
+            $"IgnoreCase names '{other.Path}', which is no string; remove it there",
+        _ when members.Count(member => member.Path.Contains(IndexedMember.Items)) > 1 =>
+            "several of its members stand for the items of a collection; keep one, or store the combined values in a collection of their own",
+        _ => null,
+    };
+
+    private static string[] StringsOf(TypedConstant argument) =>
+        argument is { Kind: TypedConstantKind.Array, IsNull: false } ? [.. argument.Values.Select(one => one.Value as string ?? "")] : [];
+
+    /// <returns>Why the path cannot be indexed, or null.</returns>
+    private static string? AddMember(MachineShape machine, string path, bool ignoresCase, List<IndexedMember> members)
+    {
+        var walk = new IndexPathShape(machine, path);
+        if (walk.Follow() is { } problem)
         {
-            if (shape is not null && (shape.Object is null || !types.SubclassesOf(shape).IsEmpty))
-            {
-                return $"'{path}' leads through {NameOf(shape.Type)}, which is not a plain class, record or struct without subclasses; "
-                    + "copy the value into a field of the machine, and index that";
-            }
-
-            (string Name, ITypeSymbol Type)[] stored = shape is null
-                ? [.. machine.State.Select(member => (member.Name, member.Field.Type))]
-                : [.. shape.Object!.Members.Select(member => (member.Name, member.Type))];
-            if (Array.Find(stored, member => member.Name == name).Type is not { } type)
-            {
-                return $"{NameOf(shape?.Type ?? machine.Type)} stores no member '{name}'; use one of "
-                    + $"{string.Join(", ", stored.Select(member => member.Name))}, and write a nested member with its path, as \"_profile.Email\"";
-            }
-
-            shape = types.Classify(type);
-            mayBeNull |= shape.Form == TypeForm.Nullable
-                || type is { IsReferenceType: true, NullableAnnotation: not NullableAnnotation.NotAnnotated };
-            shape = shape.Form == TypeForm.Nullable ? types.Classify(shape.Arguments[0]) : shape;
+            return problem;
         }
 
-        members.Add(new IndexedMember(path, shape!.Type.WithNullableAnnotation(NullableAnnotation.NotAnnotated), mayBeNull));
-        return shape switch
-        {
-            { Form: TypeForm.Enum } when !types.IsVisibleToCallers(shape.Type) =>
-                $"callers cannot access {NameOf(shape.Type)}; make it internal or public",
-            { Form: TypeForm.Enum } or { Form: TypeForm.Scalar, Scalar: not ("BigInteger" or "Uri" or "Version" or "JsonElement") } => null,
-            { Object.Members: { Length: > 0 } parts } => $"'{path}' is an object; name one of its members, as \"{path}.{parts[0].Name}\"",
-            _ => $"'{path}' has the type {NameOf(shape.Type)}; store a string, number, bool, enum, Guid, date or time beside it, and index that",
-        };
+        members.Add(walk.Member with { IgnoresCase = ignoresCase });
+        return null;
     }
-
-    private static string NameOf(ITypeSymbol type) => type.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat);
 }

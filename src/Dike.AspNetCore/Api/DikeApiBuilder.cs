@@ -25,6 +25,9 @@ public sealed class DikeApiBuilder
     /// <summary>The key of a keyed <see cref="IDikeClient"/>, or null for the default client.</summary>
     public string? ClientName { get; set; }
 
+    /// <summary>Null unless look-ups take an offset.</summary>
+    internal int? MaxOffset { get; private set; }
+
     internal string? KeyTemplate { get; private set; }
 
     internal IReadOnlyDictionary<string, string> ArgumentTemplates => _arguments;
@@ -91,7 +94,31 @@ public sealed class DikeApiBuilder
     public DikeApiBuilder ExposeIndex(string index, string? query = null)
     {
         ArgumentNullException.ThrowIfNull(index);
-        return Add(machine => [new PageRoute(machine, query, new IndexFilter(machine, index))]);
+        return Add(machine => [new PageRoute(machine, query, new IndexFilter(machine, index), MaxOffset)]);
+    }
+
+    /// <summary>Lists the distinct values of one member of an index with the numbers of their keys, at <c>GET index-name/distinct-member</c>.</summary>
+    /// <param name="index">The name of a <see cref="StateIndexAttribute"/>.</param>
+    /// <param name="member">The member as a URL names it, such as <c>tags</c>. A request needs values for all members before it.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder ExposeDistinct(string index, string member)
+    {
+        ArgumentNullException.ThrowIfNull(index);
+        ArgumentNullException.ThrowIfNull(member);
+        return Add(machine => [new PageRoute(machine, null, new IndexFilter(machine, index, member))]);
+    }
+
+    /// <summary>
+    /// Lets the routes of <see cref="ExposeIndex"/> take <c>offset</c> and <c>withCount</c>. Both include the keys whose query rejects, so
+    /// callers learn how many of those there are.
+    /// </summary>
+    /// <param name="maxOffset">The largest offset. A request with a larger one gets status 400.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder AllowOffsets(int maxOffset = 100_000)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(maxOffset);
+        MaxOffset = maxOffset;
+        return this;
     }
 
     internal ApiRoute[] Build(ApiMachine machine)
@@ -100,6 +127,8 @@ public sealed class DikeApiBuilder
         machine.Require(routes.Length > 0, "nothing is exposed. Call Expose with the names of methods");
         machine.Require(MaxBodyBytes is >= 2 and <= 16 << 20, "MaxBodyBytes must be from 2 bytes to 16 MiB");
         machine.Require(MaxBodyTokens > 0, "MaxBodyTokens must be 1 or more");
+        machine.Require(
+            MaxOffset is null || routes.Any(route => route is PageRoute { MaxOffset: not null }), "AllowOffsets has no look-up. Call ExposeIndex");
         foreach ((string name, RequestTemplate template) in machine.Arguments)
         {
             machine.Require(

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Dike.AspNetCore.Errors;
 using Dike.Client;
 using Dike.Json;
+using Dike.Migration;
 using Microsoft.AspNetCore.Http;
 
 namespace Dike.AspNetCore.Api;
@@ -11,6 +12,7 @@ internal sealed class IndexFilter
 {
     public const string Descending = "descending";
     public const string IsNull = ".isNull";
+    public const string In = ".in";
 
     public static readonly (string Suffix, bool IsUpper, bool IsIncluded)[] Bounds =
         [(".from", false, true), (".after", false, false), (".upTo", true, true), (".before", true, false)];
@@ -18,20 +20,39 @@ internal sealed class IndexFilter
     private readonly string _name;
     private readonly Dictionary<string, RequestTemplate> _arguments;
 
-    public IndexFilter(ApiMachine machine, string name)
+    /// <param name="machine">The machine.</param>
+    /// <param name="name">The index.</param>
+    /// <param name="distinct">The member whose distinct values the route lists, or null for a route that lists keys.</param>
+    public IndexFilter(ApiMachine machine, string name, string? distinct = null)
     {
         IndexDefinition? index = Array.Find(machine.Contract.Indexes, one => one.Name == name);
         machine.Require(index is not null, $"it has no [StateIndex] named '{name}'");
         _name = name;
         _arguments = machine.Arguments;
         Members = [.. index.Members.Select(member => (NameOf(member), member))];
+        Segment = JsonNamingPolicy.KebabCaseLower.ConvertName(name);
+        if (distinct is null)
+        {
+            return;
+        }
+
+        int place = Array.FindIndex(Members, one => one.Name.Equals(distinct, StringComparison.OrdinalIgnoreCase) || one.Member.Name == distinct);
+        machine.Require(place >= 0, $"the index {name} has no member '{distinct}'. Name one of {string.Join(", ", Members.Select(one => one.Name))}");
+        machine.Require(
+            Members.Skip(place).All(one => TemplateOf(one.Name) is null),
+            $"ExposeDistinct lists {distinct}, but ArgumentFrom fixes that member or a later one. Put the fixed members first in the index");
+        Distinct = (place, new IndexPath(Members[place].Member, machine.Contract.Schema, machine.Contract.Schema).Type);
+        Segment += "/distinct-" + string.Join('-', Members[place].Name.TrimStart('_').Split('.').Select(JsonNamingPolicy.KebabCaseLower.ConvertName));
     }
 
-    public string Segment => JsonNamingPolicy.KebabCaseLower.ConvertName(_name);
+    public string Segment { get; }
 
     public (string Name, IndexMember Member)[] Members { get; }
 
-    public IEnumerable<string> Names => Members.SelectMany(one => NamesOf(one.Name)).Append(Descending);
+    /// <summary>The place and type of the member whose values the route lists, or null.</summary>
+    public (int Place, Layout Type)? Distinct { get; }
+
+    public IEnumerable<string> Names => Members.Index().SelectMany(one => NamesOf(one.Item.Name, one.Index)).Concat(Distinct is null ? [Descending] : []);
 
     /// <summary>Whether a parameter of the route, as in <c>/tenants/{tenant}/orders</c>, gives the value of a member.</summary>
     public static bool Gives(string parameter, string member) =>
@@ -47,23 +68,11 @@ internal sealed class IndexFilter
     public DikeIndexChannel Read(HttpRequest request, ICallChannel channel)
     {
         HashSet<string> used = [Descending];
-        List<object?> equal = [];
-        foreach ((string name, IndexMember member) in Members)
+        List<object?> equal = ReadEqual(request, used);
+        if (equal.Count < Distinct?.Place)
         {
-            if (FixedValue(request, name) is { } given)
-            {
-                equal.Add(Use(given, name, member, value => value));
-                continue;
-            }
-
-            bool isNull = UrlArguments.IsSet(request, name + IsNull);
-            if (!isNull && !request.Query.ContainsKey(name))
-            {
-                break;
-            }
-
-            used.Add(isNull ? name + IsNull : name);
-            equal.Add(isNull ? null : Use(UrlArguments.One(request, name), name, member, value => value));
+            string missing = Members[equal.Count].Name;
+            throw new InvalidRequestException(missing, $"The values of {Members[Distinct.Value.Place].Name} are listed for one {missing}. Give it.");
         }
 
         var lookup = DikeIndexChannel.Of(channel, _name, [.. equal]);
@@ -88,14 +97,55 @@ internal sealed class IndexFilter
         return UrlArguments.IsSet(request, Descending) ? lookup.Descending() : lookup;
     }
 
+    private List<object?> ReadEqual(HttpRequest request, HashSet<string> used)
+    {
+        List<object?> equal = [];
+        foreach ((string name, IndexMember member) in Members.Take(Distinct?.Place ?? Members.Length))
+        {
+            if (FixedValue(request, name) is { } given)
+            {
+                equal.Add(Use(given, name, member, value => value));
+            }
+            else if (UrlArguments.IsSet(request, name + IsNull))
+            {
+                used.Add(name + IsNull);
+                equal.Add(null);
+            }
+            else if (request.Query.ContainsKey(name))
+            {
+                used.Add(name);
+                equal.Add(Use(UrlArguments.One(request, name), name, member, value => value));
+            }
+            else if (request.Query.ContainsKey(name + In))
+            {
+                used.Add(name + In);
+                string[] values = [.. request.Query[name + In].Select(text => Use(text, name + In, member, value => value))];
+                equal.Add(equal.Exists(value => value is AnyOf)
+                    ? throw new InvalidRequestException(name + In, "Only one member can have several values.")
+                    : new AnyOf(values));
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        return equal;
+    }
+
     private string? FixedValue(HttpRequest request, string member) => TemplateOf(member)?.Fill(request.HttpContext)
         ?? request.RouteValues.FirstOrDefault(one => Gives(one.Key, member)).Value?.ToString();
 
-    private static IEnumerable<string> NamesOf(string member) => [member, member + IsNull, .. Bounds.Select(one => member + one.Suffix)];
+    /// <summary>A route of distinct values takes only bounds for its member, and nothing for later ones.</summary>
+    private IEnumerable<string> NamesOf(string member, int place)
+    {
+        string[] equal = place >= Distinct?.Place ? [] : [member, member + In, member + IsNull];
+        return place > Distinct?.Place ? [] : [.. equal, .. Bounds.Select(one => member + one.Suffix)];
+    }
 
     private static string NameOf(IndexMember member)
     {
-        string name = string.Join('.', member.Path.Split('.').Select(WebJson.NameOf));
+        string name = string.Join('.', member.Name.Split('.').Select(WebJson.NameOf));
         return name is PageRoute.Limit or PageRoute.Cursor or Descending ? "_" + name : name;
     }
 

@@ -2,27 +2,35 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Dike.AspNetCore.Errors;
 using Dike.AspNetCore.Streams;
+using Dike.Client;
+using Dike.Json;
+using Dike.Migration;
 using Microsoft.AspNetCore.Http;
 
 namespace Dike.AspNetCore.Api;
 
-/// <summary>A page of all keys or of an index, with or without a query's results.</summary>
+/// <summary>A page of all keys or of an index, with or without a query's results, or of an index's distinct values.</summary>
 internal sealed class PageRoute : ApiRoute
 {
     public const string Cursor = "cursor";
     public const string Limit = "limit";
     public const string Prefix = "prefix";
+    public const string Offset = "offset";
+    public const string WithCount = "withCount";
+    public const string TotalCount = "totalCount";
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1000;
 
     private readonly string[] _names;
 
-    public PageRoute(ApiMachine machine, string? query, IndexFilter? index)
+    public PageRoute(ApiMachine machine, string? query, IndexFilter? index, int? maxOffset = null)
         : base(machine, HttpMethods.Get, index is null ? "" : "/" + index.Segment)
     {
         Method = query is null ? null : machine.Find(query)[0];
         Index = index;
-        _names = [Limit, Cursor, .. index?.Names ?? [Prefix]];
+        MaxOffset = maxOffset;
+        string[] ofOffsets = maxOffset is null ? [] : [Offset, WithCount];
+        _names = [Limit, Cursor, .. ofOffsets, .. index?.Names ?? [Prefix]];
         machine.Require(machine.Contract.Scope == StateScope.Key, "only a machine with a state for each key has pages");
         machine.Require(Method is null or { Contract.IsQuery: true, Result: not null }, $"a page needs a query with a result, and {query} is none");
         machine.RequireDistinct(_names.Concat(Method?.Parameters.Select(one => one.Name) ?? []), $"parameters of a page. Rename that of {query}");
@@ -40,6 +48,9 @@ internal sealed class PageRoute : ApiRoute
     public override ApiMethod? Method { get; }
 
     public IndexFilter? Index { get; }
+
+    /// <summary>Null unless it takes an offset, and can count.</summary>
+    public int? MaxOffset { get; }
 
     public override IEnumerable<RequestTemplate> Templates =>
         base.Templates.Concat(Index?.Members.Select(one => Index.TemplateOf(one.Name)).OfType<RequestTemplate>() ?? []);
@@ -59,34 +70,63 @@ internal sealed class PageRoute : ApiRoute
         string scope = Machine.Key.FillPrefix(http);
         string prefix = Index is null ? scope + UrlArguments.One(request, Prefix) : "";
         ICallChannel channel = Machine.Channel("*");
-        DikeIndexChannel? lookup = Index?.Read(request, channel);
-        if (Method is null)
+        DikeIndexChannel? lookup = Index?.Read(request, channel).Within(scope);
+        if (Index?.Distinct is (_, Layout type))
         {
-            IAsyncEnumerable<string> keys = lookup?.KeysAsync(token) ?? channel.Ring.KeysAsync(prefix, token);
-            DikeKeyPage<string> listed = await keys.ToKeyPageAsync(limit, cursor, token).ConfigureAwait(false);
-            IEnumerable<JsonNode> items = listed.Items.Where(IsInScope).Select(key => (JsonNode)key[scope.Length..]);
-            await WriteAsync(http, items, listed.NextCursor).ConfigureAwait(false);
+            DikeKeyPage<DikeValueCount<byte[]>> values = await lookup!.List(token).ReadDistinctAsync(limit, cursor).ConfigureAwait(false);
+            await WriteAsync(http, values.Items.Select(one => CountOf(type, one)), values.NextCursor, total: null).ConfigureAwait(false);
             return;
         }
 
-        IAsyncEnumerable<(string, byte[])> values = lookup?.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token)
+        if (Method is null)
+        {
+            IAsyncEnumerable<string> keys = lookup?.KeysAsync(token) ?? channel.Ring.KeysAsync(prefix, token);
+            (IReadOnlyList<string> listed, long? count, string? more) = await ReadAtAsync(request, keys, limit, cursor).ConfigureAwait(false)
+                ?? Uncounted(await keys.ToKeyPageAsync(limit, cursor, token).ConfigureAwait(false), key => key);
+            await WriteAsync(http, listed.Where(IsInScope).Select(key => (JsonNode)key[scope.Length..]), more, count).ConfigureAwait(false);
+            return;
+        }
+
+        IAsyncEnumerable<(string Key, byte[] Value)> results =
+            lookup?.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token)
             ?? channel.Ring.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token);
-        DikeKeyPage<KeyValuePair<string, byte[]>> page = await values.ToKeyPageAsync(limit, cursor, prefix, token).ConfigureAwait(false);
-        await WriteAsync(http, page.Items.Where(item => IsInScope(item.Key)).Select(ItemOf), page.NextCursor).ConfigureAwait(false);
+        DikeOffsetPage<(string Key, byte[] Value)> page = await ReadAtAsync(request, results, limit, cursor).ConfigureAwait(false)
+            ?? Uncounted(await results.ToKeyPageAsync(limit, cursor, prefix, token).ConfigureAwait(false), item => (item.Key, item.Value));
+        await WriteAsync(http, page.Items.Where(item => IsInScope(item.Key)).Select(ItemOf), page.NextCursor, page.TotalCount).ConfigureAwait(false);
 
         // An index may hold a key that other routes have made, and that these cannot reach.
         bool IsInScope(string key) => key.StartsWith(scope, StringComparison.Ordinal);
 
-        JsonNode ItemOf(KeyValuePair<string, byte[]> item) =>
-            new JsonObject { ["key"] = item.Key[scope.Length..], ["value"] = Method.Render(item.Value) };
+        JsonNode ItemOf((string Key, byte[] Value) item) => new JsonObject { ["key"] = item.Key[scope.Length..], ["value"] = Method.Render(item.Value) };
     }
+
+    private static DikeOffsetPage<TItem> Uncounted<T, TItem>(DikeKeyPage<T> page, Func<T, TItem> itemOf) =>
+        new([.. page.Items.Select(itemOf)], null, page.NextCursor);
+
+    private static JsonObject CountOf(Layout type, DikeValueCount<byte[]> value) =>
+        new() { ["value"] = JsonRenderer.RenderForWeb(type, value.Value), ["count"] = value.Count };
 
     private static int LimitOf(string? text) => text is null ? DefaultLimit
         : int.TryParse(text, CultureInfo.InvariantCulture, out int limit) && limit is >= 1 and <= MaxLimit ? limit
         : throw new InvalidRequestException(Limit, $"The limit must be a number from 1 to {MaxLimit}.");
 
+    /// <summary>Null if the request asks for neither an offset nor a count.</summary>
+    private async Task<DikeOffsetPage<T>?> ReadAtAsync<T>(HttpRequest request, IAsyncEnumerable<T> lookup, int limit, string? cursor)
+    {
+        string? text = MaxOffset is null ? null : UrlArguments.One(request, Offset);
+        bool withCount = MaxOffset is not null && UrlArguments.IsSet(request, WithCount);
+        if (text is null && !withCount)
+        {
+            return null;
+        }
+
+        return int.TryParse(text ?? "0", CultureInfo.InvariantCulture, out int offset) && offset >= 0 && offset <= MaxOffset
+            ? await ((IndexScan<T>)lookup).ReadAtAsync(offset, limit, withCount, cursor, request.HttpContext.RequestAborted).ConfigureAwait(false)
+            : throw new InvalidRequestException(Offset, $"The offset must be a number from 0 to {MaxOffset}. Use the cursor to go further.");
+    }
+
     /// <summary>Renders one item at a time, because a tree of nodes takes many times the memory of its text.</summary>
-    private async Task WriteAsync(HttpContext http, IEnumerable<JsonNode> items, string? next)
+    private async Task WriteAsync(HttpContext http, IEnumerable<JsonNode> items, string? next, long? total)
     {
         if (next is not null && Machine.Options.HideInternals)
         {
@@ -104,6 +144,11 @@ internal sealed class PageRoute : ApiRoute
 
             writer.WriteEndArray();
             writer.WriteString("nextCursor", next);
+            if (total is { } count)
+            {
+                writer.WriteNumber(TotalCount, count);
+            }
+
             writer.WriteEndObject();
         });
         await WriteAsync(http, json).ConfigureAwait(false);

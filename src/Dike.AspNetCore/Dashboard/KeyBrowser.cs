@@ -62,8 +62,8 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData)
     {
         try
         {
-            DikeKeyPage<string> page =
-                await inspector.LookUpAsync($"{query["ring"]}", $"{query["index"]}", QueryOf, PageKeys, query["cursor"]).ConfigureAwait(false);
+            IndexScan<string> lookup = await inspector.LookUpAsync($"{query["ring"]}", $"{query["index"]}", QueryOf).ConfigureAwait(false);
+            DikeKeyPage<string> page = await lookup.ReadPageAsync(PageKeys, query["cursor"], CancellationToken.None).ConfigureAwait(false);
             return new Browsed([.. page.Items], page.NextCursor is not null) { Cursor = page.NextCursor };
         }
         catch (ArgumentException error)

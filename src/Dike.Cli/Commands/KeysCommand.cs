@@ -27,32 +27,59 @@ internal sealed class KeysCommand : ICliVerb
             UnknownOptions.Refuse(parsed);
             var range = new KeyRange(parsed.GetValue(prefix) ?? "", parsed.GetValue(after) ?? "", parsed.GetValue(limit));
             var inspector = new Inspector(client.Admin, token);
-            DikeKeyPage<string>? found = await lookup.ReadAsync(parsed, inspector, parsed.GetRequiredValue(ring), range);
+            string name = parsed.GetRequiredValue(ring);
+            DikeOffsetPage<(string Text, long? Count)>? found = await lookup.ReadAsync(parsed, inspector, name, range);
             (List<string> keys, bool hasMore) = found is null
-                ? await inspector.ListKeysAsync(parsed.GetRequiredValue(ring), range)
-                : (found.Items.ToList(), found.NextCursor is not null);
+                ? await inspector.ListKeysAsync(name, range)
+                : (found.Items.Select(item => item.Text).ToList(), found.NextCursor is not null);
             if (parsed.GetValue(json))
             {
-                var page = new JsonObject { ["keys"] = new JsonArray([.. keys.Select(key => JsonValue.Create(key))]), ["hasMore"] = hasMore };
-                if (found is not null)
-                {
-                    page["nextCursor"] = found.NextCursor;
-                }
-
-                await terminal.Output.WriteLineAsync(page.ToJsonString(ReportJson.Readable.Options));
+                await terminal.Output.WriteLineAsync(JsonOf(keys, hasMore, found, lookup.IsDistinct(parsed)).ToJsonString(ReportJson.Readable.Options));
                 return ExitCode.Done;
             }
 
-            keys.ForEach(key => terminal.Output.WriteLine(PlainText.Escape(key)));
-            if (hasMore || keys.Count == 0)
-            {
-                string next = found is null ? "pass the last one to --after." : $"add --cursor {found.NextCursor}";
-                await terminal.Error.WriteLineAsync(hasMore ? $"More keys follow. Raise --limit, or {next}" : "No keys.");
-            }
-
+            await WriteLinesAsync(terminal, keys, hasMore, found);
             return ExitCode.Done;
         }
     }
 
     public Command Command { get; }
+
+    private static JsonObject JsonOf(List<string> keys, bool hasMore, DikeOffsetPage<(string Text, long? Count)>? found, bool isDistinct)
+    {
+        JsonNode?[] items = isDistinct
+            ? [.. found!.Items.Select(one => new JsonObject { ["value"] = one.Text, ["count"] = one.Count })]
+            : [.. keys.Select(key => JsonValue.Create(key))];
+        var page = new JsonObject { [isDistinct ? "values" : "keys"] = new JsonArray(items), ["hasMore"] = hasMore };
+        if (found is not null)
+        {
+            page["nextCursor"] = found.NextCursor;
+        }
+
+        if (found?.TotalCount is { } total)
+        {
+            page["totalCount"] = total;
+        }
+
+        return page;
+    }
+
+    private static async Task WriteLinesAsync(Terminal terminal, List<string> keys, bool hasMore, DikeOffsetPage<(string Text, long? Count)>? found)
+    {
+        foreach ((int place, string key) in keys.Index())
+        {
+            await terminal.Output.WriteLineAsync(PlainText.Escape(key) + (found?.Items[place].Count is { } count ? $"\t{count}" : ""));
+        }
+
+        if (found?.TotalCount is { } total)
+        {
+            await terminal.Error.WriteLineAsync($"Matches: {total}");
+        }
+
+        if (hasMore || keys.Count == 0)
+        {
+            string next = found is null ? "pass the last one to --after." : $"add --cursor {found.NextCursor}";
+            await terminal.Error.WriteLineAsync(hasMore ? $"More keys follow. Raise --limit, or {next}" : "No keys.");
+        }
+    }
 }

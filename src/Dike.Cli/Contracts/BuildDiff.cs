@@ -17,7 +17,7 @@ internal static class BuildDiff
             from part in newer.Changed(older)
             let verdict = unguarded.Contains(part) ? ChangeVerdict.Behaviour : ChangeVerdict.Compatible
             select new ChangeDocument(verdict.ToString().ToLowerInvariant(), machine, Describe(part));
-        return ofCode.Concat(OfIndexes(older.Indexes, newer.Indexes).Select(text => new ChangeDocument(Index, machine, text)))
+        return ofCode.Concat(OfIndexes(older, newer).Select(text => new ChangeDocument(Index, machine, text)))
             .Concat(OfState(older, newer).Select(text => new ChangeDocument(Migration, machine, text)));
     }
 
@@ -29,25 +29,34 @@ internal static class BuildDiff
         _ => $"the code of {part} has changed",
     };
 
-    private static IEnumerable<string> OfIndexes(IndexDefinition[] older, IndexDefinition[] newer)
+    private static IEnumerable<string> OfIndexes(BuiltMachine older, BuiltMachine newer)
     {
-        foreach (IndexDefinition gone in older.ExceptBy(newer.Select(index => index.Name), index => index.Name))
+        foreach (IndexDefinition gone in older.Indexes.ExceptBy(newer.Indexes.Select(index => index.Name), index => index.Name))
         {
-            yield return $"index {gone} is removed, so look-ups by it fail";
+            yield return $"index {gone} is removed; {Meanwhile(gone, null)}";
         }
 
-        foreach (IndexDefinition index in newer)
+        foreach (IndexDefinition index in older.Indexed.Lacks(newer.Indexed))
         {
-            IndexDefinition? was = Array.Find(older, one => one.Name == index.Name);
-            if (was is null)
+            IndexDefinition? was = Array.Find(older.Indexes, one => one.Name == index.Name);
+            string change = was is null ? $"{index} is new"
+                : was.ToString() == index.ToString() ? $"{was} has other types or enum values"
+                : $"{was} changes to {index}";
+            yield return $"index {change}; {Meanwhile(was, index)}";
+        }
+
+        string Meanwhile(IndexDefinition? was, IndexDefinition? now)
+        {
+            if (!older.SharesIndexes || !newer.SharesIndexes)
             {
-                yield return $"index {index} is new, and each node builds it in the background";
+                return "look-ups by it fail between the two builds, because nodes before Dike 0.5 keep only their own indexes";
             }
-            else if (!index.Agrees(was.Text))
-            {
-                string change = was.ToString() == index.ToString() ? "has other types or enum values" : $"changes to {index}";
-                yield return $"index {was} {change}; nodes rebuild it, and look-ups between the two builds fail";
-            }
+
+            bool isRefused = (was is not null && newer.Indexed.FindConflict(was, older.Indexed) is not null)
+                || (now is not null && older.Indexed.FindConflict(now, newer.Indexed) is not null);
+            return isRefused ? "nodes of the two builds refuse each other"
+                : was is null ? "all nodes build it in the background once the first runs the new build, and look-ups wait for that"
+                : "nodes answer the look-ups of both builds until the last old node is gone, and then those of an old client fail";
         }
     }
 

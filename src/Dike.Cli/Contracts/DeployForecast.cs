@@ -21,7 +21,7 @@ internal sealed class DeployForecast(BuiltMachine older, BuiltMachine newer)
         .. VersionRefusals(),
         .. _workflows.Refusals,
         .. _state.Obstacles.Concat(_state.Limits).Select(obstacle => $"refuse, if the state has such data: {obstacle}"),
-        .. _builds.Conflicts.Except(CallObstacles).Select(conflict => $"refuse, unless all nodes stop first: {conflict}"),
+        .. _builds.Conflicts.Except(CallObstacles).Concat(IndexConflicts).Select(conflict => $"refuse, unless all nodes stop first: {conflict}"),
         .. _builds.Conflicts.Intersect(CallObstacles).Select(both => $"refuse, unless all nodes stop first and no such call is stored: {both}"),
         .. CallObstacles.Except(_builds.Conflicts).Select(obstacle => $"refuse, if such a call or event is stored: {obstacle}"),
     ];
@@ -46,6 +46,8 @@ internal sealed class DeployForecast(BuiltMachine older, BuiltMachine newer)
 
     /// <summary>Whether it says more than that nothing happens.</summary>
     public bool HasNews => HandsOver || Refusals.Length > 0;
+
+    private IEnumerable<string> IndexConflicts => older.SharesIndexes && newer.SharesIndexes ? older.Indexed.ConflictsWith(newer.Indexed) : [];
 
     private string Machine => newer.Schema.Sheet.Machine;
 

@@ -116,7 +116,7 @@ public sealed class StateMachineCollection
     /// <summary>The same with the notes by which a peer tells whether calls would convert, unless a frame may have no room for those.</summary>
     internal string ForPeers(int maxFrameBytes)
     {
-        string schemas = string.Concat(Names.Select(name => _byName[name].Contract.Schema.Text));
+        string schemas = string.Concat(Names.Select(name => _byName[name].Contract.Schema.Text + IndexNotes.Of(_byName[name])));
         return 2 * Encoding.UTF8.GetByteCount(schemas) <= maxFrameBytes ? schemas : Contracts;
     }
 

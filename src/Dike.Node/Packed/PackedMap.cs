@@ -98,6 +98,45 @@ internal sealed class PackedMap : IOrderedMap
         }
     }
 
+    /// <summary>The number of records from a key on and before another. It reads only the counts of the pages in between.</summary>
+    public int CountBetween(ReadOnlySpan<byte> first, ReadOnlySpan<byte> end)
+    {
+        if (first.SequenceCompareTo(end) >= 0)
+        {
+            return 0;
+        }
+
+        Seek(first);
+        int page = _page;
+        int count = -_index;
+        Seek(end);
+        for (; page < _page; page++)
+        {
+            count += _pages[page].Count;
+        }
+
+        return count + _index;
+    }
+
+    /// <summary>The record so many places after the first one from a key on, or before it. It must exist.</summary>
+    public PackedRecord At(ReadOnlySpan<byte> key, int distance)
+    {
+        Seek(key);
+        int page = _page;
+        int index = _index + distance;
+        while (index < 0)
+        {
+            index += _pages[--page].Count;
+        }
+
+        while (index >= _pages[page].Count)
+        {
+            index -= _pages[page++].Count;
+        }
+
+        return _pages[page].RecordAt(index);
+    }
+
     public IEnumerable<PackedRecord> Scan(byte[] first)
     {
         List<byte> last = [];

@@ -72,6 +72,7 @@ internal sealed class NodeParts
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
         Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits) { MayBeCopy = Acceptor.MayBeCopy };
+        FollowPeerIndexes();
         Backups = options.Backups.IsEnabled ? new BackupCondition(options.Backups.Every, options.Platform.Time) : null;
         Diagnosis = new NodeDiagnosis(this);
         Local.Diagnose = Diagnosis.Read;
@@ -175,4 +176,11 @@ internal sealed class NodeParts
     /// <summary>A loss is made good by the others, anything else is for an operator: of several faults one for him counts.</summary>
     private void Refuse(string message, Exception fault) =>
         _refusal = _refusal is null or { InnerException: LogDamagedException { IsLoss: true } } ? Refusal.Storage(message, fault) : _refusal;
+
+    private void FollowPeerIndexes()
+    {
+        var indexes = new PeerIndexes(Local);
+        Local.OnPeer += indexes.Learn;
+        Maps.Watch(_ => indexes.Refresh());
+    }
 }

@@ -47,7 +47,7 @@ internal sealed class SubclassHistory(NodeParts parts)
             Announce(type);
         }
 
-        parts.Local.OnPeer = Learn;
+        parts.Local.OnPeer += Learn;
     }
 
     private static SubclassRule OfDirectory(string contract, string machine, bool hasLogs) => Noted(contract, machine) switch

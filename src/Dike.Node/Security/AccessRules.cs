@@ -41,6 +41,7 @@ internal static class AccessRules
         or ListOutbox
         or GetActivity
         or Call { Scan.Kind: ScanKind.InspectKeys or ScanKind.InspectIndex }
+        or Call { Scan.Index.Selection: not null }
         or ReadEvidence { Offset: not 0 }
         or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Snapshot or ClusterAction.Inspect or ClusterAction.Purge }
         or Call { Purpose: CallPurpose.OutboxOrder, Arguments.Span: [(byte)SystemCommandKind.Purge, < (byte)PurgeAction.Release, ..] }

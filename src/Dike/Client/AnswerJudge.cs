@@ -55,6 +55,9 @@ internal static class AnswerJudge
     /// <summary>How often a command may start over under a new session before the caller is told.</summary>
     private const int MaxSessionRestarts = 3;
 
+    /// <summary>A node that has just started may look up by a new index before the leader has its handshake.</summary>
+    private const int RoundsForUnknownIndex = 4;
+
     private static readonly TimeSpan RetryMargin = TimeSpan.FromMilliseconds(500);
 
     public static Verdict Judge(PendingCall call, Frame answer, NodeLink link) => answer switch
@@ -66,6 +69,8 @@ internal static class AnswerJudge
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
         CallResult { Status: CallStatus.Overloaded, Message: not CallResult.NodeStops } when call.Request is ToolRequest { ReleasesIn: not null } =>
             new Verdict(VerdictKind.PauseHere),
+        CallResult { Status: CallStatus.ContractMismatch, Code: CallResult.UnknownIndexCode } unknown when call.Rounds < RoundsForUnknownIndex =>
+            new Verdict(VerdictKind.PauseHere) { Note = unknown.Message },
         CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot, result.Value),
         AccessDenied denied => new Verdict(VerdictKind.End) { Error = Fail.Denied(call, denied.Reason, link) },
         Routes routes when call.Request is RoutesRequest { Accepts: { } accepts } && !accepts(routes.Table) =>

@@ -536,6 +536,8 @@ internal sealed class CallFlow(
     private static string? LackOf(NodeLink link, CallRequest request) => (link.Protocol, request) switch
     {
         ( < Protocols.Background, KeyedRequest { Aim.Scan.Index: not null }) => "has no indexes",
+        ( < Protocols.IndexSelections, KeyedRequest { Aim.Scan.Index.Selection: not null }) =>
+            "has no look-ups with an offset, several values, distinct values, a collection or ignored case",
         ( < Protocols.Polls, KeyedRequest { Aim.Scan.Inspects: true }) => "cannot show keys or state",
         ( < Protocols.Polls, { Poll: not null } or KeyedRequest { Aim.Scan.Kind: > ScanKind.Replica }) => "has no watches or events",
         _ => null,

@@ -86,7 +86,10 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>An initial value that <see cref="Initial"/> hides, because its bytes may differ between nodes.</summary>
     public const string Default = "default";
 
-    /// <summary>An index, at the place of its name: <c>_profile.City:String _status:Int32:Open=0,Paid=1</c>. Only clients get it.</summary>
+    /// <summary>
+    /// An index, at the place of its name: <c>_profile.City:String _status:Int32:Open=0,Paid=1</c>. In <c>_tags[]~:String</c>, the brackets mean
+    /// each item, and the tilde ignores case. Only handshakes have it.
+    /// </summary>
     public const string Index = "index";
 
     /// <summary>The place of a custom snapshot.</summary>

@@ -58,10 +58,10 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         }
     }
 
-    /// <summary>A page of keys from an index, by the definition that a node has published.</summary>
+    /// <summary>Begins a look-up in an index, by the definition that a node has published.</summary>
     /// <exception cref="DikeConfigurationException">There is no such ring or index.</exception>
-    /// <exception cref="ArgumentException">A value or the cursor does not fit the index.</exception>
-    public async Task<DikeKeyPage<string>> LookUpAsync(string name, string index, Func<IndexDefinition, IndexQuery> ask, int limit, string? cursor)
+    /// <exception cref="ArgumentException">A value does not fit the index.</exception>
+    public async Task<IndexScan<string>> LookUpAsync(string name, string index, Func<IndexDefinition, IndexQuery> ask)
     {
         RingRoute ring = await FindRingAsync(name).ConfigureAwait(false);
         IndexDefinition[] all = IndexDefinition.AllIn(_tools.Contract(ring.Machine)?.Text ?? "", ring.Machine);
@@ -69,8 +69,7 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
             $"{ring.Machine} has no index '{index}'. It has: {string.Join(", ", all.Select(one => $"{one}").DefaultIfEmpty("none"))}.",
             CommandId.None);
         var request = new KeyedRequest(ring.Name, ring.Machine, Keys, Keys.Consistency, "*", default, null) { Timeout = _tools.Timeout };
-        var scan = new IndexScan<string>(_tools.Shell, request, ScanKind.InspectIndex, ask(definition), static (key, _) => key, cancellationToken);
-        return await scan.ReadPageAsync(limit, cursor, cancellationToken).ConfigureAwait(false);
+        return new IndexScan<string>(_tools.Shell, request, ScanKind.InspectIndex, ask(definition), static (key, _) => key, cancellationToken);
     }
 
     /// <summary>Null if the key has no state.</summary>

@@ -76,6 +76,9 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the call may repeat one that was made in another layout.</summary>
     public const string IncomparableCode = "incomparable";
 
+    /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the node knows no build with the caller's index.</summary>
+    public const string UnknownIndexCode = "unknown-index";
+
     /// <summary>The answer if a look-up finds no match, or a coordinator leaves the claim of an idempotency key to the client.</summary>
     public static CallResult Unclaimed { get; } = new(0, CallStatus.Aborted, Outcome.Refused, 0, "unclaimed", "", default);
 

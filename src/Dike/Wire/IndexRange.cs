@@ -10,7 +10,11 @@ namespace Dike.Wire;
 /// <param name="IsDescending">Whether the last entry comes first.</param>
 internal sealed record IndexRange(string Name, string Definition, byte[] First, byte[] End, bool IsDescending)
 {
-    public int Bytes => (4 * sizeof(int)) + 1 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Definition) + First.Length + End.Length;
+    /// <summary>Set for the kinds from <see cref="ScanKind.SelectKeys"/> to <see cref="ScanKind.SelectDistinct"/>.</summary>
+    public IndexSelection? Selection { get; init; }
+
+    public int Bytes => (4 * sizeof(int)) + 1 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Definition) + First.Length + End.Length
+        + (Selection?.Bytes ?? 0);
 
     public static IndexRange Read(ref WireReader reader) => new(
         reader.String(KeyRing.MaxKeyBytes),
@@ -26,6 +30,7 @@ internal sealed record IndexRange(string Name, string Definition, byte[] First, 
         writer.Bytes(First);
         writer.Bytes(End);
         writer.Bool(IsDescending);
+        Selection?.Write(writer);
     }
 
     public IndexRange From(byte[] first) => first.AsSpan().SequenceCompareTo(First) > 0 ? this with { First = first } : this;
@@ -33,5 +38,7 @@ internal sealed record IndexRange(string Name, string Definition, byte[] First, 
     public IndexRange Before(byte[] end) => end.AsSpan().SequenceCompareTo(End) < 0 ? this with { End = end } : this;
 
     /// <summary>What is left once an entry has been read.</summary>
-    public IndexRange Past(byte[] entry) => IsDescending ? Before(entry) : From([.. entry, 0]);
+    public IndexRange Past(byte[] entry) => Selection is not null ? this with { Selection = Selection with { After = entry } }
+        : IsDescending ? Before(entry)
+        : From([.. entry, 0]);
 }

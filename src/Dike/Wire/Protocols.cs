@@ -53,6 +53,9 @@ internal static class Protocols
     /// <summary>A <see cref="Call"/> may name the owner of its idempotency key.</summary>
     public const ushort KeyOwners = 6;
 
+    /// <summary>Nodes take an <see cref="IndexSelection"/>, and keep the indexes of their peers' builds.</summary>
+    public const ushort IndexSelections = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

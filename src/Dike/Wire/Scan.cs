@@ -49,6 +49,24 @@ internal enum ScanKind : byte
 
     /// <summary>For an operator: the timers and outbox entries of the call's key, as a <c>KeyWork</c>.</summary>
     InspectWork = 15,
+
+    /// <summary>
+    /// Of an <see cref="IndexSelection"/>: as <see cref="IndexKeys"/>. Then the number of skipped matches as Int64, and the last of them. Then the
+    /// count of all as <see cref="IndexCount"/> has it. Then a list of the rejected entries, each after its place in the page as Int32.
+    /// </summary>
+    SelectKeys = 20,
+
+    /// <summary>As <see cref="SelectKeys"/>, with the query's value after each entry.</summary>
+    SelectValues = 21,
+
+    /// <summary>Of an <see cref="IndexSelection"/>: as <see cref="IndexCount"/>.</summary>
+    SelectCount = 22,
+
+    /// <summary>
+    /// For each value of the next member: true, its encoded and its stored bytes, and a number of keys as Int64. Then false, and the next call's
+    /// <see cref="IndexRange.First"/> if more may follow. That call may add to the last number.
+    /// </summary>
+    SelectDistinct = 23,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -61,17 +79,18 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     /// <summary>The most keys that a node looks at for one answer: commands wait meanwhile.</summary>
     public const int MostKeys = 1_024;
 
-    /// <summary>Set for the kinds from <see cref="ScanKind.IndexCount"/> to <see cref="ScanKind.CheckIndexes"/>.</summary>
+    /// <summary>Set for the kinds from <see cref="ScanKind.IndexCount"/> to <see cref="ScanKind.CheckIndexes"/>, and for selections.</summary>
     public IndexRange? Index { get; init; }
 
     public bool NamesMethod => ListsValues || Kind is ScanKind.Replica or ScanKind.ValueInFeed;
 
-    public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues;
+    public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues or ScanKind.SelectValues;
 
     /// <summary>Whether it reads only the call's key.</summary>
     public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.InspectWork;
 
-    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex or ScanKind.InspectWork;
+    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex or ScanKind.InspectWork
+        || Index is { Selection.Inspects: true };
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 
@@ -94,7 +113,12 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public static Scan? Read(ref WireReader reader) => (ScanKind)reader.Byte() is > 0 and var kind
         ? new Scan(kind, reader.String(KeyRing.MaxKeyBytes), reader.String(KeyRing.MaxKeyBytes), reader.Int64())
         {
-            Index = kind is >= ScanKind.IndexCount and <= ScanKind.CheckIndexes ? IndexRange.Read(ref reader) : null,
+            Index = kind switch
+            {
+                >= ScanKind.IndexCount and <= ScanKind.CheckIndexes => IndexRange.Read(ref reader),
+                >= ScanKind.SelectKeys and <= ScanKind.SelectDistinct => IndexRange.Read(ref reader) with { Selection = IndexSelection.Read(ref reader) },
+                _ => null,
+            },
         }
         : null;
 

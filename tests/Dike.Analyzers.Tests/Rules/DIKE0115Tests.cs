@@ -20,9 +20,18 @@ public sealed class DIKE0115Tests
         [StateIndex("Computed", nameof(Months))] // DIKE0115 stores no member 'Months'
         [StateIndex("Cached", nameof(Cache))] // DIKE0115 stores no member 'Cache'
         [StateIndex("Whole", nameof(Id))] // DIKE0115 "Id.Value"
-        [StateIndex("Many", nameof(Tags))] // DIKE0115 store a string
+        [StateIndex("Many", nameof(Tags), "Tags.Length", "Votes.Count", IgnoreCase = [nameof(Tags)])]
+        [StateIndex("Both", nameof(Tags), "Votes.Keys")] // DIKE0115 keep one
+        [StateIndex("Map", nameof(Votes))] // DIKE0115 "Votes.Keys"
+        [StateIndex("Nested", "Votes.Values[]", "Age")] // DIKE0115 within a collection
+        [StateIndex("Item", "Friends.Email")] // DIKE0115 "Friends[].Email"
+        [StateIndex("Items", nameof(Friends))] // DIKE0115 "Friends[].Email"
+        [StateIndex("Brackets", "Age[]")] // DIKE0115 remove the brackets
+        [StateIndex("Bytes", nameof(Photo))] // DIKE0115 cannot be indexed
+        [StateIndex("Number", nameof(Age), IgnoreCase = [nameof(Age)])] // DIKE0115 no string
+        [StateIndex("Stray", nameof(Tags), IgnoreCase = ["Name"])] // DIKE0115 none of its members
         [StateIndex("Link", nameof(Site))] // DIKE0115 store a string
-        [StateIndex("Length", "Tags.Length")] // DIKE0115 leads through string[]
+        [StateIndex("Length", "Profile.Email.Length")] // DIKE0115 leads through string
         [StateIndex("Open", "Pet.Name")] // DIKE0115 without subclasses
         [StateIndex("Hidden", nameof(Kind))] // DIKE0115 internal or public
         partial class M
@@ -30,6 +39,7 @@ public sealed class DIKE0115Tests
             enum Secret { A }
             Profile? Profile { get; set; } Id Id { get; set; } int Age { get; set; } string[] Tags { get; set; } = [];
             Uri? Site { get; set; } Pet? Pet { get; set; } Secret Kind { get; set; }
+            Dictionary<int, int[]> Votes { get; } = []; List<Profile> Friends { get; } = []; byte[] Photo { get; set; } = [];
             [Transient] int Cache { get; set; }
             int Months => 12 * Age;
         }

@@ -24,6 +24,8 @@ internal sealed class BankCalls(IDikeClient client, IReadOnlyList<string> keys)
             BankCall.Notice => client.Checking(first, options).NotifyAsync(other),
             BankCall.Page => RankedLoad.ReadPageAsync(client, workload.Accounts),
             BankCall.Lookup => RankedLoad.FindAsync(client, index),
+            BankCall.TagPage => BlogLoad.ReadTagAsync(client, workload.Accounts),
+            BankCall.Feed => BlogLoad.ReadFeedAsync(client, workload.Accounts),
             BankCall.SignUp => SignUpAsync(),
             BankCall.Workflow => RunWorkflowAsync(),
         };

@@ -20,6 +20,7 @@ internal sealed class BankClientRole
     private readonly List<string> _keys = [BusyKey];
     private DikeClient? _client;
     private bool _hasRanked;
+    private bool _hasArticles;
 
     /// <summary>A key in the middle partition, because the order of a transaction's groups decides which one coordinates.</summary>
     private static string BusyKey =>
@@ -90,6 +91,12 @@ internal sealed class BankClientRole
             // A ring of its own, so that the other workloads keep no index.
             _hasRanked = true;
             await RankedLoad.OpenAsync(Client, 0, workload.Accounts, RankedLoad.Open);
+        }
+
+        if (workload.IsBlog && !_hasArticles)
+        {
+            _hasArticles = true;
+            await RankedLoad.OpenAsync(Client, 0, workload.Accounts, BlogLoad.Post);
         }
 
         var calls = new BankCalls(Client, _keys);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Killing;
 
 namespace Dike.Benchmarks.Banking;
@@ -21,6 +22,7 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
 
     private int _opened;
     private bool _hasRanked;
+    private bool _hasArticles;
 
     public string Name => Title;
 
@@ -64,6 +66,13 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
             _hasRanked = true;
             string create = $"create table ranked as select id, id::bigint balance from generate_series(1, {workload.Accounts}) id";
             await cluster.QueryAsync([create, "create index on ranked(balance, id)", "vacuum analyze ranked"], token);
+            await cluster.CatchUpAsync(token);
+        }
+
+        if (workload.IsBlog && !_hasArticles)
+        {
+            _hasArticles = true;
+            await cluster.QueryAsync([.. BlogLoad.Schema(workload.Accounts)], token);
             await cluster.CatchUpAsync(token);
         }
     }
@@ -115,6 +124,8 @@ internal sealed class PostgresBank(PostgresCluster cluster) : IBank
             { Call: BankCall.Deposit } => Deposit,
             { Call: BankCall.Page } => "select id, balance from ranked where balance <= :a order by balance desc, id desc limit 20",
             { Call: BankCall.Lookup } => "select id, balance from ranked where balance = :a",
+            { Call: BankCall.TagPage } => BlogLoad.TagScript,
+            { Call: BankCall.Feed } => BlogLoad.FeedScript,
             { Call: BankCall.SignUp } => SignUp,
             { Call: BankCall.Workflow } => WorkflowScript(),
             { IsKeyed: true } => "call transfer_once(gen_random_uuid(), :a, :b)",

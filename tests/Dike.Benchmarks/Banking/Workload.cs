@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Benchmarks.Indexes;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -11,6 +12,8 @@ internal enum BankCall
     Notice,
     Page,
     Lookup,
+    TagPage,
+    Feed,
     SignUp,
     Workflow,
 }
@@ -34,6 +37,8 @@ internal sealed record Workload(string Name, string Label, BankCall Call, int Ac
         new("notices", "Messages to another ring", BankCall.Notice, SmallBank),
         new("pages", "Pages of 20 by an index", BankCall.Page, SmallBank),
         new("lookups", "One key by an index", BankCall.Lookup, SmallBank),
+        new("tag-pages", "A tag page", BankCall.TagPage, BlogLoad.Articles),
+        new("feeds", "A feed of 100 authors", BankCall.Feed, BlogLoad.Articles),
         new("sign-ups", "Sign-ups across three rings", BankCall.SignUp, SmallBank),
         new("workflows", "Workflows of five steps", BankCall.Workflow, SmallBank),
         new("deposits-keyed", "Deposits with idempotency keys", BankCall.Deposit, 1000, IsKeyed: true),
@@ -44,6 +49,9 @@ internal sealed record Workload(string Name, string Label, BankCall Call, int Ac
 
     /// <summary>Whether it reads the accounts that have an index.</summary>
     public bool IsRead => Call is BankCall.Page or BankCall.Lookup;
+
+    /// <summary>Whether it reads articles, of which there are as many as its accounts.</summary>
+    public bool IsBlog => Call is BankCall.TagPage or BankCall.Feed;
 
     public Workload Within(int accounts) => this with { Accounts = Math.Min(Accounts, accounts) };
 }

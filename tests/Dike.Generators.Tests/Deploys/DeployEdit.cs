@@ -31,6 +31,18 @@ internal sealed record DeployEdit(string Name, string Old, string New, string Fi
     [
         new("Query", "", "[Query] public int Look() => 1;"),
         new("Index", "int _i;", "int _i;") { Attributes = ("", """[StateIndex("ByI", "_i")]""") },
+        new("IndexOfAdded", "", "int[] _ia = [];") { Attributes = ("", """[StateIndex("ByIa", "_ia")]""") },
+        new("IndexOfWidened", "int _iw;", "long _iw;", "_iw = 1;") { Attributes = ("""[StateIndex("ByIw", "_iw")]""", "") },
+        new("IndexOfRemoved", "int _ir;", "", "_ir = 1;")
+        {
+            Group = "Removed",
+            Options = ("", """Removed = ["_ir"]"""),
+            Attributes = ("""[StateIndex("ByIr", "_ir")]""", ""),
+        },
+        new("IndexOfConverted", "int _ic;", """bool _ic; [Migrate("_ic")] static bool IsSet(int old) => old > 0;""", "_ic = 1;")
+        {
+            Attributes = ("", """[StateIndex("ByIc", "_ic")]"""),
+        },
         new("Body", "[Command] public int Fee() => 1;", "[Command] public int Fee() => 2;"),
         new("Added", "", "int _added = 5;"),
         new("Widened", "int _w;", "long _w;", "_w = int.MinValue;"),

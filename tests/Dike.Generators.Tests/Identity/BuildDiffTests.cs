@@ -74,9 +74,9 @@ public sealed class BuildDiffTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "\"_a\"", "index: M: index By(_a) is new")]
-    [InlineData("\"_a\"", "", "index: M: index By(_a) is removed")]
-    [InlineData("\"_a\"", "\"_a\", \"_n\"", "index: M: index By(_a) changes to By(_a, _n)")]
+    [InlineData("", "\"_a\"", "index: M: index By(_a) is new; all nodes build it")]
+    [InlineData("\"_a\"", "", "index: M: index By(_a) is removed; nodes answer the look-ups of both builds")]
+    [InlineData("\"_a\"", "\"_a\", \"_n\"", "index: M: index By(_a) changes to By(_a, _n); nodes answer")]
     public void Indexes_are_named(string before, string after, string line)
     {
         (int code, string output) = Diff(Build(Indexed(before)), Build(Indexed(after)), judgesDeploy: true);

@@ -30,6 +30,13 @@ public sealed class IndexAccessTests(InvoiceNode fixture) : IClassFixture<Invoic
     [InlineData(0, "^3\n$", "ops", "--index ByCity --equal null")]
     [InlineData(0, "^2\n$", "ops", "--index ByCity --equal \"null\" --before -1.0")]
     [InlineData(0, "^3\nMore keys follow.*--cursor", "ops", "--index ByCity --limit 1")]
+    [InlineData(0, "^2\n3\nMatches: 4", "ops", "--index ByStage --equal acme --offset 2 --count")]
+    [InlineData(0, "^3\n2\n1\n0\n$", "ops", "--index ByStage --equal acme --any open --any paid --descending")]
+    [InlineData(0, "^Open\t3\nPaid\t1\n$", "ops", "--index ByStage --equal acme --distinct")]
+    [InlineData(0, "(?s)\"values\".*\"acme\",.*\"count\": 4", "ops", "--index ByStage --distinct --json")]
+    [InlineData(2, "none is left for distinct", "ops", "--index ByCity --equal a --equal 1 --distinct")]
+    [InlineData(2, "--distinct goes with none", "ops", "--index ByCity --distinct --count")]
+    [InlineData(1, "role Admin", "shop", "--index ByCity --distinct")]
     [InlineData(1, "role Admin", "shop", "--index ByCity")]
     [InlineData(1, @"It has: ByCity\(_buyer.City, ", "ops", "--index City")]
     [InlineData(2, "_stage: expected one of Open=0", "ops", "--index ByStage --equal acme --equal Lost")]
@@ -79,6 +86,25 @@ public sealed class IndexAccessTests(InvoiceNode fixture) : IClassFixture<Invoic
         Assert.Contains(fixture.Node.Judged, request => request is { Caller: "shop", Index: "ByStage", Method: "Unless", Key: null, Prefix: "" });
         await Assert.ThrowsAsync<DikeAccessDeniedException>(() => guest.InvoicePartitions().ByCity().CountAsync());
         await Assert.ThrowsAsync<DikeAccessDeniedException>(() => guest.InvoicePartitions().ByCity().KeysAsync().ToKeyPageAsync(1));
+    }
+
+    [Fact]
+    public async Task ListPages_TakeOneCallToEachPartition_AndAnOffsetTwo()
+    {
+        await using DikeClient shop = await fixture.Node.ConnectAsync("shop");
+        IInvoicePartitions all = shop.InvoicePartitions();
+        string[] tenants = ["acme", .. Enumerable.Range(0, 1_000).Select(number => $"{number}")];
+
+        Assert.Equal(2, await CallsOfAsync(() => all.ByStage(tenants).UnlessAsync(Stage.Void).ToOffsetPageAsync(0, 20, withCount: true)));
+        Assert.Equal(2, await CallsOfAsync(() => all.ByStage().DistinctAsync()));
+        Assert.Equal(4, await CallsOfAsync(() => all.ByStage().UnlessAsync(Stage.Void).ToOffsetPageAsync(2, 20, withCount: true)));
+
+        async Task<int> CallsOfAsync(Func<Task> read)
+        {
+            int before = fixture.Node.Judged.Count;
+            await read();
+            return fixture.Node.Judged.Count - before;
+        }
     }
 
     [Fact]

@@ -77,10 +77,14 @@ public sealed class IndexOrderTests : IAsyncLifetime
 
     private async Task CheckAsync<T>(
         ISamplePartitions.IRange<T> range, Func<T, ISamplePartitions.IMatches> equal, Func<T, Scalars> state, params T[] values)
+        where T : notnull
     {
         IComparer<T> order = StringComparer.Ordinal as IComparer<T> ?? Comparer<T>.Default;
         (string Key, T Value)[] rows = [.. Enumerable.Range(0, Keys).Select(key => ($"{key:00}", values[key % values.Length]))];
         await Task.WhenAll(rows.Select(row => _cluster.Client.Sample(row.Key).SetAsync(state(row.Value))));
+        Assert.Equal(
+            rows.CountBy(row => row.Value).OrderBy(one => one.Key, order).Select(one => new DikeValueCount<T>(one.Key, one.Value)),
+            (await range.DistinctAsync()).Items);
         foreach (T value in values)
         {
             await AssertAsync(equal(value), 0);

@@ -219,10 +219,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private CallResult? Refuse(CallTicket ticket, Scan lookup)
     {
-        if (IndexReads.FindMismatch(lookup, applier.Contract) is { } mismatch)
+        if (IndexReads.FindMismatch(lookup, applier) is { } mismatch)
         {
             // The leader may run another build.
-            return leadership.CanServe ? Answer.ContractMismatch(ticket, mismatch) : leadership.Elsewhere(ticket);
+            return leadership.CanServe
+                ? Answer.ContractMismatch(ticket, mismatch) with { Code = CallResult.UnknownIndexCode }
+                : leadership.Elsewhere(ticket);
         }
 
         return IndexReads.FindDelay(lookup, applier) is { } delay ? Answer.NoQuorum(ticket, delay) : null;

@@ -68,6 +68,9 @@ internal sealed class KeyExpiry
         }
     }
 
+    /// <summary>Whether the expiry timer of any key is due. It runs no code of the machine.</summary>
+    public bool MayHaveExpired(long time) => _applier.Timers.NextDue <= time && _applier.Timers.KeysDueAt(time, Method).Any();
+
     /// <summary>How many keys are gone, or null if there may be more than <see cref="MostPerScan"/>.</summary>
     public int? CountGone(long time)
     {

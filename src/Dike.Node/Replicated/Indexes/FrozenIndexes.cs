@@ -14,7 +14,7 @@ internal sealed class FrozenIndexes(IndexTable? table, IOrderedMap states, int e
     private readonly List<(LocalIndex Index, LayerLease Lease)> _frozen =
     [
         .. from index in table is { MaySave: true } ? table.Open : []
-           where index.IsBuilt && index.Entries.Unsealed == earlier
+           where index.IsBuilt && !index.Reader.IsOfPeer && index.Entries.Unsealed == earlier
            select (index, index.Entries.Freeze(states)),
     ];
 

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Dike.Wire;
 
@@ -13,8 +12,7 @@ internal sealed class IndexAudit(StateTable states)
     /// <summary>What reading one key counts for.</summary>
     private const int BytesPerKey = 1 << 10;
 
-    private readonly LocalIndex[] _indexes = [.. states.Indexes?.Open ?? []];
-    private readonly ArrayBufferWriter<byte> _entry = new();
+    private readonly LocalIndex[] _indexes = [.. states.Indexes?.Open.Where(index => index.IsBuilt) ?? []];
     private long _budget = Scans.ImportBytes;
     private string? _problem;
 
@@ -47,7 +45,7 @@ internal sealed class IndexAudit(StateTable states)
             }
 
             ReadOnlyMemory<byte> state = StateOf(key);
-            if (Array.Find(_indexes, index => !index.Entries.Contains(index.Reader.EntryOf(key, state.Span, _entry))) is { } wrong)
+            if (Array.Find(_indexes, index => index.Reader.EntriesOf(key, state.Span).Exists(entry => !index.Entries.Contains(entry))) is { } wrong)
             {
                 _problem ??= $"The index {wrong.Reader.Definition.Name} lacks the entry of key '{ErrorText.ShortKey(key)}'.";
             }
@@ -66,7 +64,7 @@ internal sealed class IndexAudit(StateTable states)
             }
 
             string key = IndexEncoding.KeyOf(entry.Span);
-            if (!entry.Span.SequenceEqual(index.Reader.EntryOf(key, StateOf(key).Span, _entry)))
+            if (IndexReader.Search(index.Reader.EntriesOf(key, StateOf(key).Span), entry.ToArray()) < 0)
             {
                 _problem ??= $"The index {index.Reader.Definition.Name} has an outdated entry of key '{ErrorText.ShortKey(key)}'.";
             }

@@ -19,6 +19,9 @@ internal sealed class IndexEntries(LayerLease? top)
 
     public long MemoryBytes => _memory.Bytes;
 
+    /// <summary>Null on disk.</summary>
+    public PackedMap? Pages => top is null ? _memory : null;
+
     public bool IsOnDisk => top is { IsHeld: true };
 
     /// <summary>Whether a snapshot has them, so that a start need not build them.</summary>

@@ -6,26 +6,37 @@ using static System.FormattableString;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>Makes the entry of one index from the exported bytes of a state, without importing it. Immutable.</summary>
+/// <summary>Makes the entries of one index from the exported bytes of a state, without importing it. Immutable.</summary>
 internal sealed class IndexReader
 {
-    private readonly Step[][] _paths;
+    private static readonly Comparer<byte[]> ByteOrder = Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other));
 
-    public IndexReader(IndexDefinition definition, MachineSchema schema)
+    private readonly IndexPath[] _paths;
+
+    /// <param name="definition">The index.</param>
+    /// <param name="schema">This build.</param>
+    /// <param name="peer">The build that declares the index, unless this one does.</param>
+    public IndexReader(IndexDefinition definition, MachineSchema schema, MachineSchema? peer = null)
     {
-        Layout state = new LayoutReader(schema, schema).State();
         Definition = definition;
-        _paths = [.. definition.Members.Select(member => StepsTo(member.Path, state).ToArray())];
-        string plan = string.Join('\n', _paths.Select(path => string.Join('.', path.Select(Describe))));
+        IsOfPeer = peer is not null;
+        _paths = Array.ConvertAll(definition.Members, member => new IndexPath(member, schema, peer ?? schema));
+        string plan = string.Join('\n', _paths.Zip(definition.Members, Describe));
         Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{definition.Name}\n{plan}"));
     }
 
     public IndexDefinition Definition { get; }
 
+    /// <summary>Whether it is kept only while a peer runs another build. No snapshot saves such an index.</summary>
+    public bool IsOfPeer { get; }
+
     /// <summary>Builds with the same id make the same entry of the same bytes, so one can use the index that another has saved.</summary>
     public ulong Id { get; }
 
-    /// <summary>Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.</summary>
+    /// <summary>Where an entry is among those of its key, or the complement of where it belongs.</summary>
+    public static int Search(List<byte[]> entries, byte[] entry) => entries.BinarySearch(entry, ByteOrder);
+
+    /// <summary>For an index without a collection. Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.</summary>
     public ReadOnlySpan<byte> EntryOf(string key, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output)
     {
         output.ResetWrittenCount();
@@ -36,10 +47,7 @@ internal sealed class IndexReader
 
         try
         {
-            foreach (Step[] path in _paths)
-            {
-                Write(path, state[1..], output);
-            }
+            Write(0, _paths.Length, state, output);
         }
         catch (MigrationException)
         {
@@ -52,39 +60,68 @@ internal sealed class IndexReader
         return output.WrittenSpan;
     }
 
-    private static void Write(Step[] path, ReadOnlySpan<byte> value, ArrayBufferWriter<byte> output)
+    /// <summary>One for each distinct item, in order. None for a key that has no packed state.</summary>
+    public List<byte[]> EntriesOf(string key, ReadOnlySpan<byte> state)
     {
-        foreach (Step step in path)
+        var output = new ArrayBufferWriter<byte>();
+        int collection = Definition.Collection;
+        if (state.IsEmpty || collection < 0)
         {
-            value = step.Find(value);
-            if (!step.Type.Null.IsEmpty && value.StartsWith(step.Type.Null))
+            return state.IsEmpty ? [] : [EntryOf(key, state, output).ToArray()];
+        }
+
+        List<byte[]> entries = [];
+        try
+        {
+            Write(0, collection, state, output);
+            int head = output.WrittenCount;
+            Write(collection + 1, _paths.Length, state, output);
+            byte[] others = output.WrittenSpan.ToArray();
+            _paths[collection].Visit(state[1..], Definition.Members[collection], (stored, member) =>
             {
-                output.Write([IndexEncoding.Null]);
-                return;
-            }
-
-            value = step.Type.Form == LayoutForm.Nullable ? value[1..] : value;
+                output.ResetWrittenCount();
+                output.Write(others.AsSpan(..head));
+                IndexEncoding.WriteValue(output, member, stored);
+                output.Write(others.AsSpan(head..));
+                IndexEncoding.WriteKey(output, key);
+                entries.Add(output.WrittenSpan.ToArray());
+            });
         }
-
-        Layout scalar = WithoutNull(path[^1].Type);
-        IndexEncoding.WriteValue(output, scalar.Kind, value[..scalar.Measure(value)]);
-    }
-
-    private static Layout WithoutNull(Layout type) => type.Form == LayoutForm.Nullable ? type.Parts[0] : type;
-
-    private static IEnumerable<Step> StepsTo(string path, Layout owner)
-    {
-        foreach (string name in path.Split('.'))
+        catch (MigrationException)
         {
-            (int position, LayoutMember member) = owner.Members.Index().Single(one => one.Item.Name == name);
-            yield return new Step(owner, position, member.Layout, member.IsAppended ? member.FindInitial()?.Bytes : null);
-            owner = WithoutNull(member.Layout);
+            output.ResetWrittenCount();
+            output.Write([IndexEncoding.Unreadable]);
+            IndexEncoding.WriteKey(output, key);
+            return [output.WrittenSpan.ToArray()];
         }
+
+        entries.Sort(ByteOrder);
+        return [.. entries.Where((entry, place) => place == 0 || !entry.AsSpan().SequenceEqual(entries[place - 1]))];
     }
 
-    private static string Describe(Step step) =>
-        $"{Describe(step.Owner.Members[..step.Position], [])} {step.Type.Form} {WithoutNull(step.Type).Kind} "
-        + Convert.ToHexString(step.Absent ?? []);
+    /// <summary>The values of one member in a readable state, each as an entry and as the state has it.</summary>
+    public List<(byte[] Encoded, byte[] Stored)> ValuesOf(int member, ReadOnlySpan<byte> state)
+    {
+        List<(byte[], byte[])> values = [];
+        _paths[member].Visit(state[1..], new ArrayBufferWriter<byte>(), (stored, output) =>
+        {
+            output.ResetWrittenCount();
+            IndexEncoding.WriteValue(output, Definition.Members[member], stored);
+            values.Add((output.WrittenSpan.ToArray(), stored.ToArray()));
+        });
+        return values;
+    }
+
+    private static string Describe(IndexPath path, IndexMember member) =>
+        string.Join('.', path.Steps.Select(Describe)) + (member.IgnoresCase ? IndexMember.Folded : "");
+
+    private static string Describe(IndexStep step)
+    {
+        string before = step.Kind == IndexStepKind.Member
+            ? Describe(step.Owner.Members[..step.Position], [])
+            : Invariant($"{step.Kind} {step.Position} {Describe(step.Owner, [])}");
+        return $"{before} {step.Type.Form} {IndexStep.WithoutNull(step.Type).Kind} {Convert.ToHexString(step.Absent ?? [])}";
+    }
 
     private static string Describe(LayoutMember[] members, List<Layout> seen) =>
         string.Join(',', members.Select(member => Invariant($"{member.Id}:{member.IsAppended}:{Describe(member.Layout, seen)}")));
@@ -102,26 +139,12 @@ internal sealed class IndexReader
         return $"{type.Type} {type.Form}({parts};{Describe(type.Members, seen)};{Describe(type.Cases, seen)})";
     }
 
-    /// <param name="Owner">The type that has the member.</param>
-    /// <param name="Position">The member's place in it.</param>
-    /// <param name="Type">The member's type.</param>
-    /// <param name="Absent">The value of an appended member that the bytes leave out.</param>
-    private sealed record Step(Layout Owner, int Position, Layout Type, byte[]? Absent)
+    private void Write(int first, int end, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output)
     {
-        /// <summary>The bytes from the member on.</summary>
-        public ReadOnlySpan<byte> Find(ReadOnlySpan<byte> value)
+        for (int member = first; member < end; member++)
         {
-            if (Owner.HasHeader)
-            {
-                value = !Owner.IsPlain(value) ? throw Owner.Malformed() : Position < value[0] ? value[1..] : [];
-            }
-
-            for (int index = 0; index < Position && !value.IsEmpty; index++)
-            {
-                value = value[Owner.Members[index].Layout.Measure(value)..];
-            }
-
-            return value.IsEmpty ? Absent ?? throw Owner.Malformed() : value;
+            _paths[member].Visit(
+                state[1..], (Output: output, Member: Definition.Members[member]), static (stored, to) => IndexEncoding.WriteValue(to.Output, to.Member, stored));
         }
     }
 }

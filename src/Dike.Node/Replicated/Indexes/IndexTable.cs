@@ -6,13 +6,14 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// The indexes that this build declares, over a group's packed states. Not replicated. A command costs them nothing until its key is packed:
-/// by an eviction, a snapshot, or the next look-up.
+/// The indexes that this build declares, and then those that only its peers' builds declare, over a group's packed states. Not replicated.
+/// A command costs them nothing until its key is packed: by an eviction, a snapshot, or the next look-up.
 /// </summary>
 internal sealed class IndexTable(MachineType type, StateTable states, PackedStates packed)
 {
     // Null until it is built or resumed, so a table that only tries a snapshot pays nothing.
-    private readonly LocalIndex?[] _indexes = new LocalIndex?[type.Contract.Indexes.Length];
+    private LocalIndex?[] _indexes = new LocalIndex?[type.Contract.Indexes.Length];
+    private IndexReader[] _ofPeers = [];
 
     // The live keys whose packed state is out of date. Null until the first look-up.
     private HashSet<string>? _changed;
@@ -28,11 +29,12 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
 
     public bool IsAnyOpen => Array.Exists(_indexes, static index => index is not null);
 
-    public bool IsBuilding => states.KeepsBytes && !_isReleased && Array.Exists(_indexes, static index => index is not { IsBuilt: true });
+    public bool IsBuilding => states.KeepsBytes && !_isReleased
+        && (_ofPeers != type.PeerIndexes || Array.Exists(_indexes, static index => index is not { IsBuilt: true }));
 
     /// <summary>Whether an index on disk is in no snapshot, so that a start would build it again.</summary>
     public bool NeedsSnapshot => MaySave && Layers is not null && !IsBuilding
-        && Array.Exists(_indexes, static index => index is { Entries.IsSaved: false });
+        && Array.Exists(_indexes, static index => index is { Entries.IsSaved: false, Reader.IsOfPeer: false });
 
     public long MemoryBytes
     {
@@ -49,19 +51,78 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
     }
 
     /// <summary>How far the builds are, from 0 to 99; 100 when none is left.</summary>
-    public int Percent => !IsBuilding ? 100 : (int)Math.Min(99, _indexes.Average(PercentOf));
+    public int Percent => !IsBuilding ? 100 : (int)Math.Min(99, _indexes.Select(PercentOf).DefaultIfEmpty().Average());
 
     /// <summary>The index at a place of <see cref="MachineContract.Indexes"/>, or null.</summary>
     public LocalIndex? this[int position] { get => _indexes[position]; set => _indexes[position] = value; }
 
     /// <summary>Builds a slice of the first index that needs it.</summary>
     /// <returns>Whether another slice can follow at once.</returns>
-    public bool BuildSlice() => IsBuilding && BuildSlice(Array.FindIndex(_indexes, index => index is not { IsBuilt: true })) && IsBuilding;
+    public bool BuildSlice()
+    {
+        FollowPeers();
+        int position = Array.FindIndex(_indexes, index => index is not { IsBuilt: true });
+        return IsBuilding && position >= 0 && BuildSlice(position) && IsBuilding;
+    }
+
+    /// <summary>Drops the indexes that no peer declares any more, and makes room for new ones. Positions stay valid until the next call.</summary>
+    public void FollowPeers()
+    {
+        IndexReader[] wanted = type.PeerIndexes;
+        if (wanted == _ofPeers)
+        {
+            return;
+        }
+
+        LocalIndex[] former = [.. Open.Where(index => index.Reader.IsOfPeer)];
+        _indexes = [.. _indexes.Take(type.Contract.Indexes.Length), .. wanted.Select(reader => Array.Find(former, index => index.Reader == reader))];
+        _ofPeers = wanted;
+        foreach (LocalIndex gone in former.Where(index => !wanted.Contains(index.Reader)))
+        {
+            gone.Entries.Release();
+        }
+
+        if (!IsAnyOpen)
+        {
+            _changed = null;
+        }
+    }
+
+    /// <summary>The position of the index for which a caller has encoded a range, or null.</summary>
+    public int? Find(IndexRange range)
+    {
+        for (int position = 0; position < _indexes.Length; position++)
+        {
+            if (DefinitionAt(position) is var index && index.Name == range.Name && index.Agrees(range.Definition))
+            {
+                return position;
+            }
+        }
+
+        return null;
+    }
+
+    public IndexDefinition DefinitionAt(int position) =>
+        position < type.Contract.Indexes.Length ? type.Contract.Indexes[position] : ReaderAt(position).Definition;
+
+    /// <summary>The index of a look-up that has no delay. A group below the feature level for indexes then has no keys.</summary>
+    public LocalIndex Built(IndexRange range)
+    {
+        int position = Find(range)!.Value;
+        return _indexes[position] ?? new LocalIndex(ReaderAt(position), new IndexEntries(null));
+    }
+
+    /// <summary>A key's packed state, or no bytes. Valid until the next change.</summary>
+    public ReadOnlySpan<byte> StateOf(string key)
+    {
+        packed.TryGet(key, out ReadOnlyMemory<byte> state, out _);
+        return state.Span;
+    }
 
     /// <summary>Why an index cannot answer yet, or null. It first builds a slice, which is all that a small group needs.</summary>
     public string? FindDelay(int position)
     {
-        string name = type.Contract.Indexes[position].Name;
+        string name = DefinitionAt(position).Name;
         if (!states.KeepsBytes)
         {
             return states.Count == 0 ? null
@@ -134,6 +195,8 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
         Discard();
     }
 
+    private IndexReader ReaderAt(int position) => position < type.Indexes.Length ? type.Indexes[position] : _ofPeers[position - type.Indexes.Length];
+
     private long PercentOf(LocalIndex? index) => index is { IsBuilt: true } ? 100 : 100L * (index?.KeysRead ?? 0) / Math.Max(1, states.Count);
 
     private bool BuildSlice(int position)
@@ -143,7 +206,7 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
             return false;
         }
 
-        _indexes[position] ??= new LocalIndex(type.Indexes[position], new IndexEntries(Layers?.Begin(null, Slot.None)));
+        _indexes[position] ??= new LocalIndex(ReaderAt(position), new IndexEntries(Layers?.Begin(null, Slot.None)));
         _indexes[position]!.BuildSlice(packed, type.IndexSliceKeys);
         return true;
     }

@@ -27,14 +27,18 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     /// <summary>Follows a change of a key's packed state. Empty bytes stand for none.</summary>
     public void Update(string key, ReadOnlySpan<byte> former, ReadOnlySpan<byte> state, IOrderedMap? frozen = null)
     {
+        if (reader.Definition.Collection >= 0)
+        {
+            UpdateItems(reader.EntriesOf(key, former), reader.EntriesOf(key, state), frozen);
+            return;
+        }
+
         ReadOnlySpan<byte> removed = reader.EntryOf(key, former, _former);
         ReadOnlySpan<byte> added = reader.EntryOf(key, state, _current);
         if (!removed.SequenceEqual(added))
         {
-            bool wasPresent = entries.Set(removed, isPresent: false, frozen);
-            Invariant.Require(wasPresent || !IsBuilt, $"a built index lacks the entry of a key that changes");
-            entries.Set(added, isPresent: true, frozen);
-            _mayHaveUnreadable |= added.StartsWith(IndexEncoding.Unreadable);
+            Remove(removed, frozen);
+            Add(added, frozen);
         }
     }
 
@@ -65,5 +69,31 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
         ReadOnlyMemory<byte> entry = _mayHaveUnreadable ? entries.Scan([IndexEncoding.Unreadable], [byte.MaxValue]).FirstOrDefault() : default;
         _mayHaveUnreadable = !entry.IsEmpty;
         return entry.IsEmpty ? null : IndexEncoding.KeyOf(entry.Span);
+    }
+
+    private void UpdateItems(List<byte[]> former, List<byte[]> current, IOrderedMap? frozen)
+    {
+        foreach (byte[] entry in former.Where(entry => IndexReader.Search(current, entry) < 0))
+        {
+            Remove(entry, frozen);
+        }
+
+        // A build may not have reached this key yet, and will then add the entries that stay.
+        foreach (byte[] entry in current.Where(entry => IndexReader.Search(former, entry) < 0))
+        {
+            Add(entry, frozen);
+        }
+    }
+
+    private void Remove(ReadOnlySpan<byte> entry, IOrderedMap? frozen)
+    {
+        bool wasPresent = entries.Set(entry, isPresent: false, frozen);
+        Invariant.Require(wasPresent || !IsBuilt, $"a built index lacks the entry of a key that changes");
+    }
+
+    private void Add(ReadOnlySpan<byte> entry, IOrderedMap? frozen)
+    {
+        entries.Set(entry, isPresent: true, frozen);
+        _mayHaveUnreadable |= entry.StartsWith(IndexEncoding.Unreadable);
     }
 }

@@ -22,6 +22,7 @@ internal abstract class MachineType
 
     private FrozenDictionary<uint, UndoKind>? _commands;
     private StrongBox<uint>? _layout;
+    private volatile IndexReader[] _peerIndexes = [];
 
     public abstract MachineContract Contract { get; }
 
@@ -57,6 +58,12 @@ internal abstract class MachineType
 
     /// <summary>One for each of the contract's indexes.</summary>
     public IndexReader[] Indexes => field ??= Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema));
+
+    /// <summary>The indexes that only the builds of its peers declare. Set by the node that runs it, from any thread.</summary>
+    public IndexReader[] PeerIndexes { get => _peerIndexes; set => _peerIndexes = value; }
+
+    /// <summary>How much a look-up may walk for one answer, in steps over entries in memory. The simulator makes it tiny.</summary>
+    public int IndexAnswerWork { get; set; } = 64 << 10;
 
     /// <summary>How many keys an index's build reads in one turn. The simulator makes it tiny.</summary>
     public int IndexSliceKeys { get; set; } = 512;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Dike.Node.Packed;
+using Dike.Node.Stored;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -65,15 +66,20 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Null while the records are in memory.</summary>
     public DirtyKeys? Dirty { get; private set; }
 
-    /// <summary>Null if the machine declares none. Not replicated.</summary>
-    public IndexTable? Indexes => _packed.Indexes ??= type.Contract.Indexes.Length == 0 ? null : new IndexTable(type, this, _packed);
+    /// <summary>Null until this build or that of a peer declares one. Not replicated.</summary>
+    public IndexTable? Indexes => _packed.Indexes ??=
+        type.Contract.Indexes.Length + type.PeerIndexes.Length == 0 ? null : new IndexTable(type, this, _packed) { Layers = Layers };
+
+    /// <summary>Null while the records are in memory.</summary>
+    private GroupLayers? Layers { get; set; }
 
     /// <inheritdoc cref="PackedStates.MoveTo"/>
     public void MoveTo(DiskRecords disk)
     {
         Invariant.Require(KeepsBytes && Dirty is null, $"{Count} keys move to the disk at slot {Applying}");
         _packed.MoveTo(disk);
-        Indexes?.Layers = disk.Lease.Group;
+        Layers = disk.Lease.Group;
+        Indexes?.Layers = Layers;
         Dirty = new DirtyKeys(this, disk);
     }
 

@@ -5,6 +5,9 @@ internal abstract class CrateBase
 {
     private string? _shelf;
     private decimal _weight;
+    private string[] _labels = [];
+
+    public static string[] Labels => ["red", "RED", "green", "blue"];
 
     protected abstract int Number { get; set; }
 
@@ -12,12 +15,15 @@ internal abstract class CrateBase
 
     public static decimal WeightOf(int number) => ((number % 11) - 5) * (number % 2 == 0 ? 0.5m : 0.50m);
 
+    public static string[] LabelsOf(int number) => [.. Labels.Where((_, place) => ((number >> place) & 1) == 1)];
+
     [Command]
     public void Put(int number)
     {
         Number = Math.Max(Number, number);
         _shelf = ShelfOf(Number);
         _weight = WeightOf(Number);
+        _labels = LabelsOf(Number);
     }
 
     /// <summary>Must be rolled back.</summary>
@@ -25,6 +31,7 @@ internal abstract class CrateBase
     public Reply Spoil()
     {
         _weight++;
+        _labels = ["spoiled"];
         return Reply.Reject("spoiled");
     }
 
@@ -35,9 +42,13 @@ internal abstract class CrateBase
 
     [Query]
     public (string? Shelf, decimal Weight) Read() => (_shelf, _weight);
+
+    [Query]
+    public int Latest() => Number;
 }
 
 [StateMachine, StateIndex("ByPlace", "_shelf", "_weight")]
+[StateIndex("ByLabel", "_labels", "_weight", IgnoreCase = ["_labels"])]
 internal sealed partial class Crate : CrateBase
 {
     private int _number;
@@ -65,6 +76,7 @@ internal sealed partial class WeighedCrate : CrateBase
 
 /// <summary>Its migration moves the indexed members.</summary>
 [StateMachine(nameof(Crate), ClientName = nameof(WideCrate)), StateIndex("ByPlace", "_shelf", "_weight")]
+[StateIndex("ByLabel", "_labels", "_weight", IgnoreCase = ["_labels"])]
 internal sealed partial class WideCrate : CrateBase
 {
     private long _number;

@@ -76,7 +76,8 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
                 }),
                 2 => WriteAsync(pair, number, run.Client.TransactAsync(all => Array.ForEach(pair, one => all.Crate(one).Put(number)))),
                 3 when !_open.Exists(write => write.Key == key) => ScrapAsync(),
-                4 or 5 => LookUpAsync(run, byWeight: _deployer is not null && number % 3 == 0),
+                4 => LookUpAsync(run, byWeight: _deployer is not null && number % 3 == 0),
+                5 => LookUpAsync(run, byWeight: false, LabelCheck.Draw(run)),
                 _ => WriteAsync([key], number, run.Client.Crate(key).PutAsync(number)),
             }).ConfigureAwait(true);
         }
@@ -95,9 +96,11 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
         IndexDefinition[] indexes = run.Cluster.Replicas.First(replica => replica.Machine == Machine).Applier.Contract.Indexes;
+        bool hasLabels = Array.Exists(indexes, index => index.Collection >= 0);
         for (int left = isLast && indexes.Length > 0 ? 6 : 0; left > 0; left--)
         {
-            await LookUpAsync(run, byWeight: indexes.Length > 1).ConfigureAwait(true);
+            await LookUpAsync(run, byWeight: !hasLabels).ConfigureAwait(true);
+            await (hasLabels ? LabelCheck.RunAsync(run) : Task.CompletedTask).ConfigureAwait(true);
         }
 
         IReadOnlyList<PartitionCheck> checks = await run.Client.Admin.Cluster.CheckAsync(Machine).ConfigureAwait(true);
@@ -114,6 +117,9 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
 
         // Commands, snapshots and faults then fall within a build.
         Array.ForEach(builds, build => build.IndexSliceKeys = 1);
+
+        // Counts and offsets then take several calls.
+        Array.ForEach(builds, build => build.IndexAnswerWork = 40);
         return builds;
     }
 
@@ -130,13 +136,14 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
         _acknowledged++;
     }
 
-    private async Task LookUpAsync(SimulationContext run, bool byWeight)
+    private async Task LookUpAsync(SimulationContext run, bool byWeight, string[]? labels = null)
     {
         string? shelf = CrateBase.ShelfOf(run.Random.Next(3));
         decimal least = run.Random.Next(-4, 1);
         bool descends = run.Random.Next(2) == 0;
         var soon = new DikeCallOptions { Timeout = TimeSpan.FromSeconds(3) };
-        ICratePartitions.IMatches placed = run.Client.CratePartitions(soon).ByPlace(shelf).From(least);
+        ICratePartitions crates = run.Client.CratePartitions(soon);
+        ICratePartitions.IMatches placed = (labels is null ? crates.ByPlace(shelf) : crates.ByLabel(labels)).From(least);
         IWeighedCratePartitions.IMatches weighed = run.Client.WeighedCratePartitions(soon).ByPlace().From(least);
         IAsyncEnumerable<(string, (string?, decimal))> scan =
             byWeight ? (descends ? weighed.Descending() : weighed).ReadAsync() : (descends ? placed.Descending() : placed).ReadAsync();
@@ -152,6 +159,7 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
 
         Dictionary<string, int> steady = before.Intersect(Known).ToDictionary();
         IEnumerable<Found> expected = steady.Where(write => write.Value != Scrapped)
+            .Where(write => labels?.Intersect(CrateBase.LabelsOf(write.Value), StringComparer.OrdinalIgnoreCase).Any() != false)
             .Select(write => new Found(write.Key, (CrateBase.ShelfOf(write.Value), CrateBase.WeightOf(write.Value))))
             .Where(Matches).OrderBy(one => one.Value.Weight).ThenBy(one => one.Key, StringComparer.Ordinal);
         expected = descends ? expected.Reverse() : expected;
@@ -159,6 +167,6 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
             found.TrueForAll(Matches) && found.Where(one => steady.ContainsKey(one.Key) || !_latest.ContainsKey(one.Key)).SequenceEqual(expected),
             $"A look-up gave {string.Join(' ', found)}, and the keys that did not change are {string.Join(' ', expected)}.");
 
-        bool Matches(Found one) => (byWeight || one.Value.Shelf == shelf) && one.Value.Weight >= least;
+        bool Matches(Found one) => (byWeight || labels is not null || one.Value.Shelf == shelf) && one.Value.Weight >= least;
     }
 }

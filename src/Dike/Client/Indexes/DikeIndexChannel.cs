@@ -26,6 +26,16 @@ public sealed class DikeIndexChannel : IDikeIndexKeys
         ? new(own, new IndexQuery(own.Machine.Indexes.First(one => one.Name == index), equal))
         : throw new NotSupportedException($"{channel?.GetType()} has no indexes. Return a fake of the generated interface from Get.");
 
+    /// <summary>Makes the leading value for a member that may have any of several values.</summary>
+    /// <typeparam name="T">The member's type.</typeparam>
+    /// <param name="values">The values. They are read when the look-up begins.</param>
+    /// <returns>What to pass to <see cref="Of"/>.</returns>
+    public static object AnyOf<T>(IEnumerable<T> values)
+    {
+        ArgumentNullException.ThrowIfNull(values);
+        return new AnyOf(values.Cast<object?>());
+    }
+
     /// <summary>Narrows the range of the next member.</summary>
     /// <param name="value">The bound.</param>
     /// <param name="isUpper">Whether it ends the range.</param>
@@ -43,6 +53,20 @@ public sealed class DikeIndexChannel : IDikeIndexKeys
     /// <inheritdoc/>
     public Task<long> CountAsync(CancellationToken cancellationToken = default) => List(cancellationToken).CountAsync();
 
+    /// <summary>Lists the values of the next member in ascending order, without null.</summary>
+    /// <typeparam name="T">The member's type.</typeparam>
+    /// <param name="limit">The size of the page: 1 to 10,000.</param>
+    /// <param name="cursor">The previous page's cursor, or null.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The values, each with the number of its keys.</returns>
+    public async Task<DikeKeyPage<DikeValueCount<T>>> DistinctAsync<T>(int limit, string? cursor, CancellationToken cancellationToken)
+    {
+        DikePagingExtensions.RequireLimit(limit);
+        DikeKeyPage<DikeValueCount<byte[]>> page = await List(cancellationToken).ReadDistinctAsync(limit, cursor).ConfigureAwait(false);
+        string scalar = _query.Next!.Scalar;
+        return new([.. page.Items.Select(one => new DikeValueCount<T>((T)StoredScalars.Read(scalar, one.Value), one.Count))], page.NextCursor);
+    }
+
     /// <inheritdoc cref="IRingChannel.ReadKeysAsync"/>
     public IAsyncEnumerable<(string Key, TResult Result)> ReadKeysAsync<TArguments, TResult>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
@@ -57,7 +81,10 @@ public sealed class DikeIndexChannel : IDikeIndexKeys
             SkipsRejected = _channel.SkipsRejectedKeys,
         };
 
-    private IndexScan<string> List(CancellationToken cancellationToken)
+    /// <inheritdoc cref="IndexQuery.Within"/>
+    internal DikeIndexChannel Within(string keyPrefix) => new(_channel, _query.Within(keyPrefix));
+
+    internal IndexScan<string> List(CancellationToken cancellationToken)
     {
         var listing = new MethodContract(0, _query.Range.Name, IsQuery: true, Consistency.Linearizable, "");
         KeyedRequest request = _channel.RequestOf(listing, default) with { Schema = null };

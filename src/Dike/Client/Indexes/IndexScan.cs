@@ -1,4 +1,3 @@
-using System.Text;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -13,27 +12,36 @@ internal sealed class IndexScan<T>(
 
     private const int MostPageKeys = 4_096;
 
-    /// <summary>An estimate from below, with which a short answer gets a short list.</summary>
-    private const int LeastItemBytes = 16;
-
     private readonly PartitionCalls _calls = new(shell);
 
     /// <summary>Whether an enumeration leaves out the keys whose query rejects. A page always does.</summary>
     public bool SkipsRejected { get; init; }
 
+    public IndexQuery Query => query;
+
     /// <exception cref="ArgumentException">The cursor is invalid.</exception>
     public async Task<DikeKeyPage<T>> ReadPageAsync(int limit, string? cursor, CancellationToken token)
     {
         // One more than the page tells whether it is the last.
-        PageMerge<Match> found = await ReadAsync(query.RangeAfter(cursor), limit + 1, skipsRejected: true, token).ConfigureAwait(false);
-        List<Match> page = found.Items;
-        if (found.Missing > 0)
-        {
-            return new(page.ConvertAll(match => match.Item), null);
-        }
+        IndexRange range = query.RangeAfter(cursor);
+        PageMerge<IndexItem<T>> found = await RunAsync(calls => ReadAsync(calls, range, limit + 1, true), token).ConfigureAwait(false);
+        string? next = EndPage(found);
+        return new(found.Items.ConvertAll(match => match.Item!), next);
+    }
 
-        page.RemoveAt(page.Count - 1);
-        return new(page.ConvertAll(match => match.Item), query.CursorOf(page[^1].Entry.Span));
+    /// <summary>The offset and the count are of the matches, so a key whose query rejects keeps its place, and the page gets shorter.</summary>
+    /// <exception cref="ArgumentException">The cursor is invalid, or the page is too large.</exception>
+    public Task<DikeOffsetPage<T>> ReadAtAsync(int offset, int limit, bool withCount, string? cursor, CancellationToken token)
+    {
+        IndexRange range = query.Selecting().RangeAfter(cursor);
+        return RunAsync(calls => ReadAtAsync(calls, range, offset, limit, withCount), token);
+    }
+
+    /// <exception cref="ArgumentException">The cursor is invalid, or no member is left.</exception>
+    public Task<DikeKeyPage<DikeValueCount<byte[]>>> ReadDistinctAsync(int limit, string? cursor)
+    {
+        IndexRange range = query.ValuesAfter(cursor);
+        return RunAsync(calls => IndexDistinct.ReadAsync(calls, query, range, limit), default);
     }
 
     public async IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default)
@@ -41,41 +49,18 @@ internal sealed class IndexScan<T>(
         int count = FirstPageKeys;
         for (IndexRange? left = query.Range; left is not null; count = Math.Min(4 * count, MostPageKeys))
         {
-            PageMerge<Match> found = await ReadAsync(left, count, SkipsRejected, cancellationToken).ConfigureAwait(false);
+            PageMerge<IndexItem<T>> found = await RunAsync(calls => ReadAsync(calls, left, count, SkipsRejected), cancellationToken).ConfigureAwait(false);
             left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry.ToArray());
-            foreach (Match match in found.Items)
+            foreach (IndexItem<T> match in found.Items)
             {
-                yield return match.Item;
+                yield return match.Item!;
             }
         }
     }
 
-    public Task<long> CountAsync() => _calls.ReadRingAsync(request, CountAsync, scanToken);
+    public Task<long> CountAsync() => RunAsync(calls => calls.CountAsync(query.Range), default);
 
-    private async Task<long> CountAsync(RingRoute ring)
-    {
-        var scan = new Scan(ScanKind.IndexCount) { Index = query.Range };
-        long total = 0;
-        await foreach (PartitionResult<Counted> first in _calls.AskAllAsync(request, ring, scan, ReadCount, scanToken).ConfigureAwait(false))
-        {
-            Counted part = ValueOf(first, ring);
-            for (total += part.Count; part.Last.Length > 0; total += part.Count)
-            {
-                var aim = new Aim(scan with { Index = query.Range.Past(part.Last) }, first.Partition, null) { Ring = ring };
-                part = ValueOf(await _calls.AskPartitionAsync(request, aim, ReadCount, scanToken).ConfigureAwait(false), ring);
-            }
-        }
-
-        return total;
-    }
-
-    private static Counted ReadCount(ReadOnlyMemory<byte> bytes) =>
-        Payloads.Decode(bytes, static (ref reader) => new Counted(reader.Int64(), reader.Bytes(IndexEncoding.MaxEntryBytes)));
-
-    private static TValue ValueOf<TValue>(PartitionResult<TValue> result, RingRoute ring) =>
-        result.Error is null ? result.Value : throw Fail.ScanFailed(ring, new() { [result.Partition] = result.Error });
-
-    private Task<PageMerge<Match>> ReadAsync(IndexRange range, int count, bool skipsRejected, CancellationToken token)
+    private Task<TResult> RunAsync<TResult>(Func<IndexCalls, Task<TResult>> read, CancellationToken token)
     {
         if (token.CanBeCanceled && scanToken.CanBeCanceled && token != scanToken)
         {
@@ -84,77 +69,65 @@ internal sealed class IndexScan<T>(
 
         return ReadUntilAsync(token.CanBeCanceled ? token : scanToken);
 
-        Task<PageMerge<Match>> ReadUntilAsync(CancellationToken end) =>
-            _calls.ReadRingAsync(request, ring => ReadAsync(ring, range, count, skipsRejected, end), end);
+        Task<TResult> ReadUntilAsync(CancellationToken end) =>
+            _calls.ReadRingAsync(request, ring => read(new IndexCalls(_calls, request, ring, end)), end);
 
-        async Task<PageMerge<Match>> ReadUntilEitherAsync()
+        async Task<TResult> ReadUntilEitherAsync()
         {
             using var either = CancellationTokenSource.CreateLinkedTokenSource(scanToken, token);
             return await ReadUntilAsync(either.Token).ConfigureAwait(false);
         }
     }
 
-    private async Task<PageMerge<Match>> ReadAsync(RingRoute ring, IndexRange range, int count, bool skipsRejected, CancellationToken token)
+    private async Task<PageMerge<IndexItem<T>>> ReadAsync(IndexCalls calls, IndexRange range, int count, bool skipsRejected)
     {
-        var merge = new PageMerge<Match>(count, ring.Partitions.Length);
-        Scan scan = new Scan(kind) { Index = range }.Limited(merge.Share, skipsRejected);
-        Func<ReadOnlyMemory<byte>, ScanPage<Match>> read = bytes => ReadPage(bytes, merge);
-        if (merge.IsSorting)
-        {
-            await foreach (PartitionResult<ScanPage<Match>> one in _calls.AskAllAsync(request, ring, scan, read, token).ConfigureAwait(false))
-            {
-                merge.Add(one.Partition, ValueOf(one, ring));
-            }
-        }
-        else
-        {
-            var only = new Aim(scan, 0, null) { Ring = ring };
-            merge.Add(0, ValueOf(await _calls.AskPartitionAsync(request, only, read, token).ConfigureAwait(false), ring));
-        }
-
-        while (merge.Advance() is var (partition, after))
-        {
-            Scan rest = scan with { Index = range.Past(InOrder(Encoding.Latin1.GetBytes(after))) };
-            var aim = new Aim(rest.Limited(merge.Missing, skipsRejected), partition, null) { Ring = ring };
-            merge.Add(partition, ValueOf(await _calls.AskPartitionAsync(request, aim, read, token).ConfigureAwait(false), ring));
-        }
-
+        var merge = new PageMerge<IndexItem<T>>(count, calls.Partitions);
+        Scan scan = IndexCalls.ScanOf(kind, range).Limited(merge.Share, skipsRejected);
+        await calls.MergeAsync(merge, scan, await calls.BeginAsync(scan, itemOf).ConfigureAwait(false), itemOf).ConfigureAwait(false);
         return merge;
     }
 
-    private ScanPage<Match> ReadPage(ReadOnlyMemory<byte> bytes, PageMerge<Match> merge)
+    private async Task<DikeOffsetPage<T>> ReadAtAsync(IndexCalls calls, IndexRange range, int offset, int limit, bool withCount)
     {
-        var reader = new WireReader(bytes.Span);
-        List<(string, Match)> items = new(Math.Min(merge.Share, bytes.Length / LeastItemBytes));
-        while (reader.Bool())
+        IndexRange whole = query.Selecting().Range;
+        if (offset > 0 && calls.Partitions > 1)
         {
-            int length = reader.Span().Length;
-            ReadOnlyMemory<byte> entry = bytes.Slice(bytes.Length - reader.Remaining - length, length);
-            T item = itemOf(IndexEncoding.KeyOf(entry.Span), kind == ScanKind.IndexValues ? reader.Span() : []);
-            items.Add((merge.IsSorting ? PlaceOf(entry.Span) : "", new Match(entry, item)));
-        }
-
-        return new(items, reader.Span() is { Length: > 0 } last ? PlaceOf(last) : null) { Bytes = bytes.Length };
-    }
-
-    /// <summary>An entry as the merge orders it.</summary>
-    private string PlaceOf(ReadOnlySpan<byte> entry) => Encoding.Latin1.GetString(query.Range.IsDescending ? InOrder(entry.ToArray()) : entry);
-
-    /// <summary>The merge ascends. No entry begins another, so their complements have the opposite order. It changes the array.</summary>
-    private byte[] InOrder(byte[] entry)
-    {
-        if (query.Range.IsDescending)
-        {
-            foreach (ref byte one in entry.AsSpan())
+            if (await IndexOffsets.FindAsync(calls, range, offset).ConfigureAwait(false) is not { } last)
             {
-                one = (byte)~one;
+                return new([], withCount ? await calls.CountAsync(whole).ConfigureAwait(false) : null, null);
             }
+
+            range = range.Past(last);
+            offset = 0;
         }
 
-        return entry;
+        var merge = new PageMerge<IndexItem<T>>(limit + 1, calls.Partitions);
+        range = range with { Selection = range.Selection! with { Skip = offset, Counts = withCount, ListsRejected = true } };
+        Scan scan = IndexCalls.ScanOf(kind, range).Limited(merge.Share, skipsRejected: true);
+        IndexAnswer<T>[] first = await calls.BeginAsync(scan, itemOf).ConfigureAwait(false);
+        await calls.MergeAsync(merge, scan, first, itemOf).ConfigureAwait(false);
+        if (merge.Missing == 0 && merge.Items.Count <= limit)
+        {
+            // The next offset would pass the keys that a shorter page leaves out.
+            throw PageErrors.Mark(new ArgumentOutOfRangeException(
+                nameof(limit), limit, $"The page at this offset takes over {merge.MaxBytes >> 20} MiB. Lower the limit, or use a query that returns less."));
+        }
+
+        string? next = EndPage(merge);
+        long? total = withCount ? await calls.CountAsync(whole, Array.ConvertAll(first, one => one.Total)).ConfigureAwait(false) : null;
+        return new([.. merge.Items.Where(match => !match.IsRejected).Select(match => match.Item!)], total, next);
     }
 
-    private readonly record struct Match(ReadOnlyMemory<byte> Entry, T Item);
+    /// <summary>Removes the match that only tells that more follow.</summary>
+    /// <returns>The cursor of the next page, or null.</returns>
+    private string? EndPage(PageMerge<IndexItem<T>> merge)
+    {
+        if (merge.Missing > 0)
+        {
+            return null;
+        }
 
-    private sealed record Counted(long Count, byte[] Last);
+        merge.Items.RemoveAt(merge.Items.Count - 1);
+        return query.CursorOf(merge.Items[^1].Entry.Span);
+    }
 }

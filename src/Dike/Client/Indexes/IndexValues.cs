@@ -1,8 +1,11 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using System.Globalization;
+using System.IO.Hashing;
 using System.Numerics;
 using Dike.Json;
 using Dike.Settings;
+using Dike.Wire;
 
 namespace Dike.Client;
 
@@ -11,22 +14,32 @@ internal static class IndexValues
 {
     private const int UsualBytes = 32;
 
+    private static readonly EqualityComparer<byte[]> SameBytes = EqualityComparer<byte[]>.Create(
+        static (one, other) => one.AsSpan().SequenceEqual(other), static bytes => (int)XxHash3.HashToUInt64(bytes));
+
     /// <exception cref="ArgumentException">It is no value of the member.</exception>
-    public static byte[] Encode(IndexMember member, object? value)
+    public static byte[] Encode(IndexMember member, object? value) => Encode(member, value, new ArrayBufferWriter<byte>(UsualBytes));
+
+    /// <summary>Values that the index takes for equal come once.</summary>
+    /// <exception cref="ArgumentException">One is no value of the member, or they are too many.</exception>
+    public static ImmutableArray<byte[]> EncodeAll(IndexMember member, IEnumerable<object?> values)
     {
         var output = new ArrayBufferWriter<byte>(UsualBytes);
-        if (value is null)
+        ImmutableArray<byte[]> all = [.. values.Select(value => Encode(member, value, output)).Distinct(SameBytes).Take(IndexChoice.MostValues + 1)];
+        return all.Length <= IndexChoice.MostValues ? all : throw PageErrors.Mark(new ArgumentException(
+            $"A look-up may have at most {IndexChoice.MostValues} values for {member.Name}. Split it into several. Nothing was sent.", nameof(values)));
+    }
+
+    private static byte[] Encode(IndexMember member, object? value, ArrayBufferWriter<byte> output)
+    {
+        output.ResetWrittenCount();
+        if (value is not null && member.Scalar == "String")
         {
-            output.Write([IndexEncoding.Null]);
-        }
-        else if (member.Scalar == "String")
-        {
-            output.Write([IndexEncoding.NotNull]);
-            IndexEncoding.WriteString(output, (string)value);
+            IndexEncoding.WriteText(output, member, (string)value);
         }
         else
         {
-            IndexEncoding.WriteValue(output, member.Scalar, Store(member, value));
+            IndexEncoding.WriteValue(output, member, value is null ? [] : Store(member, value));
         }
 
         return output.WrittenSpan.ToArray();

@@ -51,15 +51,76 @@ public static class DikePagingExtensions
         return new(pairs, page.NextCursor);
     }
 
-    private static Task<DikeKeyPage<T>> ReadAsync<T>(
-        IAsyncEnumerable<T> scan, Func<T, string> keyOf, string prefix, string? cursor, int limit, CancellationToken token)
+    /// <summary>Reads the keys of a look-up from an offset on. Any other sequence is read whole, and keeps its order.</summary>
+    /// <param name="lookup">What <see cref="IDikeIndexKeys.KeysAsync"/> returned.</param>
+    /// <param name="offset">How many matches to skip.</param>
+    /// <param name="limit">The size of the page: 1 to 10,000.</param>
+    /// <param name="withCount">Whether to count all matches too.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The page.</returns>
+    /// <exception cref="ArgumentException">The offset or the limit is invalid.</exception>
+    /// <exception cref="PartitionsFailedException">A partition could not be read.</exception>
+    public static Task<DikeOffsetPage<string>> ToOffsetPageAsync(
+        this IAsyncEnumerable<string> lookup, int offset, int limit, bool withCount = false, CancellationToken cancellationToken = default) =>
+        ReadAtAsync(lookup, static key => key, offset, limit, withCount, cancellationToken);
+
+    /// <summary>
+    /// Reads a query's results for the matches of a look-up from an offset on. The query does not run for the skipped keys. A key for which it
+    /// rejects counts as a match, and is left out of its page. Any other sequence is read whole, and keeps its order.
+    /// </summary>
+    /// <typeparam name="TResult">The query's result.</typeparam>
+    /// <param name="lookup">What a query of a look-up returned.</param>
+    /// <param name="offset">How many matches to skip.</param>
+    /// <param name="limit">The size of the page: 1 to 10,000.</param>
+    /// <param name="withCount">Whether to count all matches too.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The page.</returns>
+    /// <exception cref="ArgumentException">The offset or the limit is invalid, or the page would take over 8 MiB.</exception>
+    /// <exception cref="PartitionsFailedException">A partition could not be read, or the query threw.</exception>
+    public static async Task<DikeOffsetPage<KeyValuePair<string, TResult>>> ToOffsetPageAsync<TResult>(
+        this IAsyncEnumerable<(string Key, TResult Result)> lookup,
+        int offset,
+        int limit,
+        bool withCount = false,
+        CancellationToken cancellationToken = default)
     {
-        ArgumentNullException.ThrowIfNull(prefix);
+        DikeOffsetPage<(string Key, TResult Result)> page =
+            await ReadAtAsync(lookup, static item => item.Key, offset, limit, withCount, cancellationToken).ConfigureAwait(false);
+        return new([.. page.Items.Select(item => KeyValuePair.Create(item.Key, item.Result))], page.TotalCount, page.NextCursor);
+    }
+
+    internal static void RequireLimit(int limit)
+    {
         if (limit is < 1 or > MaxLimit)
         {
             throw PageErrors.Mark(new ArgumentOutOfRangeException(nameof(limit), limit, $"The limit must be from 1 to {MaxLimit}."));
         }
+    }
 
+    private static async Task<DikeOffsetPage<T>> ReadAtAsync<T>(
+        IAsyncEnumerable<T> scan, Func<T, string> keyOf, int offset, int limit, bool withCount, CancellationToken token)
+    {
+        RequireLimit(limit);
+        if (offset < 0)
+        {
+            throw PageErrors.Mark(new ArgumentOutOfRangeException(nameof(offset), offset, "The offset must be 0 or more."));
+        }
+
+        if (scan is IndexScan<T> lookup)
+        {
+            return await lookup.ReadAtAsync(offset, limit, withCount, cursor: null, token).ConfigureAwait(false);
+        }
+
+        // A scan of all keys goes partition by partition, but its pages are in key order.
+        List<T> all = await (scan is KeyScan<T> ? scan.OrderBy(keyOf, StringComparer.Ordinal) : scan).ToListAsync(token).ConfigureAwait(false);
+        return new([.. all.Skip(offset).Take(limit)], withCount ? all.Count : null, null);
+    }
+
+    private static Task<DikeKeyPage<T>> ReadAsync<T>(
+        IAsyncEnumerable<T> scan, Func<T, string> keyOf, string prefix, string? cursor, int limit, CancellationToken token)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        RequireLimit(limit);
         if (scan is IndexScan<T> lookup)
         {
             return prefix.Length == 0 ? lookup.ReadPageAsync(limit, cursor, token) : throw new ArgumentException(

@@ -3,11 +3,11 @@ namespace Dike.Client;
 /// <summary>Merges the partitions' ordered keys into the first so many of the ring. Pure.</summary>
 internal sealed class PageMerge<T>(int count, int partitions)
 {
-    private const int MaxBytes = 8 << 20;
-
     // An item, or the place from which a partition is unread.
     private readonly PriorityQueue<(T? Item, int Bytes, (int Partition, string After)? Gap), string> _next = new(StringComparer.Ordinal);
     private long _bytes;
+
+    public long MaxBytes { get; init; } = 8 << 20;
 
     public List<T> Items { get; } = [];
 
@@ -15,10 +15,13 @@ internal sealed class PageMerge<T>(int count, int partitions)
     public bool IsSorting => partitions > 1;
 
     /// <summary>What to ask of each partition at first. Keys hash evenly, so twice the mean seldom takes a second call.</summary>
-    public int Share => Math.Min(count, (2 * count / partitions) + 4);
+    public int Share => ShareOf(count, partitions);
 
     /// <summary>Zero also once the items are too large. A page needs two, because the last only tells that more follow.</summary>
     public int Missing => _bytes > MaxBytes && Items.Count > 1 ? 0 : count - Items.Count;
+
+    /// <inheritdoc cref="Share"/>
+    public static int ShareOf(int count, int partitions) => (int)Math.Min(count, (2L * count / partitions) + 4);
 
     public void Add(int partition, ScanPage<T> page)
     {

@@ -9,7 +9,7 @@ public interface IDikeIndexKeys
     /// <exception cref="PartitionsFailedException">A partition could not be read, or is still building the index.</exception>
     IAsyncEnumerable<string> KeysAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Counts the keys. The time grows with their number.</summary>
+    /// <summary>Counts the keys. It runs no query.</summary>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>Their number.</returns>
     /// <exception cref="PartitionsFailedException">A partition could not be read, or is still building the index.</exception>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Dike.Uniqueness;
 
 namespace Dike;
 
@@ -17,6 +18,9 @@ internal static class IndexEncoding
     /// <summary>More than eight strings and a key take.</summary>
     public const int MaxEntryBytes = 16 << 10;
 
+    /// <summary>The end of an entry, which says where its key starts.</summary>
+    public const int KeyOffsetBytes = 2;
+
     public const byte Null = 0;
     public const byte NotNull = 1;
 
@@ -31,6 +35,30 @@ internal static class IndexEncoding
 
     private static readonly UInt128[] PowersOfTen =
         [.. Enumerable.Range(0, DecimalDigits + 1).Select(power => (UInt128)System.Numerics.BigInteger.Pow(10, power))];
+
+    /// <summary>Appends a member's value from the bytes that a state has for it. No bytes stand for null.</summary>
+    public static void WriteValue(ArrayBufferWriter<byte> output, IndexMember member, ReadOnlySpan<byte> stored)
+    {
+        if (stored.IsEmpty)
+        {
+            output.Write([Null]);
+        }
+        else if (member.IgnoresCase)
+        {
+            WriteText(output, member, ReadStoredString(stored));
+        }
+        else
+        {
+            WriteValue(output, member.Scalar, stored);
+        }
+    }
+
+    /// <summary>Appends the value of a member that is a string.</summary>
+    public static void WriteText(ArrayBufferWriter<byte> output, IndexMember member, string text)
+    {
+        output.Write([NotNull]);
+        WriteString(output, member.IgnoresCase ? CaseFolding.Fold(text) : text);
+    }
 
     /// <summary>Appends a value that is not null, from exactly the bytes that a state has for it.</summary>
     public static void WriteValue(ArrayBufferWriter<byte> output, string scalar, ReadOnlySpan<byte> stored)
@@ -87,9 +115,34 @@ internal static class IndexEncoding
         output.Write([(byte)0, (byte)(start >> 8), (byte)start]);
     }
 
+    /// <summary>What the <see cref="KeyBytesOf">bytes</see> of the keys with a prefix begin with.</summary>
+    public static byte[] PrefixOf(string keyPrefix)
+    {
+        var output = new ArrayBufferWriter<byte>();
+        WriteChars(output, keyPrefix);
+        return output.WrittenSpan.ToArray();
+    }
+
+    public static ReadOnlySpan<byte> KeyBytesOf(ReadOnlySpan<byte> entry) => entry[BinaryPrimitives.ReadUInt16BigEndian(entry[^2..])..^3];
+
+    /// <summary>An entry with other values in place of its first so many bytes.</summary>
+    public static byte[] Replace(ReadOnlySpan<byte> entry, int head, ReadOnlySpan<byte> values)
+    {
+        byte[] replaced = [.. values, .. entry[head..]];
+        int start = BinaryPrimitives.ReadUInt16BigEndian(entry[^2..]) - head + values.Length;
+        BinaryPrimitives.WriteUInt16BigEndian(replaced.AsSpan(^2..), (ushort)start);
+        return replaced;
+    }
+
+    public static string ReadStoredString(ReadOnlySpan<byte> stored)
+    {
+        char[] text = new char[stored.Length];
+        return new string(text, 0, ReadStoredString(stored, text));
+    }
+
     public static string KeyOf(ReadOnlySpan<byte> entry)
     {
-        ReadOnlySpan<byte> bytes = entry[BinaryPrimitives.ReadUInt16BigEndian(entry[^2..])..^3];
+        ReadOnlySpan<byte> bytes = KeyBytesOf(entry);
         Span<char> key = stackalloc char[Math.Min(bytes.Length, KeyRing.MaxKeyBytes)];
         int length = 0;
         for (int at = 0; at < bytes.Length; at++)
@@ -112,8 +165,14 @@ internal static class IndexEncoding
 
     private static void WriteStoredString(ArrayBufferWriter<byte> output, ReadOnlySpan<byte> stored)
     {
+        Span<char> text = stored.Length <= SortedChars ? stackalloc char[stored.Length] : new char[stored.Length];
+        WriteString(output, text[..ReadStoredString(stored, text)]);
+    }
+
+    /// <returns>The number of characters.</returns>
+    private static int ReadStoredString(ReadOnlySpan<byte> stored, Span<char> text)
+    {
         ReadOnlySpan<byte> bytes = stored[sizeof(int)..];
-        Span<char> text = bytes.Length <= SortedChars ? stackalloc char[bytes.Length] : new char[bytes.Length];
         int length = BinaryPrimitives.ReadInt32LittleEndian(stored);
 
         // A string with a lone surrogate is stored as UTF-16, after the complement of its length.
@@ -122,7 +181,7 @@ internal static class IndexEncoding
             text[index] = (char)BinaryPrimitives.ReadUInt16LittleEndian(bytes[(index * sizeof(char))..]);
         }
 
-        WriteString(output, text[..(length < 0 ? ~length : Encoding.UTF8.GetChars(bytes, text))]);
+        return length < 0 ? ~length : Encoding.UTF8.GetChars(bytes, text);
     }
 
     private static void WriteChars(ArrayBufferWriter<byte> output, ReadOnlySpan<char> text)

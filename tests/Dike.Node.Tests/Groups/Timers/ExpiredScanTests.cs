@@ -21,7 +21,7 @@ public sealed partial class VisitorBadge
 public sealed class ExpiredScanTests
 {
     private const int Expired = 3 * Scans.PageKeys;
-    private static readonly IndexRange Everyone = new("ByUser", "", [], [0xFF, 0xFF], IsDescending: false);
+    private static readonly IndexRange Everyone = new("ByUser", "_user:Int64", [], [0xFF, 0xFF], IsDescending: false);
     private readonly AppliedMachine<VisitorBadge> _badges = new();
 
     [Theory]
@@ -59,6 +59,22 @@ public sealed class ExpiredScanTests
             Assert.True(page.Bool());
             Assert.Equal("live", IndexEncoding.KeyOf(page.Bytes(int.MaxValue)));
         }
+    }
+
+    [Fact]
+    public void OffsetsCountsAndDistinctValues_PassExpiredKeys()
+    {
+        Fill(expired: 3);
+        IndexRange all = Everyone with { Selection = new IndexSelection([], 0) { Skip = 2, Counts = true } };
+        var scan = new Scan(ScanKind.SelectKeys) { Index = all };
+
+        var page = new IndexAnswer<string>(Run(scan).Value, scan, (key, _) => key);
+        var values = new WireReader(Run(new Scan(ScanKind.SelectDistinct) { Index = all }).Value.Span);
+
+        Assert.Equal((1, "live", 1), (page.Skipped.Count, IndexEncoding.KeyOf(page.Skipped.Last), page.Total.Count));
+        Assert.True(values.Bool());
+        values.Span();
+        Assert.Equal((2, 1, false), (BitConverter.ToInt64(values.Span()), values.Int64(), values.Bool()));
     }
 
     [Fact]

@@ -1,0 +1,47 @@
+using Dike.Client;
+using Dike.Node.Replicated;
+using Dike.Wire;
+
+namespace Dike.Node.Tests.Groups;
+
+[StateMachine, StateIndex("ByName", nameof(_name), IgnoreCase = [nameof(_name)])]
+public sealed partial class NameTag
+{
+    private string _name = "";
+
+    [Command]
+    public void Set(string name) => _name = name;
+}
+
+/// <summary>The scans that release 0.4 lacked, on the wire and towards its tools.</summary>
+public sealed class IndexSelectionTests
+{
+    private readonly AppliedMachine<NameTag> _tags = new();
+
+    private IndexDefinition Index => _tags.Applier.Contract.Indexes[0];
+
+    [Fact]
+    public void Selection_HasItsStoredBytes()
+    {
+        const string Stored = "14" + "00000000" + "00000000" + "0000000000000000"
+            + "0600000042794e616d65" + "0d0000005f6e616d657e3a537472696e67" + "0100000000" + "0100000001" + "00"
+            + "0100000000" + "01" + "01000000" + "01000000" + "03000000016100" + "010000006b" + "00000000" + "07000000" + "010000";
+        IndexRange range = new IndexQuery(Index, [new AnyOf(["A", "a"])]).Within("k").Range;
+        var scan = new Scan(ScanKind.SelectKeys) { Index = range with { Selection = range.Selection! with { Skip = 7, Counts = true } } };
+
+        Scan read = Payloads.Decode(Convert.FromHexString(Stored), Scan.Read)!;
+
+        Assert.All([scan, read], one => Assert.Equal(Stored, Convert.ToHexStringLower(Payloads.Encode(writer => Scan.Write(writer, one)).Span)));
+    }
+
+    [Fact]
+    public void ToolOfAnEarlierRelease_IsRefused_BecauseItWouldNotFold()
+    {
+        IndexRange range = new IndexQuery(Index, ["Ann"]).Range;
+
+        Assert.Null(IndexReads.FindMismatch(new Scan(ScanKind.SelectKeys) { Index = range }, _tags.Applier));
+        Assert.Matches(
+            "ByName.*needs a caller with Dike 0.5",
+            IndexReads.FindMismatch(new Scan(ScanKind.InspectIndex) { Index = range with { Selection = null } }, _tags.Applier));
+    }
+}
