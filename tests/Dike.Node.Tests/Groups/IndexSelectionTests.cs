@@ -1,5 +1,6 @@
 using Dike.Client;
 using Dike.Node.Replicated;
+using Dike.Node.Tests.Groups.Timers;
 using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups;
