@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Testing.Tests.Handlers;
 
-/// <summary>Keeps the lines of the machine <see cref="Stall"/> from all nodes.</summary>
-internal sealed class RecordedLines : ILoggerFactory, ILogger
+/// <summary>Keeps the lines of one machine from all nodes.</summary>
+internal sealed class RecordedLines(string machine = nameof(Stall)) : ILoggerFactory, ILogger
 {
     private readonly Stack<object> _scopes = new();
 
@@ -13,7 +13,7 @@ internal sealed class RecordedLines : ILoggerFactory, ILogger
     public bool Throws { get; set; }
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName == nameof(Stall) ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+        categoryName == machine ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
 
     /// <summary>The key and the text of each line since the last call.</summary>
     public string[] Take()

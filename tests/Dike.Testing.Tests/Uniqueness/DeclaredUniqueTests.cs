@@ -1,3 +1,4 @@
+using Dike.Testing.Tests.Handlers;
 using Dike.Uniqueness;
 
 namespace Dike.Testing.Tests.Uniqueness;
@@ -206,14 +207,14 @@ public sealed class DeclaredUniqueTests
     [Fact]
     public async Task HandlerThatClaims_LogsOnce()
     {
-        List<string> log = [];
-        var options = new DikeTestClusterOptions { Log = log.Add };
+        using var lines = new RecordedLines(nameof(Member));
+        var options = new DikeTestClusterOptions { LoggerFactory = lines };
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options.AddRing<Member>());
 
         await cluster.Client.Member("ann").SetEmailAsync("a@b");
         await cluster.RunUntilIdleAsync();
 
-        Assert.Single(log, line => line.Contains("Sets a@b", StringComparison.Ordinal));
+        Assert.Equal(["ann: Sets a@b"], lines.Take());
     }
 
     [Theory]
