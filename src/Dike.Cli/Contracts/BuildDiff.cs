@@ -9,6 +9,7 @@ internal static class BuildDiff
     public const string Migration = "migration";
 
     private const string Index = "index";
+    private const string Unique = "unique";
 
     public static IEnumerable<ChangeDocument> Of(string machine, BuiltMachine older, BuiltMachine newer)
     {
@@ -18,6 +19,7 @@ internal static class BuildDiff
             let verdict = unguarded.Contains(part) ? ChangeVerdict.Behaviour : ChangeVerdict.Compatible
             select new ChangeDocument(verdict.ToString().ToLowerInvariant(), machine, Describe(part));
         return ofCode.Concat(OfIndexes(older, newer).Select(text => new ChangeDocument(Index, machine, text)))
+            .Concat(OfUniqueRules(older, newer).Select(text => new ChangeDocument(Unique, machine, text)))
             .Concat(OfState(older, newer).Select(text => new ChangeDocument(Migration, machine, text)));
     }
 
@@ -57,6 +59,21 @@ internal static class BuildDiff
             return isRefused ? "nodes of the two builds refuse each other"
                 : was is null ? "all nodes build it in the background once the first runs the new build, and look-ups wait for that"
                 : "nodes answer the look-ups of both builds until the last old node is gone, and then those of an old client fail";
+        }
+    }
+
+    private static IEnumerable<string> OfUniqueRules(BuiltMachine older, BuiltMachine newer)
+    {
+        foreach (UniqueRule gone in older.UniqueRules.ExceptBy(newer.UniqueRules.Select(rule => rule.Name), rule => rule.Name))
+        {
+            yield return $"unique rule {gone.Name}({gone.Paths}) is removed; its values may repeat, and an old client's look-ups by it fail";
+        }
+
+        foreach (UniqueRule rule in newer.UniqueRules.ExceptBy(older.UniqueRules.Select(rule => rule.Id), rule => rule.Id))
+        {
+            string change = Array.Exists(older.UniqueRules, one => one.Name == rule.Name) ? "has changed" : "is new";
+            yield return $"unique rule {rule.Name}({rule.Paths}) {change}; commands that take a value wait until the keys' values are claimed "
+                + "(for an app's first rule, until the last node runs the new build), and status names the duplicates among them";
         }
     }
 

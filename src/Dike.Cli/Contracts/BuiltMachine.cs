@@ -17,6 +17,8 @@ internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSche
 
     public IndexDefinition[] Indexes { get; private init; } = [];
 
+    public UniqueRule[] UniqueRules { get; private init; } = [];
+
     public IndexedBuild Indexed => new(Schema, Indexes);
 
     /// <summary>Whether its nodes keep the indexes of their peers' builds.</summary>
@@ -91,6 +93,7 @@ internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSche
                 Find(VersionGuards.HeaderOf(sheet.Machine)) ?? "")
             {
                 Indexes = [.. literals.Where(text => text.StartsWith('#')).SelectMany(text => IndexDefinition.AllIn(text, sheet.Machine))],
+                UniqueRules = [.. literals.Where(text => text.StartsWith('#')).SelectMany(text => UniqueRule.AllIn(text, sheet.Machine))],
                 Workflows = BuiltWorkflow.AllOf(sheet.Machine, parts, metadata, folder),
                 Release = ReleaseOf(metadata),
                 UncheckedMembers = hasUnchecked ? [.. computed.Select(LabelOf)] : [],

@@ -88,6 +88,19 @@ public sealed class BuildDiffTests : IDisposable
     }
 
     [Theory]
+    [InlineData("", "\"_a\"", "unique: M: unique rule One(_a) is new; commands that take a value wait")]
+    [InlineData("\"_a\"", "", "unique: M: unique rule One(_a) is removed; its values may repeat")]
+    [InlineData("\"_a\"", "\"_a\", \"_n\"", "unique: M: unique rule One(_a and _n) has changed;")]
+    public void Unique_rules_are_named(string before, string after, string line)
+    {
+        (int code, string output) = Diff(Build(Ruled(before)), Build(Ruled(after)), judgesDeploy: true);
+        Assert.Contains(line, output, StringComparison.Ordinal);
+        Assert.Equal(0, code);
+
+        static string Ruled(string members) => (members.Length > 0 ? $"[DikeUnique(\"One\", {members})]" : "") + Source();
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void A_member_that_an_old_caller_would_reset_is_named(bool isRead)

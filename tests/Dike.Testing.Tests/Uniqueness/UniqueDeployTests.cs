@@ -53,6 +53,19 @@ public sealed class UniqueDeployTests
         Assert.Null(await dike.BadgePartitions().OwnerOfNameAsync("second"));
     });
 
+    [Fact]
+    public Task FirstRuleOfAnApp_BringsItsRing() => DeployScript.RunAsync(3, async run =>
+    {
+        IDikeClient dike = run.Client;
+        await run.RollAsync(machines => machines.Add<Wallet>().AddRing<LooseBadge>(), run.Nodes);
+        await dike.Badge("ann").SetAsync("first");
+
+        await run.RollAsync(machines => machines.Add<Wallet>().AddRing<Badge>(), run.Nodes);
+
+        await Assert.ThrowsAsync<CommandRejectedException>(() => dike.Badge("bob").SetAsync("first"));
+        Assert.Equal("ann", await dike.BadgePartitions().OwnerOfNameAsync("first"));
+    });
+
     private static bool HasWarning(DeployScript run) => run.Cluster.Replicas.Where(one => one.IsLeader)
         .SelectMany(one => one.FindWarnings(0)).Any(warning => warning?.StartsWith("Duplicates", StringComparison.Ordinal) == true);
 

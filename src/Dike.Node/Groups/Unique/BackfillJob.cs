@@ -16,7 +16,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     private const int AuditShare = 20;
 
     /// <summary>Shorter backfills are part of every start, and need no operator.</summary>
-    private const int QuietMs = 2_000;
+    private const int QuietMs = 5_000;
 
     public override bool IsBusy => IsActive && (FindUnclaimed() is not null || Array.Exists(Rules, rule => IsToAudit(rule, Current)));
 
@@ -47,7 +47,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         {
             return FormattableString.Invariant($"It is claiming the values of '{pass.Rule.Name}', and partition {Applier.Description.Partition} ")
                 + FormattableString.Invariant($"has done {pass.Values} for {Applier.States.Count} keys. Look-ups and new values wait until then. ")
-                + pass.Error;
+                + (pass.Registry == 0 ? $"It needs the ring {UniqueContract.Name}, which is created once every node runs this build." : pass.Error);
         }
 
         return term.Warnings.Values.FirstOrDefault();

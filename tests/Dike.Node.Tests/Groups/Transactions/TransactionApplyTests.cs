@@ -258,6 +258,21 @@ public sealed class TransactionApplyTests
     }
 
     [Fact]
+    public void Snapshot_ALocalCommit_GivesTheGoldenBytesAndIsReadBack()
+    {
+        Send(Part(First, Step(Ledger.Append, "1a", 7)));
+        PreparedTransaction prepared = Table.Find(First)!;
+        Table.Remove(prepared);
+        Table.Add(prepared with { Local = new LocalCommit(StoredResult.Done(new Slot(3), new byte[] { 4, 5 }), Item: 6) });
+
+        GoldenFile.Matches("Transactions/LocalCommit.hex", [.. TransactionCodec.ItemsOf(Table).SelectMany(item => item.ToArray())]);
+        Restore(new MachineType<Ledger>());
+
+        LocalCommit local = Table.Find(First)!.Local!;
+        Assert.Equal((6, 3, "0405"), (local.Item, local.Result.Slot, Convert.ToHexString(local.Result.Value.Span)));
+    }
+
+    [Fact]
     public void Read_AnItemIsCutChangedOrThereTwice_IsRefusedOrReadButBreaksNothing()
     {
         Fill();
