@@ -54,7 +54,8 @@ public sealed class ApiTests : ShopTest
         using HttpClient http = app.CreateClient();
         await Client.Product("lamp").RestockAsync("Lamp", 3_900, 5);
         await Client.Product("desk").TagAsync(["office", "wood"]);
-        Assert.Equal(HttpStatusCode.NoContent, await PostAsync(http, "/staff/products/lamp/tag", new { tags = (string[])["Office", "light"] }));
+        await Client.Product("lamp").TagAsync(["Office", "light"]);
+        Assert.Equal(HttpStatusCode.Unauthorized, await PostAsync(http, "/staff/products/lamp/tag", new { tags = (string[])["spam"] }));
 
         JsonNode second = await GetAsync(http, "/products/by-tag?tags=OFFICE&offset=1&withCount=true");
         JsonNode either = await GetAsync(http, "/products/by-tag?tags.in=office&tags.in=light");

@@ -49,11 +49,14 @@ internal static class BlogLoad
 
         """;
 
-    /// <summary>pgbench has no arrays, so the database makes the list of authors from one row.</summary>
+    /// <summary>
+    /// pgbench has no arrays, so the list of authors comes from one row. "is true" makes PostgreSQL filter the newest articles by a hash table,
+    /// which is several times faster than a join, an array parameter or a lateral subquery.
+    /// </summary>
     public static string FeedScript => $"""
         \set r random(0, {Authors - 1})
         select slug, title, author, posted_at from article
-        where author in (select unnest(authors) from follows where reader = :r) order by posted_at desc limit {PageSize}
+        where (author in (select unnest(authors) from follows where reader = :r)) is true order by posted_at desc limit {PageSize}
 
         """;
 
