@@ -72,7 +72,8 @@ public sealed class IndexTests
     [InlineData("List<int[]> C { get; } = [[1], [2], [], [1, 2]];", "C[].Length", 3)]
     public void Collection_HasAnEntryForEachDistinctItem(string member, string path, int entries)
     {
-        MachineProbe machine = Build("", $$"""sealed record T(int Count); [StateMachine, StateIndex("By", "{{path}}")] partial class M { {{member}} }""");
+        MachineProbe machine =
+            Build("", $$"""sealed record T(int Count); [StateMachine, StateIndex("By", "{{path}}")] partial class M { {{member}} }""");
 
         List<byte[]> found = machine.Type.Indexes[0].EntriesOf("k", machine.Export(machine.Create()));
 

@@ -59,7 +59,7 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
             writer.Line($"{_range}<TBound> {name}(TBound value);").Line();
         }
 
-        writer.Line("/// <summary>Lists the values of the next member in ascending order, each with the number of its keys. Null is left out.</summary>");
+        writer.Line("/// <summary>Lists the values of the next member in ascending order, without null, and counts their keys.</summary>");
         writer.Line("/// <param name=\"limit\">The size of the page: 1 to 10,000.</param>");
         writer.Line("/// <param name=\"cursor\">The previous page's <c>NextCursor</c>; null for the first page.</param>");
         writer.Line("/// <param name=\"cancellationToken\">Stops the waiting.</param>");

@@ -110,7 +110,8 @@ internal sealed class IndexPathShape(MachineShape machine, string path)
 
     private string? CheckValue() => _shape switch
     {
-        { Form: TypeForm.Enum } when !_types.IsVisibleToCallers(_shape.Type) => $"callers cannot access {NameOf(_shape.Type)}; make it internal or public",
+        { Form: TypeForm.Enum } when !_types.IsVisibleToCallers(_shape.Type) =>
+            $"callers cannot access {NameOf(_shape.Type)}; make it internal or public",
         { Form: TypeForm.Enum } or { Form: TypeForm.Scalar, Scalar: not ("BigInteger" or "Uri" or "Version" or "JsonElement") } => null,
         { Object.Members: { Length: > 0 } parts } => $"'{Walked}' is an object; name one of its members, as \"{Walked}.{parts[0].Name}\"",
         _ => $"'{Walked}' has the type {NameOf(_shape!.Type)}; store a string, number, bool, enum, Guid, date or time beside it, and index that",

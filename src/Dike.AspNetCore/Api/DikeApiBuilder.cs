@@ -97,7 +97,7 @@ public sealed class DikeApiBuilder
         return Add(machine => [new PageRoute(machine, query, new IndexFilter(machine, index), MaxOffset)]);
     }
 
-    /// <summary>Lists the distinct values of one member of an index with the numbers of their keys, at <c>GET index-name/distinct-member</c>.</summary>
+    /// <summary>Lists the distinct values of an indexed member with the numbers of their keys, at <c>GET index-name/distinct-member</c>.</summary>
     /// <param name="index">The name of a <see cref="StateIndexAttribute"/>.</param>
     /// <param name="member">The member as a URL names it, such as <c>tags</c>. A request needs values for all members before it.</param>
     /// <returns>This builder.</returns>

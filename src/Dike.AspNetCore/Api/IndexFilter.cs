@@ -52,7 +52,8 @@ internal sealed class IndexFilter
     /// <summary>The place and type of the member whose values the route lists, or null.</summary>
     public (int Place, Layout Type)? Distinct { get; }
 
-    public IEnumerable<string> Names => Members.Index().SelectMany(one => NamesOf(one.Item.Name, one.Index)).Concat(Distinct is null ? [Descending] : []);
+    public IEnumerable<string> Names =>
+        Members.Index().SelectMany(one => NamesOf(one.Item.Name, one.Index)).Concat(Distinct is null ? [Descending] : []);
 
     /// <summary>Whether a parameter of the route, as in <c>/tenants/{tenant}/orders</c>, gives the value of a member.</summary>
     public static bool Gives(string parameter, string member) =>

@@ -97,7 +97,8 @@ internal sealed class PageRoute : ApiRoute
         // An index may hold a key that other routes have made, and that these cannot reach.
         bool IsInScope(string key) => key.StartsWith(scope, StringComparison.Ordinal);
 
-        JsonNode ItemOf((string Key, byte[] Value) item) => new JsonObject { ["key"] = item.Key[scope.Length..], ["value"] = Method.Render(item.Value) };
+        JsonNode ItemOf((string Key, byte[] Value) item) =>
+            new JsonObject { ["key"] = item.Key[scope.Length..], ["value"] = Method.Render(item.Value) };
     }
 
     private static DikeOffsetPage<TItem> Uncounted<T, TItem>(DikeKeyPage<T> page, Func<T, TItem> itemOf) =>

@@ -34,7 +34,8 @@ internal sealed class KeysCommand : ICliVerb
                 : (found.Items.Select(item => item.Text).ToList(), found.NextCursor is not null);
             if (parsed.GetValue(json))
             {
-                await terminal.Output.WriteLineAsync(JsonOf(keys, hasMore, found, lookup.IsDistinct(parsed)).ToJsonString(ReportJson.Readable.Options));
+                JsonObject page = JsonOf(keys, hasMore, found, lookup.IsDistinct(parsed));
+                await terminal.Output.WriteLineAsync(page.ToJsonString(ReportJson.Readable.Options));
                 return ExitCode.Done;
             }
 

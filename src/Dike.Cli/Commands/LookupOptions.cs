@@ -26,7 +26,7 @@ internal sealed class LookupOptions
     private readonly Option<string> _cursor = new("--cursor") { HelpName = "TEXT", Description = "Continues the same look-up." };
     private readonly Option<int> _offset = new("--offset") { HelpName = "N", Description = "Skips so many matches." };
     private readonly Option<bool> _count = new("--count") { Description = "Also counts all matches." };
-    private readonly Option<bool> _distinct = new("--distinct") { Description = "Lists the values of the next member, with the numbers of their keys." };
+    private readonly Option<bool> _distinct = new("--distinct") { Description = "Lists the values of the next member, and counts their keys." };
 
     public Option[] All => [_index, _equal, _any, _from, _before, _descending, _cursor, _offset, _count, _distinct];
 
@@ -54,7 +54,9 @@ internal sealed class LookupOptions
         try
         {
             IndexScan<string> lookup = await inspector.LookUpAsync(ring, index, definition => QueryOf(parsed, definition));
-            return IsDistinct(parsed) ? await ReadValuesAsync(parsed, lookup, range.Count) : await ReadKeysAsync(parsed, lookup, range.Count, hasPlace);
+            return IsDistinct(parsed)
+                ? await ReadValuesAsync(parsed, lookup, range.Count)
+                : await ReadKeysAsync(parsed, lookup, range.Count, hasPlace);
         }
         catch (ArgumentException error)
         {
@@ -76,7 +78,8 @@ internal sealed class LookupOptions
         string? cursor = parsed.GetValue(_cursor);
         if (hasPlace)
         {
-            DikeOffsetPage<string> at = await lookup.ReadAtAsync(parsed.GetValue(_offset), limit, parsed.GetValue(_count), cursor, CancellationToken.None);
+            DikeOffsetPage<string> at =
+                await lookup.ReadAtAsync(parsed.GetValue(_offset), limit, parsed.GetValue(_count), cursor, CancellationToken.None);
             return new([.. at.Items.Select(key => (key, (long?)null))], at.TotalCount, at.NextCursor);
         }
 
@@ -85,5 +88,6 @@ internal sealed class LookupOptions
     }
 
     private IndexQuery QueryOf(ParseResult parsed, IndexDefinition definition) => IndexQuery.Parse(
-        definition, parsed.GetValue(_equal) ?? [], parsed.GetValue(_from), parsed.GetValue(_before), parsed.GetValue(_descending), parsed.GetValue(_any));
+        definition, parsed.GetValue(_equal) ?? [], parsed.GetValue(_from), parsed.GetValue(_before), parsed.GetValue(_descending),
+        parsed.GetValue(_any));
 }

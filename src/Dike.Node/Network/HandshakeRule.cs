@@ -117,7 +117,9 @@ internal static class HandshakeRule
             let own = MachineSchema.Parse(local.Contracts, machine)
             let other = MachineSchema.Parse(hello.Contracts, machine)
             where own.IsStrict && other.IsStrict && own.Text != other.Text
-            let ofIndexes = sharesIndexes ? IndexedBuild.Parse(local.Contracts, machine).ConflictsWith(IndexedBuild.Parse(hello.Contracts, machine)) : []
+            let ofIndexes = sharesIndexes
+                ? IndexedBuild.Parse(local.Contracts, machine).ConflictsWith(IndexedBuild.Parse(hello.Contracts, machine))
+                : []
             from conflict in new BuildComparison(isNew ? other : own, isNew ? own : other).Conflicts.Concat(ofIndexes)
             select $"calls of {machine} {CallsWouldFail} of nodes '{local.Identity.Name}' and '{hello.NodeName}'. Stop all nodes "
                 + $"before you start the new build, or change the build of '{(isNew ? local.Identity.Name : hello.NodeName)}': "

@@ -26,7 +26,7 @@ internal sealed record IndexSelection(byte[] Equal, int Members)
     /// <summary>What the encoded keys begin with.</summary>
     public byte[] KeyPrefix { get; init; } = [];
 
-    /// <summary>The last entry that was read, or no bytes. The bounds stay, because they decide which item of a collection stands for its key.</summary>
+    /// <summary>The last entry that was read, or no bytes. The bounds stay, because they decide which item stands for its key.</summary>
     public byte[] After { get; init; } = [];
 
     /// <summary>How many matches to pass before a page.</summary>

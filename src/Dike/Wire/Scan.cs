@@ -116,7 +116,8 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
             Index = kind switch
             {
                 >= ScanKind.IndexCount and <= ScanKind.CheckIndexes => IndexRange.Read(ref reader),
-                >= ScanKind.SelectKeys and <= ScanKind.SelectDistinct => IndexRange.Read(ref reader) with { Selection = IndexSelection.Read(ref reader) },
+                >= ScanKind.SelectKeys and <= ScanKind.SelectDistinct =>
+                    IndexRange.Read(ref reader) with { Selection = IndexSelection.Read(ref reader) },
                 _ => null,
             },
         }

@@ -79,7 +79,8 @@ internal static class BlogLoad
     public static async Task ReadFeedAsync(IDikeClient client, int articles)
     {
         var followed = new ArraySegment<string>(AuthorNames, Random.Shared.Next(Authors), Followed);
-        DikeKeyPage<KeyValuePair<string, Headline>> page = await client.ArticlePartitions().ByAuthor(followed).Descending().ReadAsync().ToKeyPageAsync(PageSize);
+        DikeKeyPage<KeyValuePair<string, Headline>> page =
+            await client.ArticlePartitions().ByAuthor(followed).Descending().ReadAsync().ToKeyPageAsync(PageSize);
         if (articles == Articles && (page.Items.Count < PageSize || page.Items[0].Value.PostedAt < Articles - Authors))
         {
             throw new BenchmarkException("A feed is short, or does not begin with its newest article.");

@@ -66,7 +66,8 @@ public sealed class ListRouteTests
         Assert.Matches("fixes that member", RefusalOf(api => api.ArgumentFrom("tenant", "{user:id}").ExposeDistinct("ByTag", "tenant")));
         Assert.Matches("no look-up", RefusalOf(api => api.ExposePages().AllowOffsets()));
 
-        string RefusalOf(Action<DikeApiBuilder> expose) => Assert.Throws<InvalidOperationException>(() => app.App.MapDike<Memo>("/x", expose)).Message;
+        string RefusalOf(Action<DikeApiBuilder> expose) =>
+            Assert.Throws<InvalidOperationException>(() => app.App.MapDike<Memo>("/x", expose)).Message;
     }
 
     [Fact]

@@ -15,7 +15,8 @@ public sealed class IndexRolloutTests
     private static readonly Dictionary<string, Build> Builds = new()
     {
         ["bare"] = new(machines => machines.Add<Wallet>(), _ => []),
-        ["indexed"] = new(machines => machines.Add(EditedBuild.Of<Wallet, IndexedWallet>()), dike => [dike.IndexedWalletPartitions().BySpent().From(2)]),
+        ["indexed"] = new(
+            machines => machines.Add(EditedBuild.Of<Wallet, IndexedWallet>()), dike => [dike.IndexedWalletPartitions().BySpent().From(2)]),
         ["wide"] = new(machines => machines.Add<IndexedWideWallet>(), dike => [dike.IndexedWideWalletPartitions().BySpent().From(2)]),
         ["renamed"] = new(machines => machines.Add<RenamedIndexedWallet>(), dike => [dike.RenamedIndexedWalletPartitions().BySpent().From(2)]),
         ["tiered"] = new(machines => machines.Add<TieredWallet>(), dike => [dike.TieredWalletPartitions().BySpent(["basic", "gold"]).From(2)]),

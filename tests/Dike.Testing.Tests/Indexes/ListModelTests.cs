@@ -20,7 +20,8 @@ public sealed class ListModelTests
     public async Task LookUps_MatchTheModel(int seed)
     {
         _random = new Random(seed);
-        var options = new DikeTestClusterOptions { Seed = seed, EvictsAtRandom = seed % 2 == 0, ConfigureNode = new RecordStores(seed, seed < 3).Draw };
+        var stores = new RecordStores(seed, isMixed: seed < 3);
+        var options = new DikeTestClusterOptions { Seed = seed, EvictsAtRandom = seed % 2 == 0, ConfigureNode = stores.Draw };
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options
             .AddStateMachine<Post>(ring => ring.Partitions = PartitionCounts[seed % 4])
             .Configure(node => node.SnapshotEverySlots = 30)

@@ -78,7 +78,8 @@ public sealed class ListPageTests
     {
         DikeTestCluster cluster = await DikeTestCluster.StartAsync(
             new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Post>(ring => ring.Partitions = partitions));
-        foreach ((int Index, string Key)[] batch in keys.Index().GroupBy(one => KeyRing.PartitionOf(one.Item, partitions)).SelectMany(all => all.Chunk(100)))
+        var byPartition = keys.Index().GroupBy(one => KeyRing.PartitionOf(one.Item, partitions));
+        foreach ((int Index, string Key)[] batch in byPartition.SelectMany(all => all.Chunk(100)))
         {
             await cluster.Client.TransactAsync(
                 transaction => Array.ForEach(batch, one => transaction.Post(one.Key).Set(new($"author {one.Index}", one.Index, ["all"]))));

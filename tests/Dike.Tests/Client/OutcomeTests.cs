@@ -69,6 +69,19 @@ public sealed class OutcomeTests
     }
 
     [Fact]
+    public void NodeOfProtocol5_GetsNoSelection()
+    {
+        var shell = new FakeShell("a") { Extensions = new(5, 6) };
+        var range = new IndexRange("ByCity", "_city:String", [], [2], IsDescending: false) { Selection = new([], 0) { Skip = 1 } };
+        long call = shell.Begin(FakeShell.Query() with { Aim = new(new Scan(ScanKind.SelectKeys) { Index = range }, null, null) });
+        shell.Settle(One);
+        shell.Advance(TimeSpan.FromMinutes(1), One);
+
+        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
+        Assert.Matches("no look-ups with an offset.*upgrade", shell.Error<DikeUnavailableException>(call).Message);
+    }
+
+    [Fact]
     public void Retry_NeverSent_IsUnknown()
     {
         var full = new FakeShell(1, "a");

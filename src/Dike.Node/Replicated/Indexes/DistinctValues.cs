@@ -64,7 +64,8 @@ internal sealed class DistinctValues(IndexMatches matches, Scan scan)
         }
 
         byte[] start = [.. _selection.Equal, .. encoded];
-        IndexRange alike = left with { First = start, End = IndexEncoding.After(start), Selection = _selection with { Members = _selection.Members + 1 } };
+        IndexSelection withValue = _selection with { Members = _selection.Members + 1 };
+        IndexRange alike = left with { First = start, End = IndexEncoding.After(start), Selection = withValue };
         (long count, IndexMatch? last) = matches.Count(alike, alike.From(left.First));
         if (count > 0)
         {

@@ -18,8 +18,11 @@ internal sealed class IndexRanges(IndexEntries entries, IndexSelection? selectio
     /// <summary>Follows the rest of any entry.</summary>
     private static readonly byte[] Beyond = [byte.MaxValue];
 
-    private static readonly Comparer<IndexMatch> Ascending = Comparer<IndexMatch>.Create(static (one, other) => one.Place.SequenceCompareTo(other.Place));
-    private static readonly Comparer<IndexMatch> Descending = Comparer<IndexMatch>.Create(static (one, other) => other.Place.SequenceCompareTo(one.Place));
+    private static readonly Comparer<IndexMatch> Ascending =
+        Comparer<IndexMatch>.Create(static (one, other) => one.Place.SequenceCompareTo(other.Place));
+
+    private static readonly Comparer<IndexMatch> Descending =
+        Comparer<IndexMatch>.Create(static (one, other) => other.Place.SequenceCompareTo(one.Place));
 
     /// <summary>How many ranges there are.</summary>
     public int Count => selection?.Choice?.Values.Length ?? 1;

@@ -36,7 +36,9 @@ internal sealed class IndexReader
     /// <summary>Where an entry is among those of its key, or the complement of where it belongs.</summary>
     public static int Search(List<byte[]> entries, byte[] entry) => entries.BinarySearch(entry, ByteOrder);
 
-    /// <summary>For an index without a collection. Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.</summary>
+    /// <summary>
+    /// For an index without a collection. Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.
+    /// </summary>
     public ReadOnlySpan<byte> EntryOf(string key, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output)
     {
         output.ResetWrittenCount();
@@ -144,7 +146,9 @@ internal sealed class IndexReader
         for (int member = first; member < end; member++)
         {
             _paths[member].Visit(
-                state[1..], (Output: output, Member: Definition.Members[member]), static (stored, to) => IndexEncoding.WriteValue(to.Output, to.Member, stored));
+                state[1..],
+                (Output: output, Member: Definition.Members[member]),
+                static (stored, to) => IndexEncoding.WriteValue(to.Output, to.Member, stored));
         }
     }
 }

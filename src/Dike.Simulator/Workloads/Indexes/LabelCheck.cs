@@ -37,5 +37,6 @@ internal static class LabelCheck
         run.Require(found.SequenceEqual(expected), $"The labels are {string.Join(' ', found)}, and the crates have {string.Join(' ', expected)}.");
     }
 
-    private static ValueTask<List<(string Key, int Number)>> AllAsync(SimulationContext run) => run.Client.CratePartitions().LatestAsync().ToListAsync();
+    private static ValueTask<List<(string Key, int Number)>> AllAsync(SimulationContext run) =>
+        run.Client.CratePartitions().LatestAsync().ToListAsync();
 }

@@ -65,7 +65,8 @@ internal sealed class IndexCalls(PartitionCalls calls, KeyedRequest request, Rin
         {
             while (answers[partition] is { Last.Length: > 0 } former && former.Skipped.Count < skip)
             {
-                IndexAnswer<T> next = await AskAsync(partition, Continue(scan, former.Last, skip - (int)former.Skipped.Count), Read).ConfigureAwait(false);
+                Scan rest = Continue(scan, former.Last, skip - (int)former.Skipped.Count);
+                IndexAnswer<T> next = await AskAsync(partition, rest, Read).ConfigureAwait(false);
                 next.Skipped = new(former.Skipped.Count + next.Skipped.Count, next.Skipped.Count > 0 ? next.Skipped.Last : former.Skipped.Last);
                 next.Total = former.Total;
                 answers[partition] = next;
@@ -97,7 +98,8 @@ internal sealed class IndexCalls(PartitionCalls calls, KeyedRequest request, Rin
     private static Scan Continue(Scan scan, byte[] last, int skip)
     {
         IndexRange left = scan.Index!.Past(last);
-        return scan with { Index = left.Selection is { } selection ? left with { Selection = selection with { Skip = skip, Counts = false } } : left };
+        IndexSelection? selection = left.Selection is null ? null : left.Selection with { Skip = skip, Counts = false };
+        return scan with { Index = left with { Selection = selection } };
     }
 
     private static IndexTally ReadTally(ReadOnlyMemory<byte> bytes) => Payloads.Decode(bytes, IndexTally.Read);

@@ -8,7 +8,7 @@ namespace Dike.Client;
 /// </summary>
 internal static class IndexOffsets
 {
-    /// <summary>In standard deviations of a partition's share. A wider margin lists more entries, and a narrower one needs a second try more often.</summary>
+    /// <summary>In standard deviations of a partition's share. A wider margin lists more entries, and a narrower one misses more often.</summary>
     private const double Margin = 3.5;
 
     private const int Widening = 4;
@@ -21,9 +21,11 @@ internal static class IndexOffsets
         {
             int skip = (int)Math.Max(0, share - margin);
             int listed = PageMerge<bool>.ShareOf(offset - (skip * calls.Partitions), calls.Partitions);
-            Scan scan = IndexCalls.ScanOf(ScanKind.IndexKeys, range with { Selection = range.Selection! with { Skip = skip } }).Limited(listed, false);
+            IndexRange skipping = range with { Selection = range.Selection! with { Skip = skip } };
+            Scan scan = IndexCalls.ScanOf(ScanKind.IndexKeys, skipping).Limited(listed, skipsRejected: false);
             IndexAnswer<bool>[] first = await calls.BeginAsync(scan, NoItem).ConfigureAwait(false);
-            var merge = new PageMerge<IndexItem<bool>>(offset - (int)first.Sum(one => one.Skipped.Count), calls.Partitions) { MaxBytes = long.MaxValue };
+            int left = offset - (int)first.Sum(one => one.Skipped.Count);
+            var merge = new PageMerge<IndexItem<bool>>(left, calls.Partitions) { MaxBytes = long.MaxValue };
             await calls.MergeAsync(merge, scan, first, NoItem).ConfigureAwait(false);
             if (merge.Missing > 0)
             {

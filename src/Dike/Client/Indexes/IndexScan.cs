@@ -49,7 +49,8 @@ internal sealed class IndexScan<T>(
         int count = FirstPageKeys;
         for (IndexRange? left = query.Range; left is not null; count = Math.Min(4 * count, MostPageKeys))
         {
-            PageMerge<IndexItem<T>> found = await RunAsync(calls => ReadAsync(calls, left, count, SkipsRejected), cancellationToken).ConfigureAwait(false);
+            PageMerge<IndexItem<T>> found =
+                await RunAsync(calls => ReadAsync(calls, left, count, SkipsRejected), cancellationToken).ConfigureAwait(false);
             left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry.ToArray());
             foreach (IndexItem<T> match in found.Items)
             {
@@ -110,7 +111,7 @@ internal sealed class IndexScan<T>(
         {
             // The next offset would pass the keys that a shorter page leaves out.
             throw PageErrors.Mark(new ArgumentOutOfRangeException(
-                nameof(limit), limit, $"The page at this offset takes over {merge.MaxBytes >> 20} MiB. Lower the limit, or use a query that returns less."));
+                nameof(limit), limit, $"The page takes over {merge.MaxBytes >> 20} MiB. Lower the limit, or use a query that returns less."));
         }
 
         string? next = EndPage(merge);

@@ -27,7 +27,8 @@ internal static class IndexValues
         var output = new ArrayBufferWriter<byte>(UsualBytes);
         ImmutableArray<byte[]> all = [.. values.Select(value => Encode(member, value, output)).Distinct(SameBytes).Take(IndexChoice.MostValues + 1)];
         return all.Length <= IndexChoice.MostValues ? all : throw PageErrors.Mark(new ArgumentException(
-            $"A look-up may have at most {IndexChoice.MostValues} values for {member.Name}. Split it into several. Nothing was sent.", nameof(values)));
+            $"A look-up may have at most {IndexChoice.MostValues} values for {member.Name}. Split it into several. Nothing was sent.",
+            nameof(values)));
     }
 
     private static byte[] Encode(IndexMember member, object? value, ArrayBufferWriter<byte> output)

@@ -17,7 +17,7 @@ internal sealed class IndexPath
 
     /// <param name="member">The member.</param>
     /// <param name="stored">The build that has written the states.</param>
-    /// <param name="declaring">The build that declares the index. If it is another one, the values are those that a migration to it would give.</param>
+    /// <param name="declaring">The build that declares the index. If it differs, the values are those that a migration to it gives.</param>
     /// <exception cref="MigrationException">The values of the declaring build do not follow from the stored ones.</exception>
     public IndexPath(IndexMember member, MachineSchema stored, MachineSchema declaring)
     {
