@@ -8,8 +8,8 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 namespace Dike.Generators;
 
 /// <summary>
-/// Finds the extension methods that a generated watch or <c>Keys</c> would hide, or that a feed's accessor would make ambiguous, as <c>Receiver.Method</c>.
-/// It runs after every keystroke, so it binds nothing.
+/// Finds the extension methods that a generated watch or <c>Keys</c> would hide, or that a feed's accessor would make ambiguous,
+/// as <c>Receiver.Method</c>. It runs after every keystroke, so it binds nothing.
 /// </summary>
 internal static class TakenMethods
 {

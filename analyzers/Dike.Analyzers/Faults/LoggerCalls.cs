@@ -64,7 +64,8 @@ internal static class LoggerCalls
         }
 
         // Such a delegate is what LoggerMessage.Define returns.
-        bool isDefined = method is { MethodKind: MethodKind.DelegateInvoke, Parameters.Length: > 1 } && method.Parameters.Last().Type.Name == "Exception";
+        bool isDefined = method is { MethodKind: MethodKind.DelegateInvoke, Parameters.Length: > 1 }
+            && method.Parameters.Last().Type.Name == "Exception";
         return isDefined || SymbolNames.HasAttribute(method, Logging + "LoggerMessageAttribute");
     }
 

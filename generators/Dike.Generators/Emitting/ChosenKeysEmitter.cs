@@ -39,7 +39,8 @@ internal sealed class ChosenKeysEmitter(CodeWriter writer, MachineModel machine)
         writer.Line().Line($"{_interface} {machine.Interface}Partitions.{Method}({KeyList} keys) => new ChosenKeys(this._channel, keys);").Line();
         writer.Open($"private sealed class ChosenKeys : {_interface}");
         writer.Line("private readonly global::Dike.ICallChannel _channel;").Line($"private readonly {KeyList} _keys;");
-        writer.Line($"internal ChosenKeys(global::Dike.ICallChannel channel, {KeyList} keys) => (this._channel, this._keys) = (channel, keys);").Line();
+        writer.Line($"internal ChosenKeys(global::Dike.ICallChannel channel, {KeyList} keys)");
+        writer.Line("    => (this._channel, this._keys) = (channel, keys);").Line();
         foreach ((ClientKind kind, HandlerModel query) in
             machine.Handlers.Where(handler => handler.IsValid).SelectMany(handler => ClientKind.Chosen.MethodsOf(machine, handler)))
         {

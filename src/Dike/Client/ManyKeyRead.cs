@@ -2,12 +2,13 @@ using Dike.Wire;
 
 namespace Dike.Client;
 
-/// <summary>Runs one query on keys that the caller has chosen, with one call to each of their partitions unless keys or values are too large.</summary>
+/// <summary>Runs one query on chosen keys, with one call to each of their partitions unless keys or values are too large.</summary>
 /// <param name="shell">The client.</param>
 /// <param name="request">The query, with its arguments and options.</param>
 /// <param name="decode">Reads a value.</param>
 /// <param name="cancellationToken">Stops the waiting.</param>
-internal sealed class ManyKeyRead<T>(ClientShell shell, KeyedRequest request, Func<ReadOnlyMemory<byte>, T> decode, CancellationToken cancellationToken)
+internal sealed class ManyKeyRead<T>(
+    ClientShell shell, KeyedRequest request, Func<ReadOnlyMemory<byte>, T> decode, CancellationToken cancellationToken)
 {
     /// <summary>The most bytes of keys in one call. With the largest arguments, it still fits a node's smallest frame.</summary>
     private const int MostKeyBytes = 28 << 10;

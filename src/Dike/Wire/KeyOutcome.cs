@@ -1,6 +1,6 @@
 namespace Dike.Wire;
 
-/// <summary>One key's part of the answer to <see cref="ScanKind.ChosenKeys"/>: the status, then the value, or else the code and the message.</summary>
+/// <summary>One key's part of the answer to <see cref="ScanKind.ChosenKeys"/>: the status, then the value, or else code and message.</summary>
 /// <param name="Status">Done, Rejected or Failed.</param>
 /// <param name="Code">As in a <see cref="CallResult"/>.</param>
 /// <param name="Message">As in a <see cref="CallResult"/>.</param>

@@ -470,7 +470,8 @@ file sealed class ArithmeticProxy : global::Samples.IArithmetic, global::Samples
     {
         private readonly global::Dike.ICallChannel _channel;
         private readonly global::System.Collections.Generic.IEnumerable<string> _keys;
-        internal ChosenKeys(global::Dike.ICallChannel channel, global::System.Collections.Generic.IEnumerable<string> keys) => (this._channel, this._keys) = (channel, keys);
+        internal ChosenKeys(global::Dike.ICallChannel channel, global::System.Collections.Generic.IEnumerable<string> keys)
+            => (this._channel, this._keys) = (channel, keys);
 
         global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.DikeKeyResult<long>>> global::Samples.IArithmeticPartitions.IChosenKeys.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
             this._channel.Ring.ReadManyAsync<global::System.ValueTuple, long>(

@@ -439,7 +439,8 @@ file sealed class RegisterProxy : global::Shop.@event.IRegister, global::Shop.@e
     {
         private readonly global::Dike.ICallChannel _channel;
         private readonly global::System.Collections.Generic.IEnumerable<string> _keys;
-        internal ChosenKeys(global::Dike.ICallChannel channel, global::System.Collections.Generic.IEnumerable<string> keys) => (this._channel, this._keys) = (channel, keys);
+        internal ChosenKeys(global::Dike.ICallChannel channel, global::System.Collections.Generic.IEnumerable<string> keys)
+            => (this._channel, this._keys) = (channel, keys);
 
         global::System.Threading.Tasks.Task<global::System.Collections.Generic.IReadOnlyList<global::Dike.DikeKeyResult<(int Count, int Limit)>>> global::Shop.@event.IRegisterPartitions.IChosenKeys.ReadAsync(global::System.Threading.CancellationToken cancellationToken) =>
             this._channel.Ring.ReadManyAsync<global::System.ValueTuple, global::System.ValueTuple<int, int>>(

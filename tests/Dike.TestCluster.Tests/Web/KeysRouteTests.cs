@@ -71,7 +71,8 @@ public sealed class KeysRouteTests
 
         // Not by the user, because the output cache stores nothing for one who is signed in.
         static bool IsOwnOrEmpty(HttpContext http) =>
-            $"{http.Request.RouteValues["key"]}" is var key && (key == "" || key.StartsWith($"{http.Request.Headers["Owner"]}", StringComparison.Ordinal));
+            $"{http.Request.RouteValues["key"]}" is var key
+            && (key == "" || key.StartsWith($"{http.Request.Headers["Owner"]}", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public sealed partial class CommandContext
     /// A logger of the machine's category. One node writes its lines after the command has run, also if the command rejects or throws.
     /// Other replicas and replays write nothing.
     /// </summary>
-    /// <remarks><see cref="ILogger.IsEnabled"/> is true for every level, so that replicas cannot differ. The host's filters apply afterwards.</remarks>
+    /// <remarks><see cref="ILogger.IsEnabled"/> is true for every level, so that replicas cannot differ. Filters apply afterwards.</remarks>
     public ILogger Logger => _logger ??= new HandlerLogger { IsFrozen = _frozen };
 
     /// <summary>What the command has logged; null if nothing.</summary>
