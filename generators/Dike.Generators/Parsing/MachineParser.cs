@@ -54,9 +54,7 @@ internal static class MachineParser
             ArgumentChecks = handlerParser.Checks,
             Indexes = IndexParser.Parse(machine),
             UniqueRules = valid ? UniqueParser.Parse(machine, state) : default,
-            UniqueFault = UniqueShape.Find(machine).Find(rule => rule.Problem is not null) is { } faulty
-                ? $"its unique rule '{faulty.Name}' cannot be kept: {faulty.Problem}"
-                : null,
+            UniqueFault = UniqueParser.FindFault(machine),
             WebNotes = new(valid ? new WebNotes(machine).Find().Concat(new RuleNotes(machine).Find()) : []),
             OmitsPartialOnRestored = machine.OmitsPartialOnRestored,
             NeedsRegistrationStub = !machine.CanBeExtended && compilation.GetTypeByMetadataName(KnownNames.Builder) is not null,

@@ -22,6 +22,10 @@ internal static class UniqueParser
             rule.Members.All(member => MachineParser.IsPublic(member.Type)),
             new(MembersOf(rule, state))));
 
+    public static string? FindFault(MachineShape machine) => UniqueShape.Find(machine).Find(rule => rule.Problem is not null) is { } faulty
+        ? $"its unique rule '{faulty.Name}' cannot be kept: {faulty.Problem}"
+        : null;
+
     private static string Describe(ITypeSymbol type) => type is INamedTypeSymbol { EnumUnderlyingType: { } number }
         ? $"{number.Name}:{string.Join(",", ValuesOf(type).OrderBy(value => value, StringComparer.Ordinal))}"
         : type.Name;

@@ -239,6 +239,9 @@ internal sealed class MemberRuntime : IAsyncDisposable
             ? position => parts.Queue.PostAndWork(new PositionSynced(position))
             : position => parts.Queue.Post(new PositionSynced(position));
 
+    private static PeerDialers MakeDialers(NodeParts parts) =>
+        new(parts.Local, parts.Addresses, seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger));
+
     private static HandlerPatrol MakePatrol(NodeParts parts, Shard shard, RunningHandler onLoop)
     {
         RunningHandler[] handlers = [onLoop, .. shard.ApplyShards.Select(one => one.Running)];
@@ -298,8 +301,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         {
             Platform = options.Platform,
         };
-        var dialers = new PeerDialers(
-            parts.Local, parts.Addresses, seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger));
+        PeerDialers dialers = MakeDialers(parts);
         HandlerPatrol patrol = MakePatrol(parts, shard, running);
         return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies)
         {

@@ -36,7 +36,6 @@ internal static class NodeComposition
         var invoker = new EffectInvoker(options, host.Loggers, logger, host.Stopping);
         var effects = new EffectRunner(invoker, options, host.Queue, telemetry, host.Stopping);
         options.StateMachines.LimitCaches(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, options.EvictsNow);
-        var caller = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines, host.UniqueWorker);
         Shard shard = MakeShard(new ShardSetup
         {
             Identity = host.Identity,
@@ -75,7 +74,7 @@ internal static class NodeComposition
             Replies = replies,
             WriteLog = replies.Lines.Add,
             Effects = effects,
-            CallGroup = caller.Call,
+            CallGroup = MakeCaller(options, host, telemetry).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
             OnStalled = host.OnStalled,
@@ -93,6 +92,9 @@ internal static class NodeComposition
         GroupOptions wired = setup.GroupOptions with { Routes = () => control.Routes, IsDeleting = group => control.Map?.IsDeleting(group) == true };
         return new Shard(setup with { GroupOptions = wired }, groups, control);
     }
+
+    private static GroupCaller MakeCaller(DikeNodeOptions options, MemberEnvironment host, NodeTelemetry telemetry) =>
+        new(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines, host.UniqueWorker);
 
     private static ReplyRunner MakeReplies(DikeNodeOptions options, MemberEnvironment host, ILogger logger, NodeTelemetry telemetry) =>
         new(host.Identity.Name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)

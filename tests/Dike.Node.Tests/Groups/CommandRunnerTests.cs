@@ -28,7 +28,7 @@ public sealed class CommandRunnerTests
         };
         object machine = new Rows();
 
-        CommandOutcome outcome = runner.RunOnCopy(ref machine, LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default),
+        CommandOutcome outcome = runner.RunOnCopy(ref machine, LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default), null,
             default(Occasion) with { Slot = Slot.First }, log: null, out _);
 
         Assert.Equal((CallStatus.Failed, typeof(InvalidOperationException).FullName), (outcome.Result.Status, outcome.Result.Code));
