@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Dike.AspNetCore.Errors;
 using Dike.AspNetCore.Streams;
 using Dike.Json;
-using Dike.Settings;
 using Microsoft.AspNetCore.Http;
 
 namespace Dike.AspNetCore.Api;

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Client;
 using Dike.Compatibility;
 using Dike.Migration;
 using Dike.Uniqueness;

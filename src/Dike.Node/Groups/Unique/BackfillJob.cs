@@ -97,7 +97,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
             return true;
         }
 
-        term.UnderWay = NextPage(term) ?? NextAudit(term);
+        term.UnderWay = (UniqueCall?)NextPage(term) ?? NextAudit(term);
         if (term.UnderWay is not null)
         {
             term.SentAtMs = now.MonotonicMs;
@@ -165,7 +165,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         return registry == 0 || awaitsParts || term.NowMs < pass.DueMs ? null : new(Applier.Description, Applier.Contract.Name, rule, pass.After);
     }
 
-    private UniqueCall? NextAudit(Term term)
+    private AuditCall? NextAudit(Term term)
     {
         if (term.Pass is not null)
         {
