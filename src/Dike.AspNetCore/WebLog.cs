@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.AspNetCore;
@@ -29,4 +30,7 @@ internal static partial class WebLog
 
     [LoggerMessage(3014, LogLevel.Warning, NoUserId)]
     public static partial void UserHasNoId(ILogger logger);
+
+    [LoggerMessage(EventId = 3015, Message = "The health check {Check} is {Status}: {Reason}")]
+    public static partial void ProbeFails(ILogger logger, LogLevel level, string check, HealthStatus status, string? reason, Exception? error);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Dike;
+using Dike.AspNetCore.Health;
 using Microsoft.AspNetCore.Diagnostics.HealthChecks;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -42,17 +43,24 @@ public static class DikeHealthCheckExtensions
         }
 
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
+        var service = new QuietHealthCheckService(endpoints.ServiceProvider, checks);
         foreach ((string path, string name) in Probes)
         {
-            group.MapHealthChecks(path, new HealthCheckOptions
+            MapProbe(path, new HealthCheckOptions
             {
                 Predicate = check => check.Name == name,
                 ResultStatusCodes = { [HealthStatus.Degraded] = StatusCodes.Status503ServiceUnavailable },
             });
         }
 
-        group.MapHealthChecks("deployed", new HealthCheckOptions { Predicate = check => check.Name == CaughtUp, ResponseWriter = WriteDeployAsync });
+        MapProbe("deployed", new HealthCheckOptions { Predicate = check => check.Name == CaughtUp, ResponseWriter = WriteDeployAsync });
         return group;
+
+        void MapProbe(string path, HealthCheckOptions options)
+        {
+            var middleware = new HealthCheckMiddleware(static _ => Task.CompletedTask, Options.Create(options), service);
+            group.Map(path, new RequestDelegate(middleware.InvokeAsync)).WithDisplayName("Health checks");
+        }
     }
 
     /// <summary>The hook of the Helm chart reads these words.</summary>

@@ -45,12 +45,27 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         TextReader? answers = options.DryRun || options.AcceptWarnings ? null : terminal.Answers;
         options.AcceptWarnings |= answers is not null;
         options.Progress = new ProgressLines(terminal.Error);
+        bool isTold = false;
         options.OnForecast = async (forecast, token) =>
         {
+            if (isTold)
+            {
+                await terminal.Error.WriteLineAsync("The forecast has changed in the meantime.");
+            }
+
+            isTold = true;
             WriteForecast(forecast);
             await (answers is null ? Task.CompletedTask : AskAsync(answers, token));
         };
         BackupInfo info = await DikeBackup.RestoreAsync(client, file, options, cancellationToken);
+        if (info.Forecast!.IsRefused)
+        {
+            Report(info, "was not restored, because this was a dry run");
+            await terminal.Error.WriteLineAsync("The nodes have Dike:Strict, so they would refuse this restore. Do what the warnings say"
+                + (info.Forecast.ExpiringKeys > 0 ? ", such as adding --restart-idle" : "") + ", or add --yes.");
+            return ExitCode.Failed;
+        }
+
         return Report(info, options.DryRun ? "can be restored. This was a dry run, so nothing was written" : "is restored");
     }
 
@@ -171,10 +186,11 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         }
 
         terminal.Output.WriteLine(Invariant($"Backup {info.Id} of {info.CreatedAt:u} ({info.Bytes:N0} bytes) {verdict}."));
+        string scope = info.Forecast is null ? "" : " in the backup, before any erasures";
         foreach (BackupRing ring in info.Rings.Where(ring => ring.Messages + ring.Effects + ring.DeadLetters + ring.Events > 0))
         {
             terminal.Output.WriteLine(
-                Invariant($"Ring '{ring.Name}': messages {ring.Messages:N0}, effects {ring.Effects:N0}, dead letters {ring.DeadLetters:N0}")
+                Invariant($"Ring '{ring.Name}'{scope}: messages {ring.Messages:N0}, effects {ring.Effects:N0}, dead letters {ring.DeadLetters:N0}")
                 + (ring.Events > 0 ? Invariant($", events {ring.Events:N0}.") : "."));
         }
 

@@ -42,7 +42,11 @@ internal sealed class RestoreCommand
         Description = "Counts every key as just used, so that none expires because of the backup's age.",
     };
 
-    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Says what the restore would do, and writes nothing." };
+    private readonly Option<bool> _dryRun = new("--dry-run")
+    {
+        Description = "Says what the restore would do, and writes nothing. Exits with 1 if the restore would be refused.",
+    };
+
     private readonly Option<bool> _yes = new("--yes") { Description = "Does not ask, and accepts the warnings, as nodes with Dike:Strict need." };
 
     public RestoreCommand(Terminal terminal, Argument<string> file, Option<bool> json, int timeoutSeconds)

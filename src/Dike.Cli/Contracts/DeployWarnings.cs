@@ -7,7 +7,24 @@ namespace Dike.Cli.Contracts;
 /// <summary>The changes that nodes accept, although they can alter data.</summary>
 internal sealed class DeployWarnings(BuiltMachine older, BuiltMachine newer)
 {
-    public IEnumerable<string> All => [.. Resets, .. Trusted, .. ForgottenRenames, .. ForgottenRemovals];
+    public IEnumerable<string> All =>
+        [.. DeletedMembers, .. DeletedCalls, .. DeletedEvents, .. Resets, .. Trusted, .. ForgottenRenames, .. ForgottenRemovals];
+
+    private IEnumerable<string> Commands => older.Schema.Sheet.Commands.Select(line => line.Name);
+
+    private IEnumerable<string> DeletedMembers => Commands.Select(method => ValueConverter.OfArguments(older.Schema, newer.Schema, method))
+        .Prepend(ValueConverter.OfState(older.Schema, newer.Schema))
+        .SelectMany(converter => converter.Deleted).Distinct()
+        .Select(member => $"The deploy deletes the data of {member}, because Removed lists it.");
+
+    private IEnumerable<string> DeletedCalls =>
+        from method in Commands.Where(newer.Schema.Drops)
+        select $"The deploy deletes all pending calls of {method}, such as timers, schedules and dead letters, because Removed lists it.";
+
+    private IEnumerable<string> DeletedEvents =>
+        from name in Commands.Where(SchemaNote.IsEvent).Intersect(newer.Schema.Notes(SchemaNote.Removed))
+        where newer.Schema.Sheet.Find(LineKind.Command, name) is null
+        select $"The deploy deletes the retained events of {name}, because Removed lists it.";
 
     /// <summary>The members that an old caller drops from a result, and then lacks in an argument.</summary>
     private IEnumerable<string> Resets

@@ -19,6 +19,10 @@ internal static partial class DeployLog
     [LoggerMessage(2903, LogLevel.Warning, "Node {Node}: {Guess}")]
     public static partial void Guesses(ILogger logger, string node, string guess);
 
+    [LoggerMessage(2904, LogLevel.Information, "Node {Node}: ring {Ring}, partition {Partition} deletes {Count} pending calls with the switch, "
+        + "because the new build has removed their methods or cannot run them")]
+    public static partial void DropsCalls(ILogger logger, string node, string ring, int partition, int count);
+
     [LoggerMessage(2910, LogLevel.Information, "Node {Node}: {Machine} has changed, so the node first imports each key of {Groups} partitions once. "
         + "The host's web server listens only afterwards. With many keys, a startup probe must allow for that")]
     public static partial void ChecksKeys(ILogger logger, string node, string machine, int groups);

@@ -12,9 +12,7 @@ internal static class BackupNotices
     private const string Events = "Readers of events must start over, because their cursors are refused. Consumers continue where the backup has "
         + "them. What they built from later events is not undone, so check or rebuild it.";
 
-    private const string NewIds = "A call that the old cluster has made keeps its id if the backup's timers, schedules, messages or effects lead to "
-        + "it again. It gets a new id, so a service may act twice, if a client sends a lost command or signal again, if arguments on the way hold "
-        + "the time or a new GUID or have otherwise changed, or if a release before 0.5 left the work or took the backup.";
+    private const string NewIds = "An effect of a command that a client repeats gets a new id; see \"Which calls keep their ids\" in the manual.";
 
     public static BackupInfo OfBackup(BackupInfo info, BackupManifest manifest, IEnumerable<RingRoute> leftOut)
     {

@@ -8,7 +8,7 @@ public sealed record DikeRestoreForecast
     /// <summary>The rings as the restore leaves them, with their new numbers of partitions, replicas, keys and timers.</summary>
     public ImmutableArray<BackupRing> Rings { get; init; } = [];
 
-    /// <summary>How many keys may expire at once, because the age of the backup counts as idle time.</summary>
+    /// <summary>How many keys may expire at once or within 5 minutes, because the age of the backup counts as idle time.</summary>
     public long ExpiringKeys { get; init; }
 
     /// <summary>The rings of the old cluster that the backup lacks.</summary>
@@ -16,6 +16,9 @@ public sealed record DikeRestoreForecast
 
     /// <summary>What may lose or corrupt data. Nodes with <c>Dike:Strict</c> then need <see cref="RestoreOptions.AcceptWarnings"/>.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
+
+    /// <summary>Whether the nodes have <c>Dike:Strict</c> and the warnings are not accepted, so that a real run with these options throws.</summary>
+    public bool IsRefused { get; init; }
 
     /// <summary>The other consequences, such as erased keys that return and calls that repeat.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];

@@ -14,6 +14,9 @@ internal sealed class ErasureList
 
     private readonly SortedSet<(int Group, ulong Tag)> _places = [];
 
+    /// <summary>For the listed keys and their <see cref="Cleaned"/> forms: whether <see cref="Owns"/> has met an item of that key.</summary>
+    private readonly Dictionary<ulong, bool> _found = [];
+
     /// <exception cref="DikeConfigurationException">A ring or a key cannot be meant.</exception>
     public ErasureList(BackupManifest manifest, IDictionary<string, IReadOnlyCollection<string>> listed)
     {
@@ -35,6 +38,10 @@ internal sealed class ErasureList
                 }
 
                 Add(ring.Partitions[KeyRing.PartitionOf(key, ring.Partitions.Length)].Group, KeyTag.Of(name, key));
+                foreach (string form in Cleaned(key).Append(key))
+                {
+                    _found[KeyTag.Of(name, form)] = false;
+                }
             }
         }
     }
@@ -50,6 +57,13 @@ internal sealed class ErasureList
     public ulong Hash => _tags.Concat(_earlier).Aggregate(0UL, static (sum, tag) => unchecked(sum + tag));
 
     public int CountIn(string ring) => _places.Where(place => _rings[place.Group] == ring).DistinctBy(place => place.Tag).Count();
+
+    /// <summary>Whether the backup has an item of a listed key. Known after a pass over all items.</summary>
+    public bool Matches(string ring, string key) => _found[KeyTag.Of(ring, key)];
+
+    /// <summary>Whether a listed key, without its spaces or quotes, names a key of the backup that stays. Likewise.</summary>
+    public bool NearlyMatches(string ring, string key) => Cleaned(key).Select(form => KeyTag.Of(ring, form))
+        .Any(tag => _found[tag] && !_tags.Contains(tag) && !_earlier.Contains(tag));
 
     /// <exception cref="InvalidDataException">The stream is no sound backup.</exception>
     /// <exception cref="DikeConfigurationException">It cannot be a later backup of the same data.</exception>
@@ -92,16 +106,35 @@ internal sealed class ErasureList
             case BackupItemKind.State or BackupItemKind.Timer or BackupItemKind.TimerWithOrigin:
                 // A new state ends the record of an erasure. So this one was erased later, even if log time stood still.
                 ulong tag = KeyTag.Of(ring, key);
-                return _tags.Contains(tag) || _earlier.Contains(tag);
+                return Meet(tag) || _earlier.Contains(tag);
             case BackupItemKind.Event:
-                return _tags.Contains(KeyTag.Of(ring, StoredEvent.Read(ref reader).Key));
+                return Meet(KeyTag.Of(ring, StoredEvent.Read(ref reader).Key));
             case BackupItemKind.Outbox:
                 // A message belongs to its receiver. A request stays, because its sender waits for the rejection.
                 var work = WorkItem.Read(ref reader);
-                return !work.IsRequestOrReply && _tags.Contains(work.IsMessage ? KeyTag.Of(work.PeerRing, work.PeerKey) : KeyTag.Of(ring, work.Key));
+                return !work.IsRequestOrReply && Meet(work.IsMessage ? KeyTag.Of(work.PeerRing, work.PeerKey) : KeyTag.Of(ring, work.Key));
             default:
                 return false;
         }
+    }
+
+    /// <summary>What an editor or a CSV export may have made the line from. The restore only warns of these, and never erases them.</summary>
+    private static string[] Cleaned(string key)
+    {
+        string trimmed = key.Trim();
+        string unquoted = trimmed.Trim('"', '\'').Replace("\"\"", "\"", StringComparison.Ordinal);
+        return [trimmed, unquoted, unquoted.Trim()];
+    }
+
+    /// <summary>Notes that the backup has an item of a key, and returns whether the key is erased.</summary>
+    private bool Meet(ulong tag)
+    {
+        if (_found.ContainsKey(tag))
+        {
+            _found[tag] = true;
+        }
+
+        return _tags.Contains(tag);
     }
 
     private void Add(int group, ulong tag)

@@ -29,7 +29,7 @@ internal sealed class IdleTimes
 
     public bool Covers(int group) => _groups.ContainsKey(group);
 
-    /// <summary>Whether the item is a state that expires as soon as it is restored. Null if its times cannot be found.</summary>
+    /// <summary>Whether the item is a state that has expired by <paramref name="now"/>. Null if its times cannot be found.</summary>
     public bool? IsOverdue(int group, Span<byte> item, long period, long now)
     {
         if (!TryFind(group, item, out Span<byte> times))

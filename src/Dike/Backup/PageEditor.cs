@@ -16,6 +16,9 @@ internal sealed class PageEditor(ErasureList erased, IdleTimes? idle, long now)
     private readonly ItemJoiner _items = new(skipsStates: false);
     private readonly Dictionary<(int Group, BackupItemKind Kind), int> _dropped = [];
 
+    /// <summary>The dead letters that this pass has left out although their keys had rejected them. One may be the only trace of a payment.</summary>
+    public List<(int Group, WorkItem Letter)> RejectedLetters { get; } = [];
+
     /// <summary>The edited page. It may be empty, or longer than a page of a file, because it has each edited item in one chunk.</summary>
     public ReadOnlyMemory<byte> Edit(ReadOnlyMemory<byte> page)
     {
@@ -81,10 +84,22 @@ internal sealed class PageEditor(ErasureList erased, IdleTimes? idle, long now)
         {
             (int, BackupItemKind) counter = (group, (BackupItemKind)item[sizeof(uint)]);
             _dropped[counter] = _dropped.GetValueOrDefault(counter) + 1;
+            NoteIfRejected(group, item);
             return;
         }
 
         idle?.Restart(group, item, now);
         BackupChunk.Write(writer, group, endsItem: true, item);
+    }
+
+    private void NoteIfRejected(int group, ReadOnlySpan<byte> item)
+    {
+        var reader = new WireReader(item[sizeof(uint)..]);
+        var kind = (BackupItemKind)reader.Byte();
+        _ = reader.Span();
+        if (kind == BackupItemKind.Outbox && WorkItem.Read(ref reader) is { IsRejected: true } letter)
+        {
+            RejectedLetters.Add((group, letter));
+        }
     }
 }

@@ -13,6 +13,8 @@ namespace Dike.Backup;
 /// <param name="survey">The counts of the items that are loaded.</param>
 internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions options, ErasureList erased, RestoreSurvey survey)
 {
+    private const int MostNamed = 20;
+
     /// <summary>The rings as they will be.</summary>
     public required ImmutableArray<BackupRing> Rings { get; init; }
 
@@ -47,16 +49,26 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
         return [.. declared.Where(ring => lacking.Contains(ring.Machine)).Select(ring => ring.Name).Distinct()];
     }
 
-    public DikeRestoreForecast Make() => new()
+    public DikeRestoreForecast Make()
     {
-        Rings = Rings,
-        ExpiringKeys = options.RestartIdleTimes ? 0 : Rings.Sum(ring => survey.Of(ring.Name).IdleKeys),
-        MissingRings = [.. MissingRings],
-        Warnings = [.. Expiries(), .. BrokenLinks(), .. AddedMembers()],
-        Notes = [.. Repeats(), .. Erasures(), .. UnknownErasures(), .. Restarts(), .. RestoreCheck.Guesses(manifest, Build)],
-    };
+        ImmutableArray<string> warnings = [.. Expiries(), .. BrokenLinks(), .. AddedMembers(), .. NearMatches(), .. DeletedLetters()];
+        return new()
+        {
+            Rings = Rings,
+            ExpiringKeys = options.RestartIdleTimes ? 0 : Rings.Sum(ring => survey.Of(ring.Name).IdleKeys),
+            MissingRings = [.. MissingRings],
+            Warnings = warnings,
+            Notes = [.. Repeats(), .. Erasures(), .. UnusedLists(), .. UnknownErasures(), .. Restarts(), .. RestoreCheck.Guesses(manifest, Build)],
+            IsRefused = Terms.IsStrict && !warnings.IsEmpty && !options.AcceptWarnings,
+        };
+    }
 
     private static string Count(long count, string noun) => Invariant($"{count:N0} {noun}{(count == 1 ? "" : "s")}");
+
+    private static string Quote(string key) => $"'{ErrorText.ShortKey(key)}'";
+
+    private static string FirstOf(string[] names) =>
+        string.Join(", ", names.Take(MostNamed)) + (names.Length > MostNamed ? Invariant($", and {names.Length - MostNamed:N0} more") : "");
 
     private static string TimeOf(BackupManifest backup) => Invariant($"{new DateTimeOffset(backup.CreatedAt, TimeSpan.Zero):u}");
 
@@ -70,8 +82,8 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
                 ? "restore into a build with a longer ExpireAfter"
                 : "restore with --restart-idle (in code: RestoreOptions.RestartIdleTimes)";
             yield return Invariant($"Ring '{ring.Name}': {(isExact ? "" : "up to ")}{counts.IdleKeys:N0} of {Count(ring.Keys, "key")} will expire ")
-                + "at once, because the time since the backup counts as idle. Only OnExpiry, an overdue timer or pending work can keep one. "
-                + $"To keep all, {remedy}.";
+                + Invariant($"at once or within {RestoreSurvey.ExpiryMinutes} minutes, because the time since the backup counts as idle. ")
+                + $"Until clients return, only OnExpiry, a timer or pending work can keep one. To keep all, {remedy}.";
         }
     }
 
@@ -80,7 +92,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
         foreach (string ring in options.RestartIdleTimes ? Expiring : [])
         {
             yield return $"Ring '{ring}': the idle times restart when the load begins, which keeps {Count(survey.Of(ring).IdleKeys, "key")} "
-                + "from expiring at once." + (IsResumed ? " The keys that the interrupted run has loaded count as idle since that run." : "");
+                + "from expiring early." + (IsResumed ? " The keys that the interrupted run has loaded count as idle since that run." : "");
         }
     }
 
@@ -100,6 +112,46 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
         select $"The backup of {added.Key} lacks {string.Join(", ", added.Distinct())}, so the restore sets initial values there. That is right "
             + "for a new member. It is wrong for a renamed one whose earlier name now belongs to another member, and Dike cannot tell these apart "
             + "without contract files. In that case, restore with the build that was backed up, and deploy the later builds in order.";
+
+    private IEnumerable<string> NearMatches() =>
+        from list in options.ErasedKeys
+        let near = Unmatched(list.Key).Where(key => erased.NearlyMatches(list.Key, key)).Select(Quote).ToArray()
+        where near.Length > 0
+        select $"Ring '{list.Key}': {Count(near.Length, "erased key")} will return, because of spaces or quotes in the list: "
+            + $"{FirstOf(near)}. The restore takes each line exactly as it is. Correct the list.";
+
+    private IEnumerable<string> DeletedLetters()
+    {
+        foreach (BackupRing ring in Rings.Where(ring => survey.Of(ring.Name).RejectedLetters.Count > 0))
+        {
+            List<WorkItem> letters = survey.Of(ring.Name).RejectedLetters;
+            yield return $"Ring '{ring.Name}': the restore deletes {Count(letters.Count, "dead letter")} that erased keys had rejected, "
+                + $"from {FirstOf([.. letters.Select(SourceOf).Distinct()])}. Check whether they still need a refund.";
+        }
+
+        // The text leaves out the erased key.
+        static string SourceOf(WorkItem letter) => letter.PeerRing.Length == 0 ? "an effect"
+            : letter.PeerKey == letter.Key ? $"the same key of ring '{letter.PeerRing}'"
+            : $"key {Quote(letter.PeerKey)} of ring '{letter.PeerRing}'";
+    }
+
+    private IEnumerable<string> Unmatched(string ring) => options.ErasedKeys[ring].Where(key => !erased.Matches(ring, key)).Distinct();
+
+    private IEnumerable<string> UnusedLists()
+    {
+        foreach ((string ring, IReadOnlyCollection<string> keys) in options.ErasedKeys)
+        {
+            if (keys.Count == 0)
+            {
+                yield return $"Ring '{ring}': its list of erased keys is empty, which says that there are none to add. If there are, they return.";
+            }
+            else if (Unmatched(ring).Select(Quote).ToArray() is { Length: > 0 } unmatched)
+            {
+                yield return $"Ring '{ring}': the backup has no match for {Count(unmatched.Length, "listed key")}: {FirstOf(unmatched)}. "
+                    + "That is right for a key that did not exist at the time of the backup.";
+            }
+        }
+    }
 
     private IEnumerable<string> Repeats()
     {
@@ -132,7 +184,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
         {
             long found = stored.ToInfo().Keys - ring.Keys;
             int count = erased.CountIn(ring.Name);
-            if (found + count > 0 || options.ErasedKeys.ContainsKey(ring.Name))
+            if (found + count > 0)
             {
                 yield return $"Ring '{ring.Name}': the restore applies {Count(count, "erasure")}, which leaves out {Count(found, "key")}.";
             }

@@ -31,7 +31,10 @@ public sealed class RestoreOptions
     /// <summary>Whether the restore ends with its <see cref="BackupInfo.Forecast"/>, and writes nothing.</summary>
     public bool DryRun { get; set; }
 
-    /// <summary>Gets the forecast before anything is written. If it throws, the restore ends with that exception.</summary>
+    /// <summary>
+    /// Gets the forecast before anything is written. If it throws, the restore ends with that exception.
+    /// If it takes so long that more keys would expire, it is called again with the new forecast.
+    /// </summary>
     public Func<DikeRestoreForecast, CancellationToken, Task>? OnForecast { get; set; }
 
     /// <summary>Whether nodes with <c>Dike:Strict</c> are restored in spite of <see cref="DikeRestoreForecast.Warnings"/>.</summary>

@@ -16,6 +16,12 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private static readonly TimeSpan RecheckTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>An answer that comes sooner is a program's, and is not worth another pass over the backup.</summary>
+    private static readonly TimeSpan InstantAnswer = TimeSpan.FromSeconds(1);
+
+    /// <summary>In a busy ring more keys expire every second, so a higher count alone is news only after this time.</summary>
+    private static readonly TimeSpan SlowAnswer = TimeSpan.FromMinutes(1);
+
     private readonly Target[] _targets =
         [.. plan.Rings.SelectMany(ring => ring.Partitions.Select((summary, index) => new Target(new RingPartition(ring.Name, index), summary)))];
 
@@ -48,6 +54,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         reader.Editor = source.NewEditor(now);
         await reader.ReadPagesAsync(CountAsync, BackupStage.Verifying, options.Progress).ConfigureAwait(false);
         plan.Reduce(reader.Editor);
+        survey.AddDeleted(reader.Editor.RejectedLetters);
         var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", manifest.Id, cancellationToken), manifest, plan, source);
 
         // Earlier nodes cannot look up the idempotency key of a transaction that had fewer parts.
@@ -61,8 +68,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         IEnumerable<(string, string)> declared =
             table.Rings.Select(ring => (ring.Name, ring.Machine)).Concat(run._terms.Unsized.Select(ring => (ring.Name, ring.Name)));
         string[] missing = reader.NamesOmittedRings ? [.. manifest.Omitted] : RestoreForecaster.InferMissingRings(manifest, declared);
-        DikeRestoreForecast forecast = await run.ForecastAsync(table, survey, missing, options).ConfigureAwait(false);
-        await (options.OnForecast?.Invoke(forecast, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
+        DikeRestoreForecast forecast = await run.TellAsync(() => run.ForecastAsync(table, survey, missing, options), options).ConfigureAwait(false);
         BackupInfo info = reader.Info with { Forecast = forecast };
         return options.DryRun ? info : await run.WriteAsync(table, info, options).ConfigureAwait(false);
 
@@ -71,6 +77,34 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             survey.AddWork(page);
             return plan.CountAsync(page);
         }
+    }
+
+    /// <summary>Keys grow idle while an operator decides, so the forecast is made again afterwards, and told again if it has become worse.</summary>
+    /// <returns>The forecast that was told last.</returns>
+    private async Task<DikeRestoreForecast> TellAsync(Func<Task<DikeRestoreForecast>> make, RestoreOptions options)
+    {
+        DikeRestoreForecast told = await make().ConfigureAwait(false);
+        while (options.OnForecast is { } tell)
+        {
+            long toldAt = Now;
+            await tell(told, calls.Token).ConfigureAwait(false);
+            var waited = TimeSpan.FromTicks(Now - toldAt);
+            if (options.DryRun || waited < InstantAnswer)
+            {
+                break;
+            }
+
+            DikeRestoreForecast later = await make().ConfigureAwait(false);
+            bool isWorse = later.Warnings.Length > told.Warnings.Length || (waited >= SlowAnswer && later.ExpiringKeys > told.ExpiringKeys);
+            if (!isWorse)
+            {
+                break;
+            }
+
+            told = later;
+        }
+
+        return told;
     }
 
     private async Task<DikeRestoreForecast> ForecastAsync(RoutingTable table, RestoreSurvey survey, string[] missing, RestoreOptions options)
@@ -88,7 +122,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
                 ring => ring.Partitions,
                 (ring, partition) => (partition.Group, _terms.IdlePeriods.FirstOrDefault(one => one.Machine == ring.Machine).Ticks)).ToDictionary();
             BackupReader reader = await source.ReopenAsync(Now, keepsIdleTimes: true).ConfigureAwait(false);
-            await survey.CountIdleKeysAsync(reader, source.Idle, periods).ConfigureAwait(false);
+            await survey.CountIdleKeysAsync(reader, source.Idle, periods, Now).ConfigureAwait(false);
         }
 
         return new RestoreForecaster(manifest, options, source.Erased, survey)
@@ -114,7 +148,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     private async Task<BackupInfo> WriteAsync(RoutingTable table, BackupInfo info, RestoreOptions options)
     {
         ImmutableArray<string> warnings = info.Forecast!.Warnings;
-        if (_terms.IsStrict && !warnings.IsEmpty && !options.AcceptWarnings)
+        if (info.Forecast.IsRefused)
         {
             throw RestoreCheck.Refusal(
                 $"The nodes have Dike:Strict, and the restore has warnings. {string.Join(' ', warnings)} "
@@ -276,9 +310,10 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
     {
         if (_targets.FirstOrDefault(target => target.Status.Id != calls.Id && (target.Status.HasData || target.Status.IsClosed)) is { } used)
         {
+            // The id of a restore has its edits and its build mixed in, so it does not tell which backup is being loaded.
             return used.Status.IsClosed
-                ? $"The restore of backup {BackupManifest.NameOf(used.Status.Id)} into {used.At} is unfinished. "
-                    + "Finish it with the build that began it, the same erasures and the same choice of --restart-idle, or start a new cluster."
+                ? $"A restore into {used.At} is unfinished. It may have begun with this backup and other options, or with another backup or build. "
+                    + "Finish it with the same backup and build, the same erasures and the same choice of --restart-idle, or start a new cluster."
                 : $"There is data in {used.At}, and a restore never overwrites data. Start a new cluster with Dike:Cluster:WaitForRestore.";
         }
 

@@ -8,6 +8,9 @@ namespace Dike.Backup;
 /// <summary>Counts, for each ring of a backup, what would run or expire as soon as it is restored.</summary>
 internal sealed class RestoreSurvey
 {
+    /// <summary>Clients need time to come back after a restore, so a key that expires within this time counts too.</summary>
+    public const int ExpiryMinutes = 5;
+
     private readonly long _now;
     private readonly ItemJoiner _work = new(skipsStates: true);
     private readonly Dictionary<string, Counts> _byRing;
@@ -41,16 +44,32 @@ internal sealed class RestoreSurvey
         }
     }
 
+    /// <summary>Takes <see cref="PageEditor.RejectedLetters"/>.</summary>
+    public void AddDeleted(IEnumerable<(int Group, WorkItem Letter)> rejected)
+    {
+        foreach ((int group, WorkItem letter) in rejected)
+        {
+            _byGroup[group].RejectedLetters.Add(letter);
+        }
+    }
+
     /// <summary>Reads the backup once more, because only the nodes know how long their build lets a key be idle.</summary>
     /// <param name="reader">The backup, before its first page.</param>
     /// <param name="idle">Finds the idle times.</param>
     /// <param name="periods">The period in ticks, for each group whose keys expire.</param>
-    public Task CountIdleKeysAsync(BackupReader reader, IdleTimes idle, Dictionary<int, long> periods)
+    /// <param name="now">The time of this count, which replaces an earlier one.</param>
+    public Task CountIdleKeysAsync(BackupReader reader, IdleTimes idle, Dictionary<int, long> periods, long now)
     {
+        foreach (Counts counts in _byRing.Values)
+        {
+            counts.IdleKeys = 0;
+        }
+
+        long horizon = now + (ExpiryMinutes * TimeSpan.TicksPerMinute);
         var states = new ItemJoiner(skipsStates: false);
         ItemJoiner.Receiver count = (group, item) =>
         {
-            bool? isOverdue = idle.IsOverdue(group, item, periods[group], _now);
+            bool? isOverdue = idle.IsOverdue(group, item, periods[group], horizon);
             _byGroup[group].IdleKeys += isOverdue == false ? 0 : 1;
             _byGroup[group].HasUnreadTimes |= isOverdue is null;
         };
@@ -103,9 +122,12 @@ internal sealed class RestoreSurvey
 
         public long Effects { get; set; }
 
-        /// <summary>The keys that are past their period, and those whose times cannot be read.</summary>
+        /// <summary>The keys whose period has ended or is about to end, and those whose times cannot be read.</summary>
         public long IdleKeys { get; set; }
 
         public bool HasUnreadTimes { get; set; }
+
+        /// <summary>The dead letters that erased keys have rejected, and that are left out with them.</summary>
+        public List<WorkItem> RejectedLetters { get; } = [];
     }
 }

@@ -15,6 +15,7 @@ internal readonly record struct WorkItem(byte Kind, string Key, string PeerRing,
     private const int Message = 1;
     private const int Effect = 2;
     private const int Received = 3;
+    private const int Result = 4;
     private const int Wait = 8;
     private const int Stopped = 11;
     private const int WithOrigin = 12;
@@ -31,6 +32,9 @@ internal readonly record struct WorkItem(byte Kind, string Key, string PeerRing,
 
     /// <summary>Whether it is a request or a reply that is under way.</summary>
     public bool IsRequestOrReply => (Kind & AskBit) != 0 && Kind % AskBit is Message or Received;
+
+    /// <summary>Whether it is a message or a result that its key has rejected. A failed timer has no ring at its other end.</summary>
+    public bool IsRejected => IsDeadLetter && (Kind % AskBit == Result || (Kind % AskBit == Received && PeerRing.Length > 0));
 
     public static WorkItem Read(ref WireReader reader)
     {

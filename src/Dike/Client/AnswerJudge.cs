@@ -107,7 +107,7 @@ internal static class AnswerJudge
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"does not lead, says '{message}' does" },
             CallStatus.NotLeader when code == CallResult.HaltedCode => new Verdict(VerdictKind.TryElsewhere) { Note = "has halted the group" },
             CallStatus.NotLeader => new Verdict(VerdictKind.TryElsewhere) { Note = "does not lead and knows no leader" },
-            CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = $"cannot serve: {message}" },
+            CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = message.Length > 0 ? message : "cannot serve" },
             CallStatus.UnknownGroup => new Verdict(VerdictKind.TryElsewhere) { Note = "does not hold the group", WantsRoutes = true },
             CallStatus.LeadershipLost when code == CallResult.CongestedCode =>
                 new Verdict(VerdictKind.PauseHere) { Note = "has the result, and waits until earlier answers are read", MayBeApplied = true },

@@ -218,7 +218,7 @@ internal sealed class ClientCore
                 link.Heard(now);
                 break;
             case LinkAction.Cut:
-                Cut(link, now, link.State == LinkState.Greeting ? "no answer to the greeting" : "no sign of life");
+                Cut(link, now, link.State == LinkState.Greeting ? "no answer to the handshake" : "no sign of life");
                 break;
             case LinkAction.None:
                 break;

@@ -249,7 +249,7 @@ internal static class Fail
             _ when call.ChangesState => $"{Words(outcome)} It may still be carried out: read the status before you order something else.",
             _ => "Nothing was changed by it; ask again.",
         };
-        string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}{Notes(call)}). {advice}";
+        string message = $"{Name(call)} was not answered within {Seconds(call)} (attempts: {call.Attempts}).{Notes(call)} {advice}";
         return new(message, call.RetryId, outcome) { IsTransient = isTransient, HasIdempotencyKey = call.Request.HasIdempotencyKey };
     }
 
@@ -285,13 +285,13 @@ internal static class Fail
         }
 
         string nodes = Join(endpoints.Select(Describe).Concat(call.Notes.Select(note => $"{note.Key}: {note.Value}")));
-        string what = endpoints.Length == 0 ? "the host has not started its Dike node"
-            : call.WaitsForRoutes ? $"no node knows its ring yet: {nodes}"
-            : members.Count == 0 ? $"no node could serve it: {nodes}"
-            : $"no member of its group could: {Join(members.Select(DescribeMember))}";
+        string what = endpoints.Length == 0 ? ", the host has not started its Dike node"
+            : call.WaitsForRoutes ? $", no node knows its ring yet: {nodes}"
+            : members.Count == 0 ? $", no node could serve it: {nodes}"
+            : $" by any member of its group.{Sentences(members.Select(DescribeMember))}";
         string advice = AdviceIfUnavailable(call, members, links, routes);
         return new DikeUnavailableException(
-            $"{Name(call)} could not be served within {Seconds(call)}, {what.TrimEnd('.')}. {FateOf(call)} {advice}",
+            $"{Name(call)} could not be served within {Seconds(call)}{what.TrimEnd('.')}. {FateOf(call)} {advice}",
             call.RetryId,
             call.OutcomeIfNotNow)
         {
@@ -375,10 +375,13 @@ internal static class Fail
 
     private static string Seconds(PendingCall call) => string.Create(CultureInfo.InvariantCulture, $"{call.Request.Timeout.TotalSeconds:0.###} s");
 
-    private static string Notes(PendingCall call) =>
-        call.Notes.Count == 0 ? "" : "; " + Join(call.Notes.Select(note => $"{note.Key}: {note.Value}"));
+    private static string Notes(PendingCall call) => Sentences(call.Notes.Select(note => $"{note.Key}: {note.Value}"));
+
+    /// <summary>One sentence for each node, after a space, because a node's own reason has sentences and lists.</summary>
+    private static string Sentences(IEnumerable<string> nodes) =>
+        PlainText.Escape(string.Concat(nodes.Select(node => $" Node {node.TrimEnd('.')}.")));
 
     private static string Detail(string message) => message.Length == 0 ? "" : $" ({PlainText.Escape(message.TrimEnd('.'))})";
 
-    private static string Join(IEnumerable<string> parts) => PlainText.Escape(string.Join("; ", parts));
+    private static string Join(IEnumerable<string> parts) => PlainText.Escape(string.Join("; ", parts.Select(part => part.TrimEnd('.'))));
 }

@@ -133,7 +133,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
             return true;
         }
 
-        Cut(link, now, "the connection ended before the greeting");
+        Cut(link, now, "the connection ended before the handshake");
         return false;
     }
 

@@ -81,7 +81,7 @@ internal sealed class NodeLink(string address)
     {
         LinkState.Down => Problem ?? "not tried",
         LinkState.Connecting => "no connection yet" + (Problem is null ? "" : $" ({Problem})"),
-        LinkState.Greeting => "connected, no greeting yet" + (IsRefused ? $" ({Problem})" : ""),
+        LinkState.Greeting => "connected, no handshake yet" + (IsRefused ? $" ({Problem})" : ""),
         LinkState.Ready => "connected",
     };
 }

@@ -28,6 +28,9 @@ internal sealed class Conversion
     /// <summary>The members of a class or struct that only the target has, as <c>Item.Note</c>.</summary>
     public string[] Added { get; set; } = [];
 
+    /// <summary>The stored members whose data is deleted, because the target lists them as removed.</summary>
+    public string[] Deleted { get; set; } = [];
+
     public List<Conversion> Parts { get; } = [];
 
     /// <summary>Why it refuses every value, or null.</summary>

@@ -24,6 +24,9 @@ internal sealed class MemberConversion
     /// <summary>The stored members that the target lacks, and that must therefore hold no data.</summary>
     private readonly int[] _vanished;
 
+    /// <summary>The stored members that the target lacks and lists as removed.</summary>
+    private readonly int[] _removed;
+
     /// <summary>Why the target lacks members that a method of the stored build has taken, or null.</summary>
     private readonly string? _unreversed;
 
@@ -48,11 +51,10 @@ internal sealed class MemberConversion
         // Even a result must not drop a member that may have been renamed, because the caller would get an initial value for it.
         bool dropsAll = methods is null
             || (planner.IsLenient && _targets.All(target => target.Source >= 0 || planner.WasRemoved(from, to, target.Member)));
-        _vanished =
-        [
-            .. Enumerable.Range(0, from.Members.Length).Except(sources).Except(due.SelectMany(one => methods!.Inputs(one.Method)))
-                .Where(index => !dropsAll && !planner.IsRemoved(from, to, from.Members[index])),
-        ];
+        int[] unused = dropsAll ? []
+            : [.. Enumerable.Range(0, from.Members.Length).Except(sources).Except(due.SelectMany(one => methods!.Inputs(one.Method)))];
+        _removed = Array.FindAll(unused, index => planner.IsRemoved(from, to, from.Members[index]));
+        _vanished = [.. unused.Except(_removed)];
     }
 
     private IEnumerable<LayoutMember> Added => _targets.Where(target => target.Source < 0).Select(target => target.Member);
@@ -80,6 +82,7 @@ internal sealed class MemberConversion
     {
         var conversion = new Conversion { Rewrite = Rewrite, Changes = !KeepsBytes() };
         conversion.Obstacle = _vanished is [] ? null : Loss([.. _vanished.Select(index => _from.Members[index])]);
+        conversion.Deleted = [.. _removed.Select(index => SchemaNote.MemberOf(_from.Label, _from.Members[index].Name))];
 
         // An optional member that only one build has is an addition. One that is swapped for another is probably a rename.
         bool losesAlways = Added.Any() || _vanished.Any(index => _from.Form == LayoutForm.Arguments && !_from.Members[index].HasDefault);

@@ -28,6 +28,9 @@ internal sealed class ValueConverter
     /// <inheritdoc cref="Conversion.Added"/>
     public string[] Added { get; private init; } = [];
 
+    /// <inheritdoc cref="Conversion.Deleted"/>
+    public string[] Deleted { get; private init; } = [];
+
     /// <inheritdoc cref="Conversion.Conflict"/>
     public string[] Conflicts { get; private init; } = [];
 
@@ -125,6 +128,7 @@ internal sealed class ValueConverter
             Limits = planner.Gather(one => one.Limit),
             Doubts = planner.Gather(one => one.Changes ? one.Doubt : null),
             Added = planner.GatherAll(one => one.Added),
+            Deleted = planner.GatherAll(one => one.Deleted),
             Conflicts = planner.Gather(one => one.Conflict),
             Irreversible = planner.Irreversible,
             Lapses = [.. planner.Lapses],

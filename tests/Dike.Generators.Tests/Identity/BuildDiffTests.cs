@@ -114,6 +114,21 @@ public sealed class BuildDiffTests : IDisposable
     }
 
     [Fact]
+    public void What_Removed_deletes_is_named_only_in_the_deploy_that_deletes_it()
+    {
+        const string Gone = "int _a; R? _r; public record R(int A, int B); [Command] public void Remind() { } public record Rung(int N);";
+        Compilation older = Build("[Publishes<M.Rung>]" + Source(Gone));
+        Compilation newer = Build(Source("R? _r; public record R(int A);")
+            .Replace("Version = 1", """Removed = ["_a", "R.B", "method:Remind", "event:Rung"]""", StringComparison.Ordinal));
+
+        (int code, string output) = Diff(older, newer, judgesDeploy: true);
+
+        Assert.Matches("(?s)warn: The deploy deletes the data of R.B.*data of _a.*pending calls of Remind.*events of event:Rung", output);
+        Assert.Equal(0, code);
+        Assert.DoesNotContain("deletes", Diff(newer, newer, judgesDeploy: true).Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_renamed_class_is_told_to_keep_its_wire_name()
     {
         (int code, string output) = Diff(Build(Source()), Build(Source().Replace("class M", "class N", StringComparison.Ordinal)), judgesDeploy: true);

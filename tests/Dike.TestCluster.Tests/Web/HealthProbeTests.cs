@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Dike.TestCluster.Tests.Web;
@@ -42,6 +43,23 @@ public sealed class HealthProbeTests
     }
 
     [Fact]
+    public async Task FailingProbes_LogNoWarning_UnlikeTheAppsOwnChecks_AndACheckThatThrows()
+    {
+        using var log = new WarningLog();
+        await using WebApplication app = await StartAsync(
+            name => name == "dike_outbox" ? throw new InvalidOperationException("broken") : HealthCheckResult.Unhealthy("starting"),
+            services => services.AddSingleton<ILoggerProvider>(log).AddHealthChecks().AddCheck("own", () => HealthCheckResult.Degraded()));
+
+        Assert.Equal(("503 Unhealthy", "503 Waiting"), (await GetAsync(app, "caught-up"), await GetAsync(app, "deployed")));
+        Assert.Empty(log.Lines);
+
+        HealthCheckService standard = app.Services.GetRequiredService<HealthCheckService>();
+        await standard.CheckHealthAsync(check => check.Name == "own", TestContext.Current.CancellationToken);
+        Assert.Equal(("503 Unhealthy", "503 Unhealthy"), (await GetAsync(app, "outbox"), await GetAsync(app, "outbox")));
+        Assert.Equal(["103", "3015"], log.Lines.Select(line => line.Split(' ')[0]));
+    }
+
+    [Fact]
     public async Task AppWithoutANode_IsRefused()
     {
         InvalidOperationException error = await Assert.ThrowsAsync<InvalidOperationException>(
@@ -51,13 +69,17 @@ public sealed class HealthProbeTests
     }
 
     /// <summary>The checks have the names that a node registers, and scripted results.</summary>
-    private static Task<WebApplication> StartAsync(Func<string, HealthCheckResult> judge)
+    private static Task<WebApplication> StartAsync(Func<string, HealthCheckResult> judge, Action<IServiceCollection>? register = null)
     {
         using ServiceProvider ofNode = new ServiceCollection().AddDikeNode(_ => { }).BuildServiceProvider();
         string[] names = [.. ofNode.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value.Registrations.Select(check => check.Name)];
         return TestApp.StartAsync(
             "Production",
-            services => Array.ForEach(names, name => services.AddHealthChecks().AddCheck(name, () => judge(name))),
+            services =>
+            {
+                Array.ForEach(names, name => services.AddHealthChecks().AddCheck(name, () => judge(name)));
+                register?.Invoke(services);
+            },
             app => app.MapDikeHealthChecks());
     }
 

@@ -35,7 +35,10 @@ public sealed class RestoreCommandTests
         await ExpectAsync(2, "RING=FILE", [.. restore, "--erased", list]);
         await ExpectAsync(ExitCode.Failed, "is not newer", [.. restore, "--erased-in", file]);
 
-        JsonNode plan = JsonNode.Parse(await ExpectAsync(ExitCode.Done, "What the restore will do", [.. restore, "--dry-run", "--json"]))!;
+        await ExpectAsync(ExitCode.Done, "can be restored", [.. restore, "--dry-run", "--yes"]);
+        string refused = await ExpectAsync(ExitCode.Failed, "add --yes", [.. restore, "--dry-run"]);
+        Assert.DoesNotContain("can be restored", refused, StringComparison.Ordinal);
+        JsonNode plan = JsonNode.Parse(await ExpectAsync(ExitCode.Failed, "What the restore will do", [.. restore, "--dry-run", "--json"]))!;
         Assert.Equal(("annex", 1), ((string?)plan["forecast"]!["missingRings"]![0], (int)plan["forecast"]!["rings"]![0]!["keys"]!));
         await ExpectAsync(ExitCode.Failed, "add --yes", restore);
         Assert.Equal((ExitCode.Failed, 0), (await AnswerAsync("", restore), await fresh.Client.KioskPartitions().CountAsync(Token)));

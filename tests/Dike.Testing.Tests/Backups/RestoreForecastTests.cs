@@ -110,6 +110,33 @@ public sealed class RestoreForecastTests
         }
     }
 
+    /// <summary>12 keys expire after 60 minutes, and the other 8 after 90.</summary>
+    [Theory]
+    [InlineData(40, 10, new long[] { 0 })]
+    [InlineData(40, 25, new long[] { 0, 12 })]
+    [InlineData(57, 10, new long[] { 12 })]
+    [InlineData(57, 30, new long[] { 12, 20 })]
+    public async Task IdleKeys_CountShortlyBeforeTheyExpire_AndALateAnswerGetsANewForecast(int minutes, int waited, long[] expected)
+    {
+        byte[] file = await BackUpTicketsAsync();
+        await using DikeTestCluster target = await StartLaterAsync(Tickets, minutes);
+        List<long> told = [];
+
+        BackupInfo info = await RestoreAsync(target, file, new() { OnForecast = AnswerAsync });
+
+        Assert.Equal(expected, told);
+        Assert.Equal(expected[^1], info.Forecast!.ExpiringKeys);
+
+        async Task AnswerAsync(DikeRestoreForecast forecast, CancellationToken token)
+        {
+            told.Add(forecast.ExpiringKeys);
+            if (told.Count == 1)
+            {
+                await target.AdvanceTimeAsync(TimeSpan.FromMinutes(waited));
+            }
+        }
+    }
+
     [Fact]
     public async Task IdleKeys_AreJudgedByThePeriodOfTheNewBuild()
     {
@@ -154,7 +181,8 @@ public sealed class RestoreForecastTests
         BackupInfo info = await RestoreAsync(target, file, Edits());
         await target.AdvanceTimeAsync(TimeSpan.FromMinutes(170));
 
-        Assert.Contains("the same erasures", other.Message, StringComparison.Ordinal);
+        Assert.Matches("this backup and other options.*the same erasures", other.Message);
+        Assert.DoesNotMatch("[0-9a-f]{16}", other.Message);
         Assert.Equal(new BackupRing("Ticket", "Ticket", 6, 3, 18, 18), Assert.Single(info.Forecast!.Rings));
         Assert.Contains(info.Forecast.Notes, note => note.Contains("applies 3 erasures, which leaves out 2 keys", StringComparison.Ordinal));
         Assert.Equal(18, await target.Client.LongerParkingTicketPartitions().CountAsync());
@@ -176,8 +204,28 @@ public sealed class RestoreForecastTests
         Assert.Equal(["bob"], await target.Client.GuestPartitions().KeysAsync().ToListAsync());
         Assert.Equal(["bob"], (await target.Client.Admin.GetOutboxAsync()).Entries.Select(entry => entry.Key));
         Assert.DoesNotContain(info.Forecast!.Notes, note => note.Contains("cannot know", StringComparison.Ordinal));
+        Assert.Matches("deletes 1 dead letter that erased keys had rejected, from key 'bob' of ring 'Guest'", Assert.Single(info.Forecast.Warnings));
         Assert.NotEqual(-1, file.AsSpan().IndexOf("secret"u8));
         Assert.Equal(-1, (await BackUpAsync(target)).AsSpan().IndexOf("secret"u8));
+    }
+
+    [Fact]
+    public async Task ListedKeys_WithoutAMatch_AreNamed_AndSpacesOrQuotesAreAWarning()
+    {
+        byte[] file = await BackUpTicketsAsync();
+        await using DikeTestCluster target = await StartLaterAsync(Tickets.Configure(Strict), minutes: 31);
+        string[] keys = ["0", "1 ", "\"2\"", " '3' ", "0 ", "300"];
+
+        BackupInfo empty = await RestoreAsync(target, file, new() { DryRun = true, ErasedKeys = { ["Ticket"] = [] } });
+        BackupInfo dry = await RestoreAsync(target, file, new() { DryRun = true, ErasedKeys = { ["Ticket"] = keys } });
+        await Assert.ThrowsAsync<DikeConfigurationException>(() => RestoreAsync(target, file, new() { ErasedKeys = { ["Ticket"] = keys } }));
+        await RestoreAsync(target, file, new() { AcceptWarnings = true, ErasedKeys = { ["Ticket"] = keys } });
+
+        Assert.Contains(empty.Forecast!.Notes, note => note.Contains("list of erased keys is empty", StringComparison.Ordinal));
+        Assert.Equal((false, true), (empty.Forecast.IsRefused, dry.Forecast!.IsRefused));
+        Assert.Matches("3 erased keys will return.*: '1 ', '\"2\"', ' '3' '\\. ", Assert.Single(dry.Forecast.Warnings));
+        Assert.Matches("no match for 5 listed keys: '1 ', .*'0 ', '300'", string.Join('\n', dry.Forecast.Notes));
+        Assert.Equal(19, await target.Client.ParkingTicketPartitions().CountAsync());
     }
 
     [Theory]

@@ -96,6 +96,7 @@ public sealed class CallDeployTests
         await run.RollAsync<Wallet>(run.Nodes);
         await run.WaitAsync(41);
         Assert.Equal(1003, await run.SpentAsync());
+        Assert.Single(run.Log, line => line.Contains("deletes 1 pending calls", StringComparison.Ordinal));
         await run.Cluster.VerifyReplicasAsync();
     });
 

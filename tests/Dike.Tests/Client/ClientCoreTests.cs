@@ -172,7 +172,7 @@ public sealed class ClientCoreTests
             while (shell.Sent.Find(sent => sent.Frame is Call) is { Frame: Call call } sent)
             {
                 shell.Sent.Remove(sent);
-                shell.Answer(sent.Address[..1], call, CallStatus.NoQuorum, "b and c are gone");
+                shell.Answer(sent.Address[..1], call, CallStatus.NoQuorum, "b and c are gone.");
             }
 
             shell.Advance(TimeSpan.FromMilliseconds(20), Three);
@@ -181,7 +181,7 @@ public sealed class ClientCoreTests
         DikeException error = Assert.IsAssignableFrom<DikeException>(shell.Ended[id].Error);
         Assert.Equal(isLost ? DikeErrorCode.Timeout : DikeErrorCode.Unavailable, error.Code);
         Assert.Equal(expected, error.Outcome);
-        Assert.Contains("a: cannot serve: b and c are gone", error.Message, StringComparison.Ordinal);
+        Assert.Contains(". Node a: b and c are gone. ", error.Message, StringComparison.Ordinal);
         Assert.Equal(!isLost, error.Message.Contains("Most members are connected to this client", StringComparison.Ordinal));
         Assert.True(shell.Now - TimeSpan.FromHours(1) < TimeSpan.FromSeconds(5.1));
     }

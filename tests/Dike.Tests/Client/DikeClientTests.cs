@@ -166,7 +166,7 @@ public sealed class DikeClientTests
     }
 
     [Theory]
-    [InlineData(true, "a: cannot serve: b and c do not answer")]
+    [InlineData(true, "by any member of its group. Node a: b and c do not answer. ")]
     [InlineData(false, "a: found the deadline passed")]
     public async Task Call_NodeHasNoQuorumOrNoTime_IsUnavailableNotAppliedNamingTheMember(bool hasTime, string expected)
     {

@@ -72,6 +72,9 @@ internal sealed class GroupDeploy
 
     private Slot Applied => _loop.Applier.Applied;
 
+    /// <inheritdoc cref="ActiveRevision.DroppedCalls"/>
+    public int DroppedCalls => Active.DroppedCalls;
+
     private ActiveRevision Active => _loop.Applier.Tables.Revision;
 
     private Slot Saved => _replica.Snapshot?.Slot ?? Slot.None;

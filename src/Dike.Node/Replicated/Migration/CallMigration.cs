@@ -89,6 +89,7 @@ internal sealed class CallMigration
 
         Array.ForEach(droppedTimers, timer => table.Timers.Take(timer.Id, timer.Id.Due));
         Array.ForEach(droppedItems, table.Outbox.Drop);
+        table.Revision.DroppedCalls = droppedTimers.Length + droppedItems.Length;
         table.Events.Retained = events;
         Array.ForEach(items, item => table.Outbox.ListOf(item).Replace(item));
         Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);

@@ -29,6 +29,9 @@ internal sealed class ActiveRevision(MachineType type)
     /// <summary>The sum of the migrated states' hashes. Replicas compare it before a switch, because a migration method is user code.</summary>
     public ulong MigratedHash { get; set; }
 
+    /// <summary>How many timers and outbox items the migration has deleted, for the node's log.</summary>
+    public int DroppedCalls { get; set; }
+
     public bool Migrates => _migration is not null;
 
     /// <summary>Starts from what a snapshot says.</summary>
@@ -66,6 +69,7 @@ internal sealed class ActiveRevision(MachineType type)
         Invariant.Require(isOwn && Refusal is null, $"{change} at slot {slot}, from {Current} with the build {Build.Own}");
         Invariant.Require(change.Base < slot && Since < slot, $"{change} at slot {slot}, the last change at {Since}");
         (Current, Since, IsForeign, MigratedHash, _migration) = (change.To, slot, false, 0, null);
+        DroppedCalls = 0;
     }
 
     private static ulong HashOf(string key, byte[] state) =>

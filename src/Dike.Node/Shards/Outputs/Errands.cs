@@ -88,6 +88,11 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
             DeployLog.Switches(setup.Logger, node, group.Ring, group.Partition, change.To.Id);
         }
 
+        if (change is not null && host.Core.Deploy.DroppedCalls is > 0 and int dropped)
+        {
+            DeployLog.DropsCalls(setup.Logger, node, group.Ring, group.Partition, dropped);
+        }
+
         if (host.Core.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
         {
             DeployLog.Refused(setup.Logger, node, group.Ring, group.Partition, refusal.Text);
