@@ -19,7 +19,7 @@ internal static partial class DeployLog
     [LoggerMessage(2903, LogLevel.Warning, "Node {Node}: {Guess}")]
     public static partial void Guesses(ILogger logger, string node, string guess);
 
-    [LoggerMessage(2904, LogLevel.Information, "Node {Node}: ring {Ring}, partition {Partition} deletes {Count} pending calls with the switch, "
+    [LoggerMessage(2904, LogLevel.Information, "Node {Node}: ring {Ring}, partition {Partition} has deleted {Count} pending calls, "
         + "because the new build has removed their methods or cannot run them")]
     public static partial void DropsCalls(ILogger logger, string node, string ring, int partition, int count);
 

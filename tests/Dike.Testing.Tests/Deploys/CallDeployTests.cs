@@ -96,8 +96,10 @@ public sealed class CallDeployTests
         await run.RollAsync<Wallet>(run.Nodes);
         await run.WaitAsync(41);
         Assert.Equal(1003, await run.SpentAsync());
-        Assert.Single(run.Log, line => line.Contains("deletes 1 pending calls", StringComparison.Ordinal));
         await run.Cluster.VerifyReplicasAsync();
+
+        // The third node has the new build only after the switch.
+        Assert.Equal(2, run.Log.Count(line => line.Contains("has deleted 1 pending calls", StringComparison.Ordinal)));
     });
 
     [Fact]

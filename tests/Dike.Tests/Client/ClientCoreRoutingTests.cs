@@ -398,7 +398,7 @@ public sealed class ClientCoreRoutingTests
         }
 
         string message = shell.Error<DikeUnavailableException>(id).Message;
-        Assert.Contains("Node a: not in quarantine here. Node b: not in quarantine here", message, StringComparison.Ordinal);
+        Assert.Contains("a: not in quarantine here; b: not in quarantine here", message, StringComparison.Ordinal);
         Assert.Contains("its node must run", message, StringComparison.Ordinal);
     }
 

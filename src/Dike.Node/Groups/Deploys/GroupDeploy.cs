@@ -72,9 +72,6 @@ internal sealed class GroupDeploy
 
     private Slot Applied => _loop.Applier.Applied;
 
-    /// <inheritdoc cref="ActiveRevision.DroppedCalls"/>
-    public int DroppedCalls => Active.DroppedCalls;
-
     private ActiveRevision Active => _loop.Applier.Tables.Revision;
 
     private Slot Saved => _replica.Snapshot?.Slot ?? Slot.None;

@@ -92,6 +92,7 @@ internal sealed class GroupOutputs : ApplyOutputs
         StuckTransactions.Clear();
         Quarantined = null;
         Switch = null;
+        DroppedCalls = 0;
         SnapshotRequests.Clear();
         SnapshotNotices.Clear();
         GroupSends.Clear();

@@ -348,6 +348,7 @@ internal sealed class Applier
                 _tables.RaiseLevel(entry.Level);
                 break;
             case LogEntryKind.Revision:
+                outputs.DroppedCalls += _tables.Revision.DroppedCalls;
                 ApplyRevision(RevisionChange.Decode(entry.Arguments.Span), slot);
                 break;
             case LogEntryKind.SkipSlot:

@@ -20,6 +20,9 @@ internal class ApplyOutputs
     /// <summary>What erasures have dropped, for the node's log.</summary>
     public List<string> ErasureWarnings { get; } = [];
 
+    /// <summary>How many pending calls a switch to this build has deleted in this turn, for the node's log.</summary>
+    public int DroppedCalls { get; set; }
+
     /// <summary>Transactions whose <see cref="GatheredVotes"/> were not used, so that the other groups can free their keys.</summary>
     public List<BeginTransaction> UnusedVotes { get; } = [];
 }

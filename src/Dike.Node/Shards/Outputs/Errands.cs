@@ -88,9 +88,9 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
             DeployLog.Switches(setup.Logger, node, group.Ring, group.Partition, change.To.Id);
         }
 
-        if (change is not null && host.Core.Deploy.DroppedCalls is > 0 and int dropped)
+        if (host.Outputs.DroppedCalls > 0)
         {
-            DeployLog.DropsCalls(setup.Logger, node, group.Ring, group.Partition, dropped);
+            DeployLog.DropsCalls(setup.Logger, node, group.Ring, group.Partition, host.Outputs.DroppedCalls);
         }
 
         if (host.Core.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
