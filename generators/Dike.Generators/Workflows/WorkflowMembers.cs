@@ -118,7 +118,7 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         void Outcome(string step, string access, string type, ITypeSymbol? value)
         {
             bool isEffect = type == "EffectResult";
-            string failure = isEffect ? "result.Error, result.MayHaveHappened" : "result.Code, result.Error";
+            string failure = isEffect ? "result.StoredError" : "result.Code, result.Error";
             string arguments = List("result.Id", failure, value is null ? "null" : "result.Value");
             string[] parameters = [$"global::Dike.{Generic(type, value)} result"];
             Command("Internal = true", access, WorkflowShape.CommandOf(step), parameters, isEffect ? "ReceiveEffect" : "Receive", arguments);

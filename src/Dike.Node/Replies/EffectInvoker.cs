@@ -32,18 +32,24 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
     private int MaxResultBytes => options.Limits.MaxCommandBytes / 2;
 
+    /// <summary>The outcome of an attempt that must not run now, or null.</summary>
+    public AttemptOutcome? FindRefusal(WorkAttempt attempt)
+    {
+        // A key's own count twice, so that one key cannot use up the limit of all.
+        if (_abandoned.TryGetValue(attempt.Policy, out ImmutableList<string>? keys) && keys.Count + keys.Count(attempt.Key.Equals) >= MaxAbandoned)
+        {
+            return new AttemptOutcome($"{keys.Count} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
+        }
+
+        return null;
+    }
+
     /// <returns>Null if the attempt was cancelled, or the node stops. An interrupted attempt only has its token cancelled.</returns>
     public async Task<AttemptOutcome?> TryAsync(WorkAttempt attempt, GroupTelemetry? group, Task cancelled, Task interrupted)
     {
         if (cancelled.IsCompleted || stopping.IsCancellationRequested)
         {
             return null;
-        }
-
-        // A key's own count twice, so that one key cannot use up the limit of all.
-        if (_abandoned.TryGetValue(attempt.Policy, out ImmutableList<string>? keys) && keys.Count + keys.Count(attempt.Key.Equals) >= MaxAbandoned)
-        {
-            return new AttemptOutcome($"{keys.Count} attempts still run after their timeout. Pass effect.CancellationToken on.", IsFinal: false);
         }
 
         // The attempt that made room for this one has left its span behind.
@@ -55,7 +61,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         long startMs = _platform.MonotonicMs;
         long start = _platform.Time.GetTimestamp();
         (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled, interrupted).ConfigureAwait(false);
-        if (error is null && attempt.Phase != AttemptPhase.Last && options.RepeatsEffect?.Invoke() == true)
+        if (error is null && attempt is { Phase: not AttemptPhase.Last, MaxAttempts: 0 } && options.RepeatsEffect?.Invoke() == true)
         {
             (done, error) = await InvokeInTimeAsync(attempt, cancelled, interrupted).ConfigureAwait(false);
         }
@@ -90,13 +96,16 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         using var source = new CancellationTokenSource();
         CancellationToken token = source.Token;
         (Task? Done, Exception? Error) outcome = default;
-        bool isForgiven = _breakpoints is not null && !attempt.Policy.IsTimeoutSet;
+        bool isForgiven = _breakpoints is not null && !attempt.Policy.IsTimeoutSet && attempt.OwnTimeout is null;
         LinkedListNode<(string, long)>? running = _breakpoints?.Enter(attempt.Policy.Name, _platform.MonotonicMs);
+
+        using HeartbeatMonitor? monitor = HeartbeatMonitor.Start(attempt, _platform.Time);
 
         // A task of its own, so that the timeout also holds for an effect that blocks, or ignores its token.
         Task body = _platform.RunEffectAsync(async () => outcome = await InvokeAsync(attempt, token).ConfigureAwait(true), token);
-        TimeSpan limit = isForgiven ? ClientSettings.LongestPause : attempt.Policy.Timeout;
-        Task wait = Task.WhenAny(body, cancelled).WaitAsync(limit, _platform.Time, stopping);
+        TimeSpan limit = isForgiven ? ClientSettings.LongestPause : attempt.OwnTimeout ?? attempt.Policy.Timeout;
+        Task end = monitor is null ? Task.WhenAny(body, cancelled) : Task.WhenAny(body, cancelled, monitor.Silence);
+        Task wait = end.WaitAsync(limit, _platform.Time, stopping);
         Exception? inCallback = null;
         if (await Task.WhenAny(wait, interrupted).ConfigureAwait(false) != wait)
         {
@@ -112,7 +121,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         _ = CountAsAbandonedAsync(attempt.Policy, attempt.Key, body);
         inCallback ??= Cancel(source);
-        string timeout = isForgiven ? $"{ClientSettings.LongestPause.TotalMinutes}m" : attempt.Policy.Options.Timeout;
+        if (monitor is { Silence.IsCompleted: true })
+        {
+            return (null, new TimeoutException($"The attempt sent no heartbeat for {attempt.Policy.Options.HeartbeatTimeout}.", inCallback));
+        }
+
+        string timeout = isForgiven ? $"{ClientSettings.LongestPause.TotalMinutes}m" : attempt.OwnTimeout?.ToString() ?? attempt.Policy.TimeoutText;
         return (null, new TimeoutException($"The attempt did not end within {timeout}.", inCallback));
     }
 
@@ -145,7 +159,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             try
             {
                 ILogger own = loggers.CreateLogger(attempt.Policy.Machine.Name);
-                var context = new EffectContext(scope?.ServiceProvider ?? _services, attempt.Id, attempt.Key, attempt.Number, own, token);
+                EffectPulse pulse = (attempt as EffectAttempt)?.Pulse ?? new(default);
+                var context = new EffectContext(scope?.ServiceProvider ?? _services, attempt.Id, attempt.Key, attempt.Number, own, pulse, token);
                 Task task = attempt is EffectAttempt effect
                     ? effect.Policy.Handler.InvokeAsync(effect.Effect.Arguments.Span, context)
                     : ConsumeAsync((ConsumerBatch)attempt, context);
@@ -189,8 +204,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
 
         // The clock counts whole milliseconds, so one more keeps the retry from coming early.
         long? waitMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms } ? Math.Min((long)ms + 1, MaxRetryAfterMs) : null;
-        bool isFinal = attempt is EffectAttempt
-            && (attempt.Phase == AttemptPhase.Last || error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
+        bool isLast = attempt.Phase == AttemptPhase.Last || attempt.Number == attempt.MaxAttempts;
+        bool isFinal = attempt is EffectAttempt && (isLast || error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
         (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal || attempt is ConsumerBatch { Parks: true });
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {
@@ -202,7 +217,8 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         if (isFinal && attempt is EffectAttempt effect)
         {
             bool isDeclined = error is PermanentEffectException && effect.MayFailCertainly;
-            return FinalOutcomes.OfFailure(effect.Policy, effect.Id, text, mayHaveHappened: !isDeclined, MaxResultBytes);
+            string? code = isDeclined && error is PermanentEffectException { Code: { } given } ? OutboxTable.Shorten(given) : null;
+            return FinalOutcomes.OfFailure(effect.Policy, effect.Id, text, mayHaveHappened: !isDeclined, MaxResultBytes, code);
         }
 
         return new AttemptOutcome(text, IsFinal: false) { RetryAfterMs = waitMs, GiveUpAtMs = giveUpAtMs };

@@ -23,6 +23,7 @@ internal sealed class EffectRunner(
     private readonly HashSet<WorkAttempt> _waiting = [];
     private readonly Dictionary<WorkAttempt, TaskCompletionSource> _cancellations = [];
     private readonly Dictionary<WorkAttempt, TaskCompletionSource> _interruptions = [];
+    private readonly Dictionary<WorkAttempt, TaskCompletionSource> _permits = [];
 
     public HostPhase Phase => options.HostPhase() switch
     {
@@ -70,12 +71,26 @@ internal sealed class EffectRunner(
     {
         lock (_lock)
         {
-            if (attempt.Phase == AttemptPhase.Waiting)
+            if (attempt.Phase is AttemptPhase.Waiting or AttemptPhase.Uncounted)
             {
                 attempt.Phase = AttemptPhase.Withdrawn;
             }
 
             return attempt.Phase == AttemptPhase.Withdrawn;
+        }
+    }
+
+    public void Permit(WorkAttempt attempt)
+    {
+        lock (_lock)
+        {
+            if (attempt.Phase == AttemptPhase.Uncounted && _permits.Remove(attempt, out TaskCompletionSource? permit))
+            {
+                attempt.Phase = AttemptPhase.Begun;
+
+                // Elsewhere, because it starts the user's code.
+                _ = _platform.RunAsync(() => Task.FromResult(permit.TrySetResult()));
+            }
         }
     }
 
@@ -117,7 +132,7 @@ internal sealed class EffectRunner(
             var interruption = new TaskCompletionSource();
             _cancellations.Add(next.Attempt, cancellation);
             _interruptions.Add(next.Attempt, interruption);
-            next.Attempt.Phase = AttemptPhase.Begun;
+            next.Attempt.Phase = next.Attempt.MaxAttempts > 0 ? AttemptPhase.Uncounted : AttemptPhase.Begun;
             _ = _platform.RunAsync(() => RunAsync(gate, next.Group, next.Attempt, cancellation.Task, interruption.Task));
         }
 
@@ -144,7 +159,19 @@ internal sealed class EffectRunner(
         AttemptOutcome? outcome = new("the node could not run it", IsFinal: false);
         try
         {
-            outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value), cancelled, interrupted).ConfigureAwait(false);
+            // An attempt that the node refuses must not be counted.
+            if (invoker.FindRefusal(attempt) is { } refusal)
+            {
+                outcome = refusal;
+            }
+            else if (attempt.MaxAttempts > 0 && !await IsPermittedAsync(group, (EffectAttempt)attempt, cancelled).ConfigureAwait(false))
+            {
+                outcome = null;
+            }
+            else
+            {
+                outcome = await invoker.TryAsync(attempt, telemetry.Find(group.Value), cancelled, interrupted).ConfigureAwait(false);
+            }
         }
         finally
         {
@@ -161,6 +188,26 @@ internal sealed class EffectRunner(
                 queue.Post(new EffectEnded(group, attempt, outcome));
             }
         }
+    }
+
+    /// <returns>False if the attempt is cancelled first, or the node stops.</returns>
+    private async Task<bool> IsPermittedAsync(GroupId group, EffectAttempt attempt, Task cancelled)
+    {
+        var permit = new TaskCompletionSource();
+        lock (_lock)
+        {
+            _permits.Add(attempt, permit);
+        }
+
+        queue.Post(new AttemptIsReady(group, attempt));
+        Task answer = Task.WhenAny(permit.Task, cancelled).WaitAsync(stopping);
+        await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        lock (_lock)
+        {
+            _permits.Remove(attempt);
+        }
+
+        return permit.Task.IsCompleted;
     }
 
     private sealed class Gate(AttemptPolicy policy)

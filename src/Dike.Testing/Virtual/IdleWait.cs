@@ -55,7 +55,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
     }
 
     private bool MayStillEnd(PendingWork pending) => pending is { Leader: { Outbox.NextDueMs: not null } leader, Item: { } item, Policy: { } policy }
-        && (policy.GiveUpAfterMs is not null || leader.Outbox.Describe(item).Attempts <= MostAttempts)
+        && (policy.GiveUpAfterMsOf(item) is not null || policy.MaxAttemptsOf(item) > 0 || leader.Outbox.Describe(item).Attempts <= MostAttempts)
         && !(IsPaced && cluster.Attempts.Age is not null);
 
     /// <summary>While all nodes are down or starting, no ring is known, and that must not pass for idle.</summary>

@@ -62,6 +62,9 @@ internal static class FeatureLevels
     /// <summary>A command may stop an effect, whose result command still runs. Snapshots and backups may hold stopped effects.</summary>
     public const int StoppedEffects = 7;
 
+    /// <summary>An effect may hold its call's options, a count of attempts and a heartbeat. Failures of effects and workflows have codes.</summary>
+    public const int EffectControl = 7;
+
     /// <summary>Timers, messages and effects carry an origin, so that work which runs again after a restore gives its effects the same ids.</summary>
     public const int Origins = 7;
 

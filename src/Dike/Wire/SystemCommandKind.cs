@@ -44,4 +44,8 @@ internal enum SystemCommandKind : byte
 
     /// <summary>Needs <see cref="FeatureLevels.SessionReleases"/>.</summary>
     ReleaseResults = 34,
+
+    // These need FeatureLevels.EffectControl.
+    CountAttempt = 40,
+    SaveHeartbeat = 41,
 }

@@ -16,6 +16,16 @@ public sealed class WorkflowContext<T> : WorkflowContext
     /// <returns>What has the effects as methods.</returns>
     public WorkflowEffects<T> Start() => new(Replay);
 
+    /// <summary>Runs an effect with options for this call: <c>await flow.Start(new() { MaxAttempts = 3 }).Charge(cents)</c>.</summary>
+    /// <param name="options">They replace those of the effect's attribute.</param>
+    /// <returns>What has the effects as methods.</returns>
+    public WorkflowEffects<T> Start(DikeEffectOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        Replay.HasControlledStep = true;
+        return new(Replay, options);
+    }
+
     /// <summary>Runs a command or the workflow of any machine, exactly once: <c>await flow.Ask&lt;Stock&gt;(sku).Reserve(3)</c>.</summary>
     /// <typeparam name="TTarget">The target's class.</typeparam>
     /// <param name="key">The target's key.</param>

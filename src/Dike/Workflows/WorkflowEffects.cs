@@ -2,14 +2,19 @@ using System.ComponentModel;
 
 namespace Dike.Workflows;
 
-/// <summary>Made by <see cref="WorkflowContext{T}.Start"/>. The generator gives it each effect of the machine as a method.</summary>
+/// <summary>Made by <see cref="WorkflowContext{T}.Start()"/>. The generator gives it each effect of the machine as a method.</summary>
 /// <typeparam name="T">The machine's class.</typeparam>
 public readonly struct WorkflowEffects<T>
     where T : class
 {
     private readonly WorkflowReplay _replay;
+    private readonly DikeEffectOptions? _options;
 
-    internal WorkflowEffects(WorkflowReplay replay) => _replay = replay;
+    internal WorkflowEffects(WorkflowReplay replay, DikeEffectOptions? options = null)
+    {
+        _replay = replay;
+        _options = options;
+    }
 
     /// <summary>Adds a step. Called by generated code.</summary>
     /// <typeparam name="TValue">The effect's value.</typeparam>
@@ -17,6 +22,9 @@ public readonly struct WorkflowEffects<T>
     /// <param name="call">Starts the effect.</param>
     /// <returns>What to await.</returns>
     [EditorBrowsable(EditorBrowsableState.Never)]
-    public WorkflowTask<TValue> AddStep<TValue>(string name, Action<EffectStarter<T>> call) =>
-        _replay.Call(new WorkflowTask<TValue>(), name, "", null, (context, _) => call(new EffectStarter<T>(context)));
+    public WorkflowTask<TValue> AddStep<TValue>(string name, Action<EffectStarter<T>> call)
+    {
+        DikeEffectOptions? options = _options;
+        return _replay.Call(new WorkflowTask<TValue>(), name, "", null, (context, _) => call(new EffectStarter<T>(context, options)));
+    }
 }

@@ -14,4 +14,7 @@ public sealed class WorkflowFailedException(WorkflowStatus status) : Exception(s
 
     /// <summary>Its status.</summary>
     public WorkflowStatus Status { get; } = status;
+
+    /// <summary>The code with which <c>flow.Fail</c> has ended it, or null.</summary>
+    public string? Code => CodedError.Split(Status.Error).Code;
 }

@@ -11,7 +11,7 @@ public sealed class WorkflowStepException : Exception
         Steps = [step];
     }
 
-    /// <summary>The code of a rejection; otherwise null.</summary>
+    /// <summary>The code of a rejection, of a <see cref="PermanentEffectException"/> or of a child's <c>flow.Fail</c>; otherwise null.</summary>
     public string? Code { get; }
 
     /// <summary>What went wrong. It is the same on all replicas, so the workflow may use it.</summary>

@@ -95,7 +95,7 @@ partial class M
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::Dike.CommandAttribute(Internal = true)]
     private global::Dike.Reply Workflow_effect_Charge(global::Dike.CommandContext __context, global::Dike.EffectResult<string?> result) =>
-        DikeWorkflow.Engine.ReceiveEffect(this, __context, result.Id, result.Error, result.MayHaveHappened, result.Value);
+        DikeWorkflow.Engine.ReceiveEffect(this, __context, result.Id, result.StoredError, result.Value);
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::Dike.CommandAttribute(Internal = true)]

@@ -380,6 +380,14 @@ internal sealed class GroupCore
         Leave();
     }
 
+    /// <summary>One of <see cref="GroupOutputs.Attempts"/> has a place, and waits until the log has counted it.</summary>
+    public void AttemptIsReady(EffectAttempt attempt, Moment now)
+    {
+        Enter();
+        Outbox.Count(attempt, now);
+        Leave();
+    }
+
     /// <summary>Proposes an entry at whose slot every replica hashes its state. False if this replica does not lead.</summary>
     public bool RequestStateCheck(ulong checkId)
     {

@@ -30,6 +30,9 @@ internal interface IWorkHost
     /// <summary>True if an attempt has not begun, and now never will, in whichever queue it waits.</summary>
     bool TryWithdraw(WorkAttempt attempt);
 
+    /// <summary>Lets an attempt begin that the log has counted, unless it was withdrawn.</summary>
+    void Permit(WorkAttempt attempt);
+
     /// <summary>Says that an attempt which has begun is the last, and perhaps cancels its token. The group still hears of its end.</summary>
     void MakeLast(WorkAttempt attempt, bool interrupts);
 

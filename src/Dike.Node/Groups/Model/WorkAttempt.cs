@@ -13,8 +13,14 @@ internal abstract class WorkAttempt(Guid id, string key)
 
     public string Key => key;
 
-    /// <summary>From 1, under this leader.</summary>
+    /// <summary>From 1. Under this leader, unless the effect's attempts are limited.</summary>
     public required int Number { get; init; }
+
+    /// <summary>How many attempts its effect may have, or 0 for any number. With a limit, it must not begin before the log has counted it.</summary>
+    public int MaxAttempts { get; init; }
+
+    /// <summary>The timeout that its call has chosen, or null.</summary>
+    public TimeSpan? OwnTimeout { get; init; }
 
     public ActivityContext? Trace { get; init; }
 
@@ -28,6 +34,9 @@ internal enum AttemptPhase
 
     /// <summary>It will never begin.</summary>
     Withdrawn,
+
+    /// <summary>It has a place, and waits until the log has counted it.</summary>
+    Uncounted,
 
     Begun,
 

@@ -9,6 +9,8 @@ internal sealed class EffectAttempt(EffectPolicy policy, OutboxItem effect) : Wo
 
     public OutboxItem Effect => effect;
 
+    public required EffectPulse Pulse { get; init; }
+
     /// <summary>A failure from this monotonic time on is the last.</summary>
     public required long GiveUpAtMs { get; init; }
 

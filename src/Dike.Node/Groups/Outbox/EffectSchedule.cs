@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>When a leader tries which effect. Each method has its own queue, so a service that hangs delays no other. Not replicated.</summary>
 /// <remarks>No other schedule has seen the effects that commands leave after the slot <c>ownAfter</c>.</remarks>
-internal sealed class EffectSchedule(Applier applier, Leadership leadership, HostHold hold, GroupOptions options, long ownAfter)
+internal sealed partial class EffectSchedule(Applier applier, Leadership leadership, HostHold hold, GroupOptions options, long ownAfter)
 {
     /// <summary>How long an effect is retried whose time an outage has used up. With all of it anew, deploys could keep it forever.</summary>
     private const long MaxGraceMs = 5 * TimeSpan.MillisecondsPerMinute;
@@ -51,6 +51,7 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
             ReleaseHeld(now.MonotonicMs);
         }
 
+        CollectHeartbeats(now);
         foreach (MethodQueue queue in _table.Head.IsPaused ? [] : _queues)
         {
             while (queue.Due.TryPeek(out Run? run, out _) && run.DueMs <= now.MonotonicMs)
@@ -74,8 +75,7 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         }
 
         run.HasBegun = true;
-        run.Attempt = null;
-        run.Queue!.Ready.Release(run.Key);
+        Release(run, savesHeartbeat: !outcome.IsFinal || outcome is { Error: not null, Result: null });
         if (run.IsStopped && !outcome.IsFinal)
         {
             outcome = FinalOutcomes.OfFailure(attempt.Policy, attempt.Id, outcome.Error!, mayHaveHappened: true);
@@ -178,9 +178,22 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         {
             outputs.CancelledAttempts.Add(attempt);
             run.HasBegun |= !TryWithdraw(attempt);
-            run.Attempt = null;
-            run.Queue!.Ready.Release(run.Key);
+            Release(run, savesHeartbeat: true);
         }
+    }
+
+    private void Release(Run run, bool savesHeartbeat)
+    {
+        if (savesHeartbeat)
+        {
+            TakeHeartbeat(run);
+        }
+
+        _running.Remove(run.Place!);
+        run.Place = null;
+        run.Attempt = null;
+        run.Count = null;
+        run.Queue!.Ready.Release(run.Key);
     }
 
     private bool TryWithdraw(EffectAttempt attempt) => options.Work?.TryWithdraw(attempt) == true;
@@ -189,6 +202,8 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
     {
         MethodQueue? queue = Array.Find(_queues, one => one.Policy.Handler.Method.Tag == effect.Method);
         var run = new Run(effect.Sequence, effect.Key, queue, options.Telemetry?.BoxedTraceOf(applier.Description.Group.Value, effect.Origin));
+        run.Heartbeat = effect.Control?.Heartbeat ?? default;
+        run.Attempts = effect.Control?.Attempts ?? 0;
         _runs.Add(_queuedThrough = effect.Sequence, run);
         if (hold.Holds(effect))
         {
@@ -232,14 +247,26 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         }
 
         Invariant.Require(effect.Stop == EffectStop.None, $"effect {run.Sequence} is tried after its stop");
+        int maxAttempts = queue.Policy.MaxAttemptsOf(effect);
+        if (maxAttempts > 0 && !MayCount(run, effect, maxAttempts, now))
+        {
+            queue.Ready.Release(run.Key);
+            return;
+        }
+
+        long? giveUpAfterMs = queue.Policy.GiveUpAfterMsOf(effect);
+        run.Place = _running.AddLast(run);
         long ageMs = (Math.Max(applier.LogTime, now.UtcTicks) - effect.Since) / TimeSpan.TicksPerMillisecond;
         outputs.Attempts.Add(run.Attempt = new EffectAttempt(queue.Policy, effect)
         {
             Number = ++run.Attempts,
+            MaxAttempts = maxAttempts,
+            OwnTimeout = effect.Control?.Options.Timeout,
+            Pulse = new EffectPulse(run.Heartbeat),
 
             // What cuts a leader off from its peers may cut it off from the service too.
-            GiveUpAtMs = (leadership.IsCutOff ? null : run.GiveUpAtMs ?? (now.MonotonicMs + queue.Policy.GiveUpAfterMs - ageMs)) ?? long.MaxValue,
-            GraceMs = run.GiveUpAtMs is null ? Math.Min(queue.Policy.GiveUpAfterMs ?? 0, MaxGraceMs) : null,
+            GiveUpAtMs = (leadership.IsCutOff ? null : run.GiveUpAtMs ?? (now.MonotonicMs + giveUpAfterMs - ageMs)) ?? long.MaxValue,
+            GraceMs = run.GiveUpAtMs is null ? Math.Min(giveUpAfterMs ?? 0, MaxGraceMs) : null,
             MayFailCertainly = applier.Tables.Level >= FeatureLevels.CertainFailures,
             Trace = run.Trace?.Value,
         });
@@ -295,5 +322,14 @@ internal sealed class EffectSchedule(Applier applier, Leadership leadership, Hos
         public string? Error { get; set; }
 
         public EffectAttempt? Attempt { get; set; }
+
+        /// <summary>Its node in <see cref="_running"/>, while it has an attempt.</summary>
+        public LinkedListNode<Run>? Place { get; set; }
+
+        /// <summary>The entry for which its attempt waits, or null.</summary>
+        public CountAttempt? Count { get; set; }
+
+        /// <summary>The newest that the schedule has taken from an attempt, or else the stored one.</summary>
+        public DikeHeartbeat Heartbeat { get; set; }
     }
 }

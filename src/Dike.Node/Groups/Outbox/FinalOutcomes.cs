@@ -7,8 +7,9 @@ internal static class FinalOutcomes
 {
     public static AttemptOutcome OfSuccess(EffectPolicy effect, Func<byte[]> encode, int maxBytes) => Of(effect, null, encode, maxBytes);
 
-    public static AttemptOutcome OfFailure(EffectPolicy effect, Guid id, string error, bool mayHaveHappened, int maxBytes = int.MaxValue) =>
-        Of(effect, error, () => effect.Handler.EncodeFailure(id, error, mayHaveHappened), maxBytes);
+    public static AttemptOutcome OfFailure(
+        EffectPolicy effect, Guid id, string error, bool mayHaveHappened, int maxBytes = int.MaxValue, string? code = null) =>
+        Of(effect, error, () => effect.Handler.EncodeFailure(id, error, mayHaveHappened, code), maxBytes);
 
     /// <summary>A success that cannot be stored becomes a dead letter. To report it as a failure would be a wrong answer.</summary>
     private static AttemptOutcome Of(EffectPolicy effect, string? error, Func<byte[]> encode, int maxBytes)

@@ -16,7 +16,8 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     public override bool IsBusy => Replica.IsLeader && (Applier.Outbox.HasWork || Current is { IsIdle: false });
 
     /// <summary>A result that the group refuses does not count, because it may be waiting for the handover.</summary>
-    public override bool HasUnlogged => Current is { } term && (term.Done.Count + term.GivenUp.Count > 0 || term.Results.IsDelivering);
+    public override bool HasUnlogged => Current is { } term
+        && (term.Done.Count + term.GivenUp.Count + term.Effects.Unlogged.Count > 0 || term.Results.IsDelivering);
 
     /// <summary>Why some pending work does not end, as far as this leader knows; or null.</summary>
     public string? Error =>
@@ -70,8 +71,12 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         }
     }
 
+    /// <inheritdoc cref="EffectSchedule.Count"/>
+    public void Count(EffectAttempt attempt, in Moment now) => Current?.Effects.Count(attempt, now);
+
     protected override Term BeginTerm()
     {
+        Applier.Outbox.Counted = [];
         Applier.Outbox.Cancelled = [];
         Applier.Outbox.Stopped = [];
         return new(Applier, new EffectSchedule(Applier, leadership, hold, options, Math.Max(Inherited.Value, _seenThrough)), options);
@@ -82,6 +87,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         _seenThrough = Replica.Last.Value;
         term.Table.Cancelled = null;
         term.Table.Stopped = null;
+        term.Table.Counted = null;
         term.Effects.Stop(outputs);
     }
 
@@ -92,7 +98,21 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         term.Effects.Advance(now, outputs);
         term.TakeEnds(outputs);
         term.Results.Advance(now.MonotonicMs, outputs);
-        if (term.Done.Count + term.GivenUp.Count == 0 || !IsLogDue(now)
+
+        // An attempt waits for its count, so these entries do not wait for others to share their slot.
+        if (term.Effects.Unlogged.Count > 0 && Log(term.Effects.Unlogged, now, outputs))
+        {
+            term.Effects.Unlogged.Clear();
+            LogEnds(term, now, outputs);
+            return true;
+        }
+
+        return IsLogDue(now) && LogEnds(term, now, outputs);
+    }
+
+    private bool LogEnds(Term term, in Moment now, GroupOutputs outputs)
+    {
+        if (term.Done.Count + term.GivenUp.Count == 0
             || !Log([.. term.Done.Chunk(MaxAcknowledged).Select(done => new Acknowledge([.. done])), .. term.GivenUp], now, outputs))
         {
             return false;
@@ -120,7 +140,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         public List<GiveUp> GivenUp { get; } = [];
 
         public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count + Table.Stopped!.Count == 0
-            && _orders == Table.Orders;
+            && Effects.Unlogged.Count + Table.Counted!.Count == 0 && _orders == Table.Orders;
 
         public void TakeEnds(GroupOutputs outputs)
         {
@@ -165,6 +185,14 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
                 Results.Keep(Table.Effects);
                 _orders = Table.Orders;
             }
+
+            // Last, so that no attempt begins whose effect was stopped or paused in the same turn.
+            foreach ((CountAttempt count, bool isGranted) in Table.Counted!)
+            {
+                Effects.FollowCount(count, isGranted, outputs);
+            }
+
+            Table.Counted.Clear();
         }
     }
 }

@@ -12,7 +12,10 @@ namespace Dike.Node.Replicated;
 internal abstract record SystemCommand(SystemCommandKind Kind)
 {
     private static readonly Decoder[] Families =
-        [TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead, PurgeStep.TryRead, ReleaseResults.TryRead];
+    [
+        TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead, PurgeStep.TryRead, ReleaseResults.TryRead,
+        AttemptCommand.TryRead,
+    ];
 
     /// <summary>Reads a command from its first byte on. Returns null if the kind is another family's.</summary>
     private delegate SystemCommand? Decoder(ref WireReader reader);

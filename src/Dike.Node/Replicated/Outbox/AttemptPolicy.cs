@@ -18,8 +18,13 @@ internal abstract class AttemptPolicy
         Method = method;
         Options = options;
         Name = $"{machine.Name}.{method.Name}";
-        Timeout = TimeSpan.FromMilliseconds(Math.Min(LongestMs, Parse(options.Timeout)));
-        IsTimeoutSet = options.IsTimeoutSet;
+        HeartbeatTimeout = options.HeartbeatTimeout is null ? null : TimeSpan.FromMilliseconds(Math.Min(LongestMs, Parse(options.HeartbeatTimeout)));
+
+        // An effect that sends heartbeats is a long one, which the default would cut off.
+        TimeoutText = HeartbeatTimeout is null || options.IsTimeoutSet ? options.Timeout : "24d";
+        Timeout = TimeSpan.FromMilliseconds(Math.Min(LongestMs, Parse(TimeoutText)));
+        IsTimeoutSet = options.IsTimeoutSet || HeartbeatTimeout is not null;
+        MaxAttempts = options.MaxAttempts >= 0 ? options.MaxAttempts : throw Invalid("MaxAttempts must be 1 or more");
         _firstDelayMs = Parse(options.RetryDelay);
         _longestDelayMs = Math.Max(_firstDelayMs, Parse(options.MaxRetryDelay));
         GiveUpAfterMs = options.GiveUpAfter is null ? null : Parse(options.GiveUpAfter);
@@ -40,7 +45,14 @@ internal abstract class AttemptPolicy
     /// <summary>Whether the application has chosen <see cref="Timeout"/>, which then holds in Development too.</summary>
     public bool IsTimeoutSet { get; init; }
 
+    public string TimeoutText { get; }
+
+    public TimeSpan? HeartbeatTimeout { get; }
+
     public long? GiveUpAfterMs { get; }
+
+    /// <summary>0 without a limit.</summary>
+    public int MaxAttempts { get; }
 
     public int MaxConcurrency { get; }
 
@@ -67,4 +79,10 @@ internal abstract class AttemptPolicy
 internal sealed class EffectPolicy(MachineContract machine, EffectHandler handler) : AttemptPolicy(machine, handler.Method, handler.Options)
 {
     public EffectHandler Handler => handler;
+
+    /// <summary>0 without a limit.</summary>
+    public int MaxAttemptsOf(OutboxItem effect) => effect.Control?.Options.MaxAttempts ?? MaxAttempts;
+
+    public long? GiveUpAfterMsOf(OutboxItem effect) =>
+        effect.Control?.Options.GiveUpAfter is { } time ? (long)Math.Ceiling(time.TotalMilliseconds) : GiveUpAfterMs;
 }

@@ -23,6 +23,7 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             PeerKey = request.To.Key,
             EffectId = request.Id,
             Stop = request.Stop,
+            Control = request.Options is null ? null : new EffectControl(request.Options),
             SignatureId = signature?.Id ?? 0,
             IsOrphan = isForgotten && (kind == WorkKind.Effect || request.ReplyCommand is not null),
             Ask = request.ReplyCommand is null ? null : new AskNote(request.Id, context.Kind, request.Method.Name, request.ReplyTag)

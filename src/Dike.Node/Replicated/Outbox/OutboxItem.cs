@@ -41,6 +41,9 @@ internal enum WorkKind : byte
 
     /// <summary>Only in bytes: a <see cref="HeldCommand.IdOrigin"/>, and then the item that has it, which may be <see cref="Stopped"/>.</summary>
     WithOrigin = 12,
+
+    /// <summary>Only in bytes: an <see cref="OutboxItem.Control"/>, and then the item that has it, which may be <see cref="Stopped"/>.</summary>
+    Controlled = 20,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -85,6 +88,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>How far its key has stopped this effect. Needs <see cref="FeatureLevels.StoppedEffects"/>.</summary>
     public EffectStop Stop { get; init; }
 
+    /// <summary>Null unless it is an effect with options of its call, counted attempts or a heartbeat.</summary>
+    public EffectControl? Control { get; init; }
+
     /// <summary>The slot whose command has left it. Not replicated: 0 once it has been through a snapshot or among the dead letters.</summary>
     public long LeftAtSlot { get; init; }
 
@@ -109,7 +115,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     public CommandId Origin { get; init; }
 
     /// <summary>About how much memory it takes. A timer's is equal on all replicas, although they may word its failure differently.</summary>
-    public long Bytes => OverheadBytes + Arguments.Length
+    public long Bytes => OverheadBytes + Arguments.Length + (sizeof(char) * (Control?.Heartbeat.Cursor?.Length ?? 0))
         + (sizeof(char) * (Key.Length + PeerKey.Length + (IsTimer ? OutboxTable.MaxFailureLength : (Failure ?? Ask?.Error)?.Length ?? 0)));
 
     /// <summary>Whether it is an effect, a wait, a result or a timer: something that its key can cancel or forget.</summary>
@@ -128,6 +134,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         if (kind == (byte)WorkKind.WithOrigin)
         {
             origin = OriginCodec.Read(ref reader);
+            kind = reader.Byte();
+        }
+
+        EffectControl? control = null;
+        if (kind == (byte)WorkKind.Controlled)
+        {
+            control = EffectControl.Read(ref reader);
             kind = reader.Byte();
         }
 
@@ -152,6 +165,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             Chain = kind >= ChainBit ? MessageChain.Read(ref reader) : null,
             Ask = (kind & AskBit) != 0 ? AskNote.Read(ref reader) : null,
             Stop = stop,
+            Control = control,
             IdOrigin = origin,
         };
         if (!Enum.IsDefined(stop))
@@ -178,6 +192,13 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             Invariant.Require(Kind is < WorkKind.Cancellation or WorkKind.Wait, $"item {Sequence} of kind {Kind} has an origin");
             writer.Byte((byte)WorkKind.WithOrigin);
             OriginCodec.Write(writer, IdOrigin);
+        }
+
+        if (Control is not null)
+        {
+            Invariant.Require(Kind == WorkKind.Effect, $"item {Sequence} of kind {Kind} has attempts");
+            writer.Byte((byte)WorkKind.Controlled);
+            Control.Write(writer);
         }
 
         if (Stop != EffectStop.None)

@@ -125,6 +125,7 @@ internal static class OutboxRules
             Arguments = letter.Step.Arguments,
             Source = (outbox, letter.Sequence),
             Stop = EffectStop.None,
+            Control = null,
         });
         return true;
     }
@@ -172,7 +173,10 @@ internal static class OutboxRules
     private static OutboxItem Retried(OutboxItem dead, Applier applier)
     {
         bool keepsDue = dead.IsTimer && applier.Tables.Level >= FeatureLevels.CarriedTimes;
-        return dead with { Failure = null, Chain = null, TimerDue = keepsDue ? dead.TimerDue ?? dead.Since : null };
+
+        // An operator's retry gives an effect all its attempts again.
+        EffectControl? control = dead.Control is null ? null : dead.Control with { Attempts = 0 };
+        return dead with { Failure = null, Chain = null, Control = control, TimerDue = keepsDue ? dead.TimerDue ?? dead.Since : null };
     }
 
     private static void TellAsker(OutboxItem discarded, Applier applier)

@@ -59,6 +59,9 @@ internal sealed class OutboxTable
     /// <summary>Likewise for stopped effects.</summary>
     public List<long>? Stopped { get; set; }
 
+    /// <summary>Likewise for the counts of attempts that have been applied.</summary>
+    public List<(CountAttempt Count, bool IsGranted)>? Counted { get; set; }
+
     public long LogTime { get; private set; }
 
     /// <summary>Whether a leader has something to do.</summary>

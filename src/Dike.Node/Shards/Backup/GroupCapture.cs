@@ -101,6 +101,7 @@ internal sealed class GroupCapture
     private static bool HasTags(RecordKind kind) => kind is IdempotencyRecords or ErasureRecords or ErasedKeyRecords;
 
     private static bool NeedsFormat5(Applier applier, bool keepsOrigins) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
+        || applier.Outbox.Effects.All.Concat(applier.Outbox.DeadLetters.All).Any(item => item.Control is not null)
         || (keepsOrigins && (applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null)));
 
     private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }

@@ -12,6 +12,11 @@ internal interface IEffectRunner
     void Cancel(WorkAttempt attempt);
 }
 
+internal sealed record AttemptIsReady(GroupId Group, EffectAttempt Attempt) : GroupInput(Group)
+{
+    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.AttemptIsReady(Attempt, now);
+}
+
 internal sealed record EffectEnded(GroupId Group, WorkAttempt Attempt, AttemptOutcome Outcome) : GroupInput(Group)
 {
     public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.EffectEnded(Attempt, Outcome, now, outputs);

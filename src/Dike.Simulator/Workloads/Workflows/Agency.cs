@@ -18,10 +18,12 @@ internal sealed class Agency(SimulationContext run) : IServiceProvider
 
     public Dictionary<Guid, (Errand Errand, Seat Seat)> Served { get; } = [];
 
+    public Porter Porter { get; } = new(run);
+
     public static Task<Guid> CallAsync(Errand errand, Seat seat, EffectContext effect) =>
         ((Agency)effect.Services.GetService(typeof(Agency))!).AnswerAsync(errand, seat, effect.Id);
 
-    public object? GetService(Type serviceType) => serviceType == typeof(Agency) ? this : null;
+    public object? GetService(Type serviceType) => serviceType == typeof(Agency) ? this : serviceType == typeof(Porter) ? Porter : null;
 
     private async Task<Guid> AnswerAsync(Errand errand, Seat seat, Guid id)
     {

@@ -26,6 +26,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     protected override void AddMachine(StateMachineCollection machines)
     {
         machines.Add<Coach>(Declare).Add<Fare>(Declare);
+        machines.Add<Haul>(Declare);
         if (_deployer is null)
         {
             machines.Add<Trip>();
@@ -66,6 +67,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         {
             var next = new Traveller(run, _travellers.Count);
             _travellers.Add(next);
+            await (kind == 1 ? _agency.Porter.StartAsync(_travellers.Count) : Task.CompletedTask).ConfigureAwait(true);
             await (kind == 0 ? next.ConsentAsync() : Task.CompletedTask).ConfigureAwait(true);
             await next.StartAsync().ConfigureAwait(true);
             return;
@@ -91,6 +93,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     {
         await Task.WhenAll(_travellers.Select(traveller => traveller.FinishAsync())).ConfigureAwait(true);
         await run.Cluster.UntilAsync("the workflows to leave no call or timer", () => run.Cluster.Replicas.All(IsIdle)).ConfigureAwait(true);
+        await _agency.Porter.AuditAsync().ConfigureAwait(true);
         (Seat[] held, Seat[] released) = await run.Client.Coach(Coach.Key).SeatsAsync().ConfigureAwait(true);
         await Task.WhenAll(_travellers.Select(traveller => traveller.AuditAsync(_agency, held, released))).ConfigureAwait(true);
 

@@ -19,7 +19,7 @@ public sealed partial class CommandContext
 
     /// <summary>The effects that this command has started so far, in its order, for unit tests.</summary>
     public IReadOnlyList<StartedEffect> Started =>
-        [.. RequestsOf(RequestKind.Effect).Select(effect => new StartedEffect(effect.Id, effect.Method.Name, effect.Values))];
+        [.. RequestsOf(RequestKind.Effect).Select(one => new StartedEffect(one.Id, one.Method.Name, one.Values) { Options = one.Options })];
 
     /// <summary>The timers that this command has cancelled so far, for unit tests. Their delay is zero.</summary>
     public IReadOnlyList<ScheduledCall> Cancelled =>
@@ -77,6 +77,19 @@ public sealed partial class CommandContext
         return new EffectStarter<T>(this);
     }
 
+    /// <summary>Starts an effect with options for this call: <c>context.Start(this, new() { MaxAttempts = 3 }).Charge(cents)</c>.</summary>
+    /// <typeparam name="T">The machine's class.</typeparam>
+    /// <param name="machine">The machine whose command this is: <c>this</c>.</param>
+    /// <param name="options">They replace those of the effect's attribute.</param>
+    /// <returns>What has the machine's effects as methods. Each returns the new effect's id.</returns>
+    public EffectStarter<T> Start<T>(T machine, DikeEffectOptions options)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(machine);
+        ArgumentNullException.ThrowIfNull(options);
+        return new EffectStarter<T>(this, options);
+    }
+
     /// <summary>
     /// Cancels this key's timers and its schedule with the same command and equal arguments, if this command succeeds:
     /// <c>context.Cancel(this).Expire(lease)</c>. A schedule with <c>perArguments: false</c> ends whatever its arguments are.
@@ -97,7 +110,7 @@ public sealed partial class CommandContext
     /// An attempt that is under way has its token cancelled, but may still reach the service.
     /// With the id of a request it ends the waiting: the request still runs, and its reply command does not.
     /// </summary>
-    /// <param name="id">What <see cref="Start{T}"/> returned. Nothing happens if no such effect is pending.</param>
+    /// <param name="id">What <see cref="Start{T}(T)"/> returned. Nothing happens if no such effect is pending.</param>
     public void CancelEffect(Guid id)
     {
         if (id != Guid.Empty)
@@ -119,7 +132,13 @@ public sealed partial class CommandContext
         RequestEnd(RequestKind.EffectStop, id, FeatureLevels.StoppedEffects, interrupts ? EffectStop.Attempt : EffectStop.Retries);
 
     internal CommandRequest Request<T>(
-        RequestKind kind, MachineContract machine, MethodContract method, T arguments, Encode<T> encode, (string? Ring, string Key) to = default)
+        RequestKind kind,
+        MachineContract machine,
+        MethodContract method,
+        T arguments,
+        Encode<T> encode,
+        (string? Ring, string Key) to = default,
+        DikeEffectOptions? options = null)
     {
         byte[] bytes = EncodedArguments.Of(arguments, encode, machine.HasPackables);
         Check(kind, machine, method, bytes);
@@ -127,13 +146,14 @@ public sealed partial class CommandContext
         {
             To = (RingOf(machine, to.Ring), to.Key ?? ""),
             Id = kind == RequestKind.Effect && !IsScratch ? NextEffectId(method, bytes) : default,
+            Options = options,
         };
         if (kind == RequestKind.Cancellation)
         {
             DropTimers(request);
         }
 
-        _neededLevel = Math.Max(_neededLevel, FeatureLevels.Outbox);
+        _neededLevel = Math.Max(_neededLevel, options is null ? FeatureLevels.Outbox : FeatureLevels.EffectControl);
         _requestedBytes += bytes.Length;
         (_requests ??= []).Add(request);
         return request;

@@ -34,6 +34,9 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
     /// <summary>The origin of a message or effect, in place of the one that its command would derive. No other request may have it.</summary>
     public IdSecret? Origin { get; init; }
 
+    /// <summary>The options of one call of an effect, or null.</summary>
+    public DikeEffectOptions? Options { get; init; }
+
     /// <summary>What a <see cref="RequestKind.EffectStop"/> stops.</summary>
     public EffectStop Stop { get; init; }
 

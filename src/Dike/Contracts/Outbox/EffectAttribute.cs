@@ -2,7 +2,7 @@ namespace Dike;
 
 /// <summary>
 /// Marks a static async method of a state machine as an effect: a call to the outside world that a command starts with
-/// <see cref="CommandContext.Start{T}"/>. It runs at least once, on the leader, and is retried until it returns or gives up.
+/// <see cref="CommandContext.Start{T}(T)"/>. It runs at least once, on the leader, and is retried until it returns or gives up.
 /// </summary>
 /// <remarks>Durations are written as in settings: <c>500ms</c>, <c>30s</c>, <c>5m</c>, <c>1h</c>, <c>7d</c>.</remarks>
 [AttributeUsage(AttributeTargets.Method, Inherited = false)]
@@ -41,6 +41,14 @@ public sealed class EffectAttribute : Attribute
     /// <summary>An attempt that fails this long after the command is the last. Default: never.</summary>
     /// <remarks>After an outage or a pause, the effect is still retried for this long, up to 5 minutes.</remarks>
     public string? GiveUpAfter { get; init; }
+
+    /// <summary>The most attempts that run, on all leaders together. Default: 0, which sets no limit.</summary>
+    /// <remarks>The leader logs each attempt before it begins. One that a crash interrupts counts, and the effect then may have happened.</remarks>
+    public int MaxAttempts { get; init; }
+
+    /// <summary>An attempt fails if it calls no <see cref="EffectContext.Heartbeat()"/> for this long. Default: never.</summary>
+    /// <remarks>With it, <see cref="Timeout"/> is 24 days unless you set it.</remarks>
+    public string? HeartbeatTimeout { get; init; }
 
     /// <summary>How many attempts of this effect a node runs at once. 1 to 65,536. Default: 64.</summary>
     /// <remarks>One key gets at most half of what the other keys leave, rounded up.</remarks>

@@ -49,5 +49,6 @@ public sealed class EffectHandler
     /// <summary>The arguments of the <see cref="Result"/> command, from a task of <see cref="InvokeAsync"/> that has succeeded.</summary>
     internal byte[] EncodeSuccess(Guid id, Task done) => _encode(id, done, null);
 
-    internal byte[] EncodeFailure(Guid id, string error, bool mayHaveHappened) => _encode(id, null, EffectErrors.ToStored(error, mayHaveHappened));
+    internal byte[] EncodeFailure(Guid id, string error, bool mayHaveHappened, string? code = null) =>
+        _encode(id, null, EffectErrors.ToStored(error, mayHaveHappened, code));
 }

@@ -15,7 +15,7 @@ public readonly record struct EffectResult(Guid Id, string? Error = null)
     public string? Error
     {
         get => EffectErrors.WithoutMark(StoredError);
-        init => StoredError = EffectErrors.ToStored(value, MayHaveHappened);
+        init => StoredError = EffectErrors.ToStored(value, MayHaveHappened, Code);
     }
 
     /// <summary>Whether the effect returned.</summary>
@@ -30,10 +30,17 @@ public readonly record struct EffectResult(Guid Id, string? Error = null)
     public bool MayHaveHappened
     {
         get => EffectErrors.MayHaveHappened(StoredError);
-        init => StoredError = EffectErrors.ToStored(StoredError, value);
+        init => StoredError = EffectErrors.ToStored(StoredError, value, Code);
     }
 
-    /// <summary>For generated code: <see cref="Error"/> and <see cref="MayHaveHappened"/> in one string, which the constructor takes.</summary>
+    /// <summary>The <see cref="PermanentEffectException.Code"/> with which it gave up, or null.</summary>
+    public string? Code
+    {
+        get => EffectErrors.CodeOf(StoredError);
+        init => StoredError = EffectErrors.ToStored(StoredError, MayHaveHappened, value);
+    }
+
+    /// <summary>For generated code: <see cref="Error"/>, <see cref="Code"/> and <see cref="MayHaveHappened"/> in one string.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [JsonIgnore]
     public string? StoredError { get; private init; } = Error;

@@ -32,10 +32,17 @@ public readonly record struct EffectResult<T>(Guid Id, T? Value, string? Error =
     public bool MayHaveHappened
     {
         get => EffectErrors.MayHaveHappened(StoredError);
-        init => StoredError = EffectErrors.ToStored(StoredError, value);
+        init => StoredError = EffectErrors.ToStored(StoredError, value, Code);
     }
 
-    /// <summary>For generated code: <see cref="Error"/> and <see cref="MayHaveHappened"/> in one string, which the constructor takes.</summary>
+    /// <summary>The <see cref="PermanentEffectException.Code"/> with which it gave up, or null.</summary>
+    public string? Code
+    {
+        get => EffectErrors.CodeOf(StoredError);
+        init => StoredError = EffectErrors.ToStored(StoredError, MayHaveHappened, value);
+    }
+
+    /// <summary>For generated code: <see cref="Error"/>, <see cref="Code"/> and <see cref="MayHaveHappened"/> in one string.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [JsonIgnore]
     public string? StoredError { get; private init; } = Error;

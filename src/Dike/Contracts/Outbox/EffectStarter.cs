@@ -2,14 +2,19 @@ using System.ComponentModel;
 
 namespace Dike;
 
-/// <summary>Made by <see cref="CommandContext.Start{T}"/>. The generator gives it each effect of the machine as a method.</summary>
+/// <summary>Made by <see cref="CommandContext.Start{T}(T)"/>. The generator gives it each effect of the machine as a method.</summary>
 /// <typeparam name="T">The state machine.</typeparam>
 public readonly struct EffectStarter<T>
     where T : class
 {
     private readonly CommandContext? _context;
+    private readonly DikeEffectOptions? _options;
 
-    internal EffectStarter(CommandContext context) => _context = context;
+    internal EffectStarter(CommandContext context, DikeEffectOptions? options = null)
+    {
+        _context = context;
+        _options = options;
+    }
 
     /// <summary>Starts one effect. Called by generated code.</summary>
     /// <typeparam name="TArguments">The arguments: nothing (<see cref="ValueTuple"/>), the one parameter's type, or a tuple of all.</typeparam>
@@ -21,5 +26,5 @@ public readonly struct EffectStarter<T>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Guid StartEffect<TArguments>(MachineContract machine, MethodContract method, TArguments arguments, Encode<TArguments> encode) =>
         (_context ?? throw new InvalidOperationException("An effect is started by CommandContext.Start; this starter is empty."))
-        .Request(RequestKind.Effect, machine, method, arguments, encode).Id;
+        .Request(RequestKind.Effect, machine, method, arguments, encode, options: _options).Id;
 }

@@ -32,6 +32,11 @@ public sealed partial class CommandContext
     internal void Leave(CommandRequest request, string? ring)
     {
         Check(request.Kind, request.Machine!, request.Method, request.Arguments);
+        if (request.Options is not null)
+        {
+            RequireLevel(Wire.FeatureLevels.EffectControl);
+        }
+
         _requestedBytes += request.Arguments.Length;
         (_requests ??= []).Add(request with { To = (RingOf(request.Machine!, ring), request.To.Key) });
     }

@@ -57,6 +57,12 @@ internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistor
             actions.DismissFailedChildren(replay);
         }
 
+        // A child that is tried again under its key must have ended when the new start arrives.
+        if (step.Stored.Kind == StepKind.Workflow)
+        {
+            actions.DismissHandledChildren(replay, step.Stored.Key);
+        }
+
         actions.Start(step);
     }
 

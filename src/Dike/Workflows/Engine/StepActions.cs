@@ -104,11 +104,13 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
     public void DismissFailedChildren(WorkflowReplay replay) => DismissOnce(replay.Open.Select(step => step.Stored));
 
     /// <summary>A parent that has caught a child's failure goes another way, so the child must not be retried either.</summary>
-    public void DismissHandledChildren(WorkflowReplay replay)
+    /// <param name="replay">Has the steps.</param>
+    /// <param name="key">The children's key, or null for all.</param>
+    public void DismissHandledChildren(WorkflowReplay replay, string? key = null)
     {
         foreach (LiveStep step in replay.Open)
         {
-            if (step.Stored.IsCaught && IsFailedChild(step.Stored))
+            if (step.Stored.IsCaught && IsFailedChild(step.Stored) && (key is null || step.Stored.Key == key))
             {
                 Dismiss(step.Stored);
             }

@@ -8,4 +8,7 @@ internal static class WorkflowCodes
     public const string Cancelled = "cancelled";
 
     public const string Forgotten = "forgotten";
+
+    /// <summary>Any other code is one with which a child has failed.</summary>
+    public static bool IsReserved(string? code) => code is AlreadyStarted or Cancelled or Forgotten;
 }

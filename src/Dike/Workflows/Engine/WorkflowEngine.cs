@@ -144,9 +144,13 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     public Reply Receive(T machine, CommandContext context, Guid id, string? code, string? error, object? value) =>
         Receive(OpenSuspended(machine, context), context, new CallOutcome(id, code, error, value, HadNoEffect: false));
 
-    /// <summary>Takes the outcome of an effect.</summary>
-    public Reply ReceiveEffect(T machine, CommandContext context, Guid id, string? error, bool mayHaveHappened, object? value) =>
-        Receive(OpenSuspended(machine, context), context, new CallOutcome(id, null, error, value, HasScopes(context) && !mayHaveHappened));
+    /// <summary>Takes the outcome of an effect, with its <see cref="EffectResult.StoredError"/>.</summary>
+    public Reply ReceiveEffect(T machine, CommandContext context, Guid id, string? storedError, object? value)
+    {
+        var result = new EffectResult(id, storedError);
+        var outcome = new CallOutcome(id, result.Code, result.Error, value, HasScopes(context) && !result.MayHaveHappened);
+        return Receive(OpenSuspended(machine, context), context, outcome);
+    }
 
     /// <summary>Fails a step whose call or outcome an operator has discarded, if it is still under way.</summary>
     public Reply FailDiscarded(T machine, CommandContext context, Guid id)

@@ -87,7 +87,8 @@ internal sealed class WorkflowHistory
         List<string> notes =
         [
             .. from child in Steps
-               where child is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Cancelled, Code: null, Error: not null }
+               where child is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Cancelled, Error: not null }
+                   && !WorkflowCodes.IsReserved(child.Code)
                select $"The child {child} has failed instead of ending, so see its status.",
         ];
         foreach (IGrouping<string, StoredEvent> unread in Events.Where(one => one.IsUnread).GroupBy(one => one.Signal, StringComparer.Ordinal))

@@ -165,7 +165,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             {
                 WorkflowPhase.Completed => default,
                 WorkflowPhase.Cancelled => new(default, AskOutcome.Rejected, WorkflowCodes.Cancelled, "The workflow was cancelled."),
-                _ => new(default, AskOutcome.Failed, null, history.Error),
+                _ => CodedError.ToOutcome(history.Error),
             };
             engine.Calls.AnswerParent(context, parent, outcome, engine.ResultOf(machine));
             history.Parent = parent with { IsWaiting = false };
@@ -222,6 +222,11 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         if (replay.Runner.HasCancelled && !HasScopes)
         {
             replay.Fault = "Within and Cancel need feature level 7. Retry it once 'dike status' shows that level";
+        }
+
+        if (replay.HasControlledStep && !HasScopes)
+        {
+            replay.Fault = "Fail and the options of a call need feature level 7. Retry it once 'dike status' shows that level";
         }
 
         IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history) : new NamedStopPolicy<T>(Actions, history);

@@ -64,6 +64,9 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     public WorkflowTask Root { get; private set; } = null!;
 
+    /// <summary>Whether the method has used what needs <see cref="Wire.FeatureLevels.EffectControl"/>.</summary>
+    public bool HasControlledStep { get; set; }
+
     /// <summary>Set when the method starts over.</summary>
     public object?[]? NextInput { get; set; }
 

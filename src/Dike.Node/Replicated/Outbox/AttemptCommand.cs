@@ -1,0 +1,84 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>What a leader logs about the attempts of an effect. It names the id too, because after a replay a sequence may be another's.</summary>
+internal abstract record AttemptCommand(SystemCommandKind Kind, long Sequence, Guid EffectId) : SystemCommand(Kind)
+{
+    public override int Level => FeatureLevels.EffectControl;
+
+    public static AttemptCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
+    {
+        SystemCommandKind.CountAttempt => new CountAttempt(reader.Int64(), reader.Guid(), reader.Int32(), reader.UInt64()),
+        SystemCommandKind.SaveHeartbeat => new SaveHeartbeat(reader.Int64(), reader.Guid(), EffectControl.ReadHeartbeat(ref reader)),
+        _ => null,
+    };
+
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context)
+    {
+        Apply(context);
+        return StoredResult.Done(context.At.Slot, default);
+    }
+
+    protected OutboxItem? FindEffect(OutboxTable table) => table.Effects.Find(Sequence) is { } effect && effect.EffectId == EffectId ? effect : null;
+
+    protected override void Write(WireWriter writer)
+    {
+        writer.Int64(Sequence);
+        writer.Guid(EffectId);
+    }
+}
+
+/// <summary>Takes one of an effect's limited attempts. Each number is granted once, so no two leaders run the same one.</summary>
+/// <param name="Sequence">The effect's sequence.</param>
+/// <param name="EffectId">Its id.</param>
+/// <param name="Number">The attempt, from 1.</param>
+/// <param name="Nonce">By which a leader tells its own entry from that of another.</param>
+internal sealed record CountAttempt(long Sequence, Guid EffectId, int Number, ulong Nonce)
+    : AttemptCommand(SystemCommandKind.CountAttempt, Sequence, EffectId)
+{
+    public override bool Apply(in SystemContext context)
+    {
+        OutboxTable table = context.Applier.Outbox;
+        OutboxItem? effect = FindEffect(table);
+        EffectControl control = effect?.Control ?? EffectControl.None;
+        bool isGranted = effect is { Stop: EffectStop.None } && Number == control.Attempts + 1;
+        if (isGranted)
+        {
+            table.Effects.Replace(effect! with { Control = control with { Attempts = Number } });
+        }
+
+        table.Counted?.Add((this, isGranted));
+        return isGranted;
+    }
+
+    protected override void Write(WireWriter writer)
+    {
+        base.Write(writer);
+        writer.Int32(Number);
+        writer.UInt64(Nonce);
+    }
+}
+
+/// <summary>Stores how far an effect has got, for the attempts of later leaders.</summary>
+internal sealed record SaveHeartbeat(long Sequence, Guid EffectId, DikeHeartbeat Heartbeat)
+    : AttemptCommand(SystemCommandKind.SaveHeartbeat, Sequence, EffectId)
+{
+    public override bool Apply(in SystemContext context)
+    {
+        OutboxTable table = context.Applier.Outbox;
+        if (FindEffect(table) is not { } effect)
+        {
+            return false;
+        }
+
+        table.Effects.Replace(effect with { Control = (effect.Control ?? EffectControl.None) with { Heartbeat = Heartbeat } });
+        return true;
+    }
+
+    protected override void Write(WireWriter writer)
+    {
+        base.Write(writer);
+        EffectControl.Write(writer, Heartbeat);
+    }
+}
