@@ -29,4 +29,7 @@ internal static partial class WebLog
 
     [LoggerMessage(3014, LogLevel.Warning, NoUserId)]
     public static partial void UserHasNoId(ILogger logger);
+
+    [LoggerMessage(3020, LogLevel.Information, "{User} sends {Command} to {Ring} '{Key}' from the dashboard.")]
+    public static partial void WorkflowAction(ILogger logger, string user, string command, string ring, string key);
 }

@@ -37,10 +37,14 @@ public sealed partial class DocsTests
     [Theory]
     [InlineData("docs/operations/dashboard.md")]
     [InlineData("src/Dike.Templates/content/README.md")]
-    public void Dashboard_Example_StandsInATest(string page) => Assert.Contains(
-        WithoutIndentation(CodeBlock().Matches(Repository.Read(page)).Single().Groups["text"].Value),
-        WithoutIndentation(Repository.Read("tests/Dike.TestCluster.Tests/Web/DashboardExampleTests.cs")),
-        StringComparison.Ordinal);
+    public void Dashboard_Example_StandsInATest(string page)
+    {
+        string code = WithoutIndentation(Repository.Read("tests/Dike.TestCluster.Tests/Web/DashboardExampleTests.cs"));
+        string[] blocks = [.. CodeBlock().Matches(Repository.Read(page)).Select(block => WithoutIndentation(block.Groups["text"].Value))];
+
+        Assert.NotEmpty(blocks);
+        Assert.All(blocks, block => Assert.Contains(block, code, StringComparison.Ordinal));
+    }
 
     [Fact]
     public void Errors_EveryCode_HasTheAnchorItsHelpLinkNames()

@@ -1,4 +1,5 @@
 using Dike.Client;
+using Dike.Compatibility;
 using Dike.Inspection;
 
 namespace Dike.AspNetCore.Dashboard;
@@ -7,6 +8,8 @@ namespace Dike.AspNetCore.Dashboard;
 internal sealed record ActivityReading(RoutingTable Table, (string Node, ActivityReport? Report)[] Nodes)
 {
     public Func<string, IndexDefinition[]> IndexesOf { get; private init; } = _ => [];
+
+    public Func<string, ContractSheet?> SheetOf { get; private init; } = _ => null;
 
     public static async Task<ActivityReading> TakeAsync(IDikeClient client, bool showsData)
     {
@@ -23,6 +26,7 @@ internal sealed record ActivityReading(RoutingTable Table, (string Node, Activit
         return new ActivityReading(table, [.. names.Zip(reports)])
         {
             IndexesOf = machine => IndexDefinition.AllIn(admin.Tools.Contract(machine)?.Text ?? "", machine),
+            SheetOf = machine => admin.Tools.Contract(machine)?.Sheet,
         };
     }
 

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Inspection;
 
 namespace Dike.AspNetCore.Dashboard;
@@ -33,11 +34,14 @@ internal sealed record ApplicationView(RingView[] Rings, string[] Silent, Dictio
             ring.Machine,
             UsageOf([.. ring.Partitions.Select(partition => replicas[partition.Group].ToArray())]),
             OutboxOf(outboxes.GetValueOrDefault(ring.Name) ?? new(ring.Name, 0, 0, 0)),
-            [.. MethodsOf(rings[ring.Name]).OrderBy(method => method.Kind).ThenBy(method => method.Name, StringComparer.Ordinal)],
+            [.. MethodsOf(rings[ring.Name], reading.SheetOf(ring.Machine)).OrderBy(one => one.Kind).ThenBy(one => one.Name, StringComparer.Ordinal)],
             [.. KeysOf(rings[ring.Name])],
             [.. ThrownOf(rings[ring.Name])],
             [.. consumers[ring.Name].Select(ConsumerOf)],
-            [.. reading.IndexesOf(ring.Machine).Select(index => new IndexView(index.Name, index.Members))]);
+            [.. reading.IndexesOf(ring.Machine).Select(index => new IndexView(index.Name, index.Members))])
+        {
+            HasWorkflow = GeneratedMembers.HasWorkflow(reading.SheetOf(ring.Machine)),
+        };
     }
 
     /// <summary>Of all commands, queries and transactions in the last few seconds.</summary>
@@ -74,7 +78,7 @@ internal sealed record ApplicationView(RingView[] Rings, string[] Silent, Dictio
         return new ConsumerView(consumer.Name, state, consumer.Partitions, consumer.Lag, consumer.OldestAge.TotalSeconds);
     }
 
-    private static IEnumerable<MethodView> MethodsOf(IEnumerable<RingReport> nodes) =>
+    private static IEnumerable<MethodView> MethodsOf(IEnumerable<RingReport> nodes, ContractSheet? sheet) =>
         from method in nodes.SelectMany(node => node.Methods)
         group method by (method.Name, method.Kind) into same
         let latency = DurationBuckets.Sum(same.Select(one => one.Latency))
@@ -86,7 +90,10 @@ internal sealed record ApplicationView(RingView[] Rings, string[] Silent, Dictio
             same.Sum(one => one.Failed),
             same.Sum(one => one.Recent),
             latency.Percentile(50),
-            latency.Percentile(99));
+            latency.Percentile(99))
+        {
+            IsGenerated = GeneratedMembers.IsMethod(sheet, same.Key.Name),
+        };
 
     private static IEnumerable<BusyKey> KeysOf(IEnumerable<RingReport> nodes) => nodes.SelectMany(node => node.Keys)
         .GroupBy(one => one.Key, (key, same) => new BusyKey(key, same.Sum(one => one.Calls)))

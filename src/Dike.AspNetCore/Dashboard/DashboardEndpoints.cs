@@ -22,6 +22,10 @@ internal sealed class DashboardEndpoints(StatusSampler sampler, KeyBrowser brows
 
     public Task StuckAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.StuckAsync(http));
 
+    public Task WorkflowsAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.WorkflowsAsync(http));
+
+    public Task ActAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.ActAsync(http));
+
     /// <summary>ASP.NET Core runs such an endpoint only after the policy has passed. AllowAnonymous would override the policy.</summary>
     private static bool IsProtected(Endpoint? endpoint) =>
         endpoint?.Metadata.GetMetadata<IAuthorizeData>() is not null && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is null;

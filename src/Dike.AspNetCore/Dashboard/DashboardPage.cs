@@ -8,7 +8,8 @@ internal static class DashboardPage
 {
     private static readonly string Style = Read("uPlot.min.css") + Read("dashboard.css");
     private static readonly string Script = Read("uPlot.iife.min.js") + Read("dom.js") + Read("charts.js") + Read("map.js")
-        + Read("requests.js") + Read("browser.js") + Read("work.js") + Read("key.js") + Read("application.js") + Read("dashboard.js");
+        + Read("requests.js") + Read("browser.js") + Read("work.js") + Read("timeline.js") + Read("actions.js") + Read("key.js")
+        + Read("workflows.js") + Read("application.js") + Read("dashboard.js");
 
     public static byte[] Html { get; } = Encoding.UTF8.GetBytes(
         Read("index.html").Replace("/* style */", Style, StringComparison.Ordinal).Replace("/* script */", Script, StringComparison.Ordinal));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Dike.Inspection;
+using Dike.Workflows;
 
 namespace Dike.AspNetCore.Dashboard;
 
@@ -16,7 +17,13 @@ internal sealed record RingView(
     BusyKey[] BusyKeys,
     ThrownReport[] Exceptions,
     ConsumerView[] Consumers,
-    IndexView[] Indexes);
+    IndexView[] Indexes)
+{
+    public bool HasWorkflow { get; init; }
+}
+
+/// <summary>A page of the instances in one phase. The first page has the counts of all phases.</summary>
+internal sealed record WorkflowsView(ListedWorkflow[] Rows, string? Cursor, Dictionary<WorkflowPhase, long>? Counts);
 
 internal sealed record IndexView(string Name, IndexMember[] Members);
 
@@ -26,7 +33,10 @@ internal sealed record BackupView(double? AgeSeconds);
 
 internal sealed record OutboxView(long Messages, long Effects, long DeadLetters, double OldestSeconds, bool IsPaused, bool IsFailing);
 
-internal sealed record MethodView(string Name, HandlerKind Kind, long Calls, long Rejected, long Failed, long Recent, double? P50, double? P99);
+internal sealed record MethodView(string Name, HandlerKind Kind, long Calls, long Rejected, long Failed, long Recent, double? P50, double? P99)
+{
+    public bool IsGenerated { get; init; }
+}
 
 internal sealed record ConsumerView(string Name, string State, int Partitions, long Lag, double OldestSeconds);
 
@@ -37,7 +47,13 @@ internal sealed record Browsed(List<string>? Keys = null, bool HasMore = false, 
 
     public KeyReport? Report { get; init; }
 
+    public StateParts? Fields { get; init; }
+
+    public ActionsView? Actions { get; init; }
+
     public StuckWork? Stuck { get; init; }
+
+    public WorkflowsView? Workflows { get; init; }
 }
 
 internal sealed record NodeView(string Name, string Address, string Zone, NodeState State, string? Error, string? Shortage);
@@ -107,4 +123,5 @@ internal enum Severity
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, UseStringEnumConverter = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(DashboardStatus))]
 [JsonSerializable(typeof(Browsed))]
+[JsonSerializable(typeof(ActionRequest))]
 internal sealed partial class DashboardJson : JsonSerializerContext;

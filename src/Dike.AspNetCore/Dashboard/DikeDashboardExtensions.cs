@@ -40,8 +40,8 @@ public static class DikeDashboardExtensions
             : environment.IsDevelopment();
         var sampler = new StatusSampler(client, time, showsData);
         services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(sampler.Dispose);
-        var dashboard = new DashboardEndpoints(
-            sampler, new KeyBrowser(client, showsData), environment, services.GetRequiredService<ILogger<DashboardEndpoints>>());
+        ILogger logger = services.GetRequiredService<ILogger<DashboardEndpoints>>();
+        var dashboard = new DashboardEndpoints(sampler, new KeyBrowser(client, showsData, new WorkflowActions(client, logger)), environment, logger);
 
         RouteGroupBuilder group = endpoints.MapGroup(pattern);
         group.MapGet("/", dashboard.PageAsync);
@@ -50,6 +50,23 @@ public static class DikeDashboardExtensions
         group.MapGet("/status/state", dashboard.StateAsync);
         group.MapGet("/status/key", dashboard.KeyAsync);
         group.MapGet("/status/stuck", dashboard.StuckAsync);
+        group.MapGet("/status/workflows", dashboard.WorkflowsAsync);
+        group.MapPost("/status/action", dashboard.ActAsync);
         return group;
+    }
+
+    /// <summary>
+    /// Turns on the dashboard's buttons that retry, cancel and signal a workflow. An operator must pass this policy as well as the page's.
+    /// The dashboard refuses such requests from other sites, and needs no antiforgery service for that.
+    /// </summary>
+    /// <typeparam name="TBuilder">The builder's type.</typeparam>
+    /// <param name="dashboard">The result of <see cref="MapDikeDashboard"/>.</param>
+    /// <param name="policyName">An authorization policy of the app. Its resource is a <see cref="Dike.AspNetCore.DikeWorkflowAction"/>.</param>
+    /// <returns>The same builder.</returns>
+    public static TBuilder AllowDikeWorkflowActions<TBuilder>(this TBuilder dashboard, string policyName)
+        where TBuilder : IEndpointConventionBuilder
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(policyName);
+        return dashboard.WithMetadata(new ActionPolicy(policyName));
     }
 }

@@ -1,12 +1,13 @@
 using System.Text.Json;
 using Dike.Client;
 using Dike.Inspection;
+using Dike.Workflows;
 using Microsoft.AspNetCore.Http;
 
 namespace Dike.AspNetCore.Dashboard;
 
 /// <summary>Answers the page's requests for keys, state and stuck work, if this app shows data.</summary>
-internal sealed class KeyBrowser(IDikeClient client, bool showsData)
+internal sealed class KeyBrowser(IDikeClient client, bool showsData, WorkflowActions actions)
 {
     private const int PageKeys = 50;
     private const int NamedNodes = 3;
@@ -36,7 +37,31 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData)
     {
         RoutingTable table = await Admin.GetCompleteRoutesAsync(ring: null, http.RequestAborted).ConfigureAwait(false);
         var reader = new KeyReader(Admin, RepairsAt(table.Nodes), http.RequestAborted);
-        return new Browsed { Report = await reader.ReadAsync($"{query["ring"]}", $"{query["key"]}").ConfigureAwait(false) };
+        KeyReport report = await reader.ReadAsync($"{query["ring"]}", $"{query["key"]}").ConfigureAwait(false);
+        ActionsView? offered = await WorkflowActions.OfferAsync(http, report).ConfigureAwait(false);
+        return new Browsed { Report = report, Fields = report.State?.Split(), Actions = offered };
+    });
+
+    public Task<byte[]> ActAsync(HttpContext http) => AnswerAsync(http, _ => actions.RunAsync(http));
+
+    public Task<byte[]> WorkflowsAsync(HttpContext http) => AnswerAsync(http, async query =>
+    {
+        // Nodes answer these look-ups for any client, so their consent to show data is checked here.
+        ActivityReading activity = await ActivityReading.TakeAsync(client, showsData).ConfigureAwait(false);
+        if (ApplicationView.Of(activity, [], showsData).Hidden is { } hidden)
+        {
+            return new Browsed(Error: hidden);
+        }
+
+        RingRoute ring = await new Inspector(Admin, http.RequestAborted).FindRingAsync($"{query["ring"]}").ConfigureAwait(false);
+        if (activity.SheetOf(ring.Machine) is not { } sheet || !GeneratedMembers.HasWorkflow(sheet))
+        {
+            throw new DikeConfigurationException($"{ring.Machine} has no workflow.", CommandId.None);
+        }
+
+        KeyChannel channel = PublishedCalls.Open(client, sheet, "*", new DikeCallOptions { Ring = ring.Name, Timeout = Deadline });
+        var listing = new WorkflowListing(channel, sheet, http.RequestAborted);
+        return new Browsed { Workflows = await ListAsync(listing, query, http.RequestAborted).ConfigureAwait(false) };
     });
 
     public Task<byte[]> StuckAsync(HttpContext http) => AnswerAsync(http, async _ =>
@@ -73,6 +98,25 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData)
 
         IndexQuery QueryOf(IndexDefinition index) =>
             IndexQuery.Parse(index, query["equal"], query["from"], query["before"], query.ContainsKey("descending"));
+    }
+
+    private static async Task<WorkflowsView> ListAsync(WorkflowListing listing, IQueryCollection query, CancellationToken cancellationToken)
+    {
+        if (!Enum.TryParse(query["phase"], out WorkflowPhase phase) || !Enum.IsDefined(phase))
+        {
+            throw new DikeConfigurationException($"The phase is one of: {string.Join(", ", Enum.GetNames<WorkflowPhase>())}.", CommandId.None);
+        }
+
+        try
+        {
+            string? cursor = query["cursor"];
+            DikeKeyPage<ListedWorkflow> page = await listing.In(phase).ReadPageAsync(PageKeys, cursor, cancellationToken).ConfigureAwait(false);
+            return new([.. page.Items], page.NextCursor, cursor is null ? await listing.CountAsync().ConfigureAwait(false) : null);
+        }
+        catch (ArgumentException error)
+        {
+            throw new DikeConfigurationException(error.Message, CommandId.None);
+        }
     }
 
     private static byte[] Write(HttpContext http, int status, Browsed answer)

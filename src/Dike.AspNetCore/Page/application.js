@@ -24,7 +24,7 @@ function drawMachines({ rings, silent }) {
 }
 
 function drawMethods(methods) {
-    const rows = methods.map(method => [
+    const rowOf = method => [
         method.kind === "Transaction" ? method.ring : `${method.ring}.${method.name}`,
         badge("", method.kind),
         formatCount(method.calls),
@@ -32,9 +32,13 @@ function drawMethods(methods) {
         alarming(method.failed, "Critical"),
         formatCount(method.recent),
         ...[method.p50, method.p99].map(formatDuration),
-    ]);
+    ];
     const headings = ["Method", "Kind", "Calls", "Rejected", "Failed", "Last minute", "p50", "p99"];
-    show("methods", rows.length > 0 ? table(headings, rows) : note("No calls yet."));
+    const rows = methods.filter(method => !method.isGenerated).map(rowOf);
+    const generated = methods.filter(method => method.isGenerated).map(rowOf);
+    show("methods", rows.length > 0 ? table(headings, rows) : note("No calls of your own methods yet."));
+    show("generated", table(headings, generated));
+    byId("generated").parentElement.hidden = generated.length === 0;
 }
 
 function drawBusyKeys(keys, hidden) {
@@ -77,4 +81,5 @@ function drawApplication(application) {
     drawConsumers(allOf(application.rings, "consumers"));
     drawExceptions(allOf(application.rings, "exceptions"));
     drawBrowser(application);
+    drawWorkflows(application);
 }

@@ -1,14 +1,16 @@
-// Reads JSON from the routes below the page.
+// Reads JSON from the routes below the page. With a body, it posts an action.
 
-async function request(path, parameters = {}) {
+async function request(path, parameters = {}, body = null) {
     const url = new URL(location.origin + location.pathname.replace(/\/?$/, path) + location.search);
     for (const [name, values] of Object.entries(parameters)) {
         url.searchParams.delete(name);
         [values ?? []].flat().forEach(value => url.searchParams.append(name, value));
     }
 
-    const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(path === "/status" ? 15000 : 30000) }).catch(() => {
-        throw new Error("The app does not answer.");
+    // ActionPolicy.cs takes the header as a sign that no form of another site has sent the request.
+    const post = body && { method: "POST", headers: { "Content-Type": "application/json", "Dike-Dashboard": "1" }, body: JSON.stringify(body) };
+    const response = await fetch(url, { ...post, redirect: "manual", signal: AbortSignal.timeout(path === "/status" ? 15000 : 30000) }).catch(() => {
+        throw new Error(body ? "The app does not answer. The command may have been applied, so read the key again." : "The app does not answer.");
     });
     if (response.ok) {
         return response.json();

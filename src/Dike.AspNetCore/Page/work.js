@@ -6,6 +6,24 @@ let nextStuckAt = 0;
 
 const gapOf = text => element("p", "Warning toned", text);
 const codeOf = text => text ? element("code", "", text) : "";
+const dateOf = time => element("time", "", time ? new Date(time).toLocaleString("sv") : "–");
+
+function attemptOf(attempt) {
+    if (!attempt) {
+        return [];
+    }
+
+    const { attempts, maxAttempts, isRunning, nextAt, giveUpAt, heartbeat } = attempt;
+    const fact = (label, value) => value ? element("span", "", element("span", "muted", `${label} `), value) : [];
+    const count = maxAttempts > 0 ? `${formatCount(attempts)} of ${formatCount(maxAttempts)}` : formatCount(attempts);
+    return element(
+        "p",
+        "attempt",
+        fact(isRunning ? "Running attempt" : "Attempts", count),
+        fact("Next retry", nextAt && dateOf(nextAt)),
+        fact("Gives up", giveUpAt ? dateOf(giveUpAt) : maxAttempts === 0 && "never"),
+        fact("Heartbeat", codeOf(heartbeat)));
+}
 
 function repairsOf([usual, ...others]) {
     const lineOf = ({ purpose, line }) => element("p", "repair", element("span", "muted", purpose), codeOf(line));
@@ -28,9 +46,9 @@ function subjectOf({ kind, method, ring, key, peerRing, peerKey }) {
 
 function workOf(row, subject = subjectOf(row.entry)) {
     const { attempts, lastError } = row.entry;
-    const age = element("small", "", `age ${formatAge(row.ageSeconds)}`, attempts > 0 ? `, attempts ${formatCount(attempts)}` : "");
+    const age = element("small", "", `age ${formatAge(row.ageSeconds)}`, attempts > 0 && !row.attempt ? `, attempts ${formatCount(attempts)}` : "");
     const error = lastError ? element("p", "Critical toned", lastError) : [];
-    return element("div", "work", element("p", "", subject, " ", codeOf(row.arguments), age), error, repairsOf(row.repairs));
+    return element("div", "work", element("p", "", subject, " ", codeOf(row.arguments), age), error, attemptOf(row.attempt), repairsOf(row.repairs));
 }
 
 // The heading and the commands already say what WorkflowFailedException puts around the cause.

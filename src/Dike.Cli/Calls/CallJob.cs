@@ -40,13 +40,8 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
         }
     }
 
-    public static void WriteRaw(ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, byte[] bytes)
-    {
-        foreach (byte next in bytes)
-        {
-            writer.WriteUnmanaged(next);
-        }
-    }
+    public static void WriteRaw(ref MemoryPackWriter<ArrayBufferWriter<byte>> writer, byte[] bytes) =>
+        Inspection.PublishedCalls.WriteRaw(ref writer, bytes);
 
     public static byte[] ReadRaw(ref MemoryPackReader reader)
     {

@@ -1,6 +1,6 @@
-using System.Globalization;
 using Dike.Client;
 using Dike.Compatibility;
+using Dike.Inspection;
 using Dike.Json;
 using Dike.Migration;
 
@@ -35,12 +35,7 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
 
     public static string SignatureOf(ContractLine line) => $"{line.Title}{line.Fields[1]} -> {line.Result}";
 
-    public static MethodContract ContractOf(ContractLine line) => new(
-        uint.Parse(line.Fields[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture),
-        line.Name,
-        line.Kind == LineKind.Query,
-        Consistency.Linearizable,
-        line.Fields[1]);
+    public static MethodContract ContractOf(ContractLine line) => PublishedCalls.ContractOf(line);
 
     /// <exception cref="UsageException">It has no such method.</exception>
     public ContractLine Find(string name, bool mustBeQuery = false)
@@ -61,15 +56,9 @@ internal sealed class PublishedMachine(IDikeClient client, DikeCallOptions optio
     /// <summary>The channel that a generated client would use.</summary>
     public KeyChannel Open(string key)
     {
-        // With the text, the client refuses to send the call to a node whose build would misread it.
-        StateScope scope = Sheet.Head!.Scope == "key" ? StateScope.Key : StateScope.Partition;
-        var machine = new MachineContract(Sheet.Machine, scope, (int)Sheet.Head.Version, (int)Sheet.Head.MinVersion, "", "published")
-        {
-            Text = Sheet.ToString(),
-        };
         try
         {
-            return client.Get(new ClientContract<KeyChannel>(machine, channel => (KeyChannel)channel), key, options);
+            return PublishedCalls.Open(client, Sheet, key, options);
         }
         catch (ArgumentException error)
         {

@@ -38,7 +38,25 @@ internal static class KeyReportText
         : ["", title, .. list.Items.SelectMany(linesOf).Concat(list.Gaps).Select(line => $"  {line}".TrimEnd())];
 
     private static IEnumerable<string> LinesOf(WorkRow row) => OutboxText.LinesOf(row.Entry)
-        .Concat(row.Arguments is null ? [] : [$"  Arguments: {row.Arguments}"]).Concat(row.Repairs.Select(LineOf));
+        .Concat(row.Arguments is null ? [] : [$"  Arguments: {row.Arguments}"]).Concat(LinesOf(row.Attempt)).Concat(row.Repairs.Select(LineOf));
+
+    private static IEnumerable<string> LinesOf(AttemptReport? attempt)
+    {
+        if (attempt?.NextAt is { } next)
+        {
+            yield return Invariant($"  Next attempt: {next:u}");
+        }
+
+        if (attempt?.GiveUpAt is { } end)
+        {
+            yield return Invariant($"  Gives up after: {end:u}");
+        }
+
+        if (attempt?.Heartbeat is { } heartbeat)
+        {
+            yield return $"  Heartbeat: {heartbeat}";
+        }
+    }
 
     private static string LineOf(RepairCommand repair) => $"  {repair.Purpose}: {repair.Line}";
 

@@ -4,7 +4,7 @@ using Dike.Workflows;
 
 namespace Dike.Cli.Workflows;
 
-/// <summary>Counts all instances page by page, and prints the first selected ones as they arrive.</summary>
+/// <summary>Counts all instances by their index, and prints the first selected ones as they arrive.</summary>
 internal sealed class WorkflowListJob(Terminal terminal, WorkflowPhase? phase, int limit, bool json)
 {
     private readonly WorkflowList _list = new([], [], []);
@@ -41,13 +41,9 @@ internal sealed class WorkflowListJob(Terminal terminal, WorkflowPhase? phase, i
 
     private async Task ReadAsync(WorkflowRing ring)
     {
-        _list.Counts[ring.Name] = Enum.GetValues<WorkflowPhase>().ToDictionary(one => one, _ => 0L);
         try
         {
-            await foreach (WorkflowRow row in ring.ScanAsync())
-            {
-                Add(row);
-            }
+            await (await TryCountAsync(ring) is { } counts ? ListAsync(ring, counts) : ScanAsync(ring));
         }
         catch (DikeException error)
         {
@@ -55,14 +51,54 @@ internal sealed class WorkflowListJob(Terminal terminal, WorkflowPhase? phase, i
         }
     }
 
-    private void Add(WorkflowRow row)
+    /// <returns>Null if a leader has no index, as in release 0.4, or cannot answer from it.</returns>
+    private static async Task<Dictionary<WorkflowPhase, long>?> TryCountAsync(WorkflowRing ring)
     {
-        _list.Counts[row.Ring][row.Status.Phase]++;
-        if (phase is not null && row.Status.Phase != phase)
+        try
         {
-            return;
+            return await ring.Listing.CountAsync();
+        }
+        catch (DikeException)
+        {
+            // The scan reports a fault that lasts.
+            return null;
+        }
+    }
+
+    private async Task ListAsync(WorkflowRing ring, Dictionary<WorkflowPhase, long> counts)
+    {
+        _list.Counts[ring.Name] = counts;
+        int before = _list.Instances.Count;
+        IAsyncEnumerable<WorkflowRow> rows = phase is { } only
+            ? ring.Listing.In(only).Select(one => new WorkflowRow(ring.Name, one.Key, one.Status))
+            : ring.ScanAsync();
+        await foreach (WorkflowRow row in rows.Take(limit - before))
+        {
+            Add(row);
         }
 
+        if (_list.Instances.Count == limit)
+        {
+            long selected = counts.Where(one => phase is null || one.Key == phase).Sum(one => one.Value);
+            _list.Omitted += Math.Max(0, selected - (limit - before));
+        }
+    }
+
+    private async Task ScanAsync(WorkflowRing ring)
+    {
+        _list.Counts[ring.Name] = Enum.GetValues<WorkflowPhase>().ToDictionary(one => one, _ => 0L);
+        await foreach (WorkflowRow row in ring.ScanAsync())
+        {
+            _list.Counts[row.Ring][row.Status.Phase]++;
+            if (phase is null || row.Status.Phase == phase)
+            {
+                Add(row);
+            }
+        }
+    }
+
+    private void Add(WorkflowRow row)
+    {
         if (_list.Instances.Count == limit)
         {
             _list.Omitted++;

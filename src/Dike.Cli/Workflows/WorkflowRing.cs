@@ -4,6 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 using Dike.Cli.Calls;
 using Dike.Client;
 using Dike.Compatibility;
+using Dike.Inspection;
 using Dike.Json;
 using Dike.Migration;
 using Dike.Outboxes;
@@ -18,6 +19,8 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
     private const string StatusQuery = "WorkflowStatus";
 
     public string Name => machine.Ring;
+
+    public WorkflowListing Listing => new(machine.Open("*"), machine.Sheet, cancellationToken);
 
     public static bool HasWorkflow(MachineSchema schema) => schema.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker) is not null;
 

@@ -126,7 +126,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
 
             // It begins a query to all replicas. Rules written for 0.2 allow it as a count.
             { AsksOnlyForSlot: true } => Ask(null, "") is null ? null : Ask(call.Key, null),
-            { Kind: ScanKind.InspectState or ScanKind.InspectWork } => AskRule(caller, ring, call.Machine, StateRead, call.Key, null),
+            { Kind: ScanKind.InspectState } or { InspectsOutbox: true } => AskRule(caller, ring, call.Machine, StateRead, call.Key, null),
             { Kind: ScanKind.KeyEvents } => AskRule(caller, ring, call.Machine, EventRead, call.Key, null),
             { Kind: ScanKind.PartitionEvents } => AskRule(caller, ring, call.Machine, EventRead, null, ""),
             { Index.Name: { } index } => AskHost(caller, ring, call.Machine, method, null, "", index),

@@ -131,7 +131,7 @@ public sealed class MachineContract
 
     internal ArgumentEquality ArgumentEquality => field ??= new(this);
 
-    internal IndexDefinition[] Indexes => field ??= IndexDefinition.AllIn(CallNotes, Name);
+    internal IndexDefinition[] Indexes => field ??= [.. IndexDefinition.AllIn(CallNotes, Name), .. WorkflowIndex.Of(this)];
 
     /// <summary>What a node tells its clients.</summary>
     internal string Published => Schema.Text + CallNotes + (HasPackables ? Schema.HiddenDefaults() : "");

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Client;
 using Dike.Json;
 using Dike.Wire;
@@ -88,24 +89,11 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         return answer.Value.IsEmpty ? null : KeyState.Read(answer.Value.Span, ring.Machine);
     }
 
-    /// <summary>A tool's request fails at once at a node of an earlier release, where a query would wait for its deadline.</summary>
-    public async Task<KeyWork> ReadWorkAsync(RingRoute ring, string key)
-    {
-        var request = new ToolRequest("Reading a key's timers and outbox", Make)
-        {
-            Ring = ring.Name,
-            Partition = ring.PartitionOf(key),
-            Timeout = _tools.Timeout,
-            LeastProtocol = Protocols.Background,
-        };
-        return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, KeyWork.Read);
+    public async Task<KeyWork> ReadWorkAsync(RingRoute ring, string key) =>
+        Payloads.Decode(await AskLeaderAsync(ring, key, ScanKind.InspectWork, Protocols.Background).ConfigureAwait(false), KeyWork.Read);
 
-        Frame Make(long correlation, int group, int timeoutMs) =>
-            new Call(correlation, group, ring.Machine, 0, IsQuery: true, State.Consistency, CommandId.None, 0, Attempt: 1, timeoutMs, key, default)
-            {
-                Scan = new Scan(ScanKind.InspectWork),
-            };
-    }
+    public async Task<ImmutableArray<AttemptReport>> ReadAttemptsAsync(RingRoute ring, string key) =>
+        Payloads.Decode(await AskLeaderAsync(ring, key, ScanKind.InspectAttempts, Protocols.Attempts).ConfigureAwait(false), AttemptReport.ReadAll);
 
     public static void RequireKey(string key)
     {
@@ -126,5 +114,24 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         string all = string.Join(", ", table.Rings.Select(ring => ring.Name).DefaultIfEmpty("none"));
         return Array.Find(similar, ring => similar.Length == 1 || ring.Name == name)
             ?? throw new DikeConfigurationException($"There is no ring '{name}'. The cluster has: {all}.", CommandId.None);
+    }
+
+    /// <summary>A tool's request fails at once at a node of an earlier release, where a query would wait for its deadline.</summary>
+    private async Task<ReadOnlyMemory<byte>> AskLeaderAsync(RingRoute ring, string key, ScanKind kind, ushort leastProtocol)
+    {
+        var request = new ToolRequest("Reading a key's timers and outbox", Make)
+        {
+            Ring = ring.Name,
+            Partition = ring.PartitionOf(key),
+            Timeout = _tools.Timeout,
+            LeastProtocol = leastProtocol,
+        };
+        return (await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value;
+
+        Frame Make(long correlation, int group, int timeoutMs) =>
+            new Call(correlation, group, ring.Machine, 0, IsQuery: true, State.Consistency, CommandId.None, 0, Attempt: 1, timeoutMs, key, default)
+            {
+                Scan = new Scan(kind),
+            };
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -37,15 +38,16 @@ internal sealed class KeyReader(IDikeAdmin admin, RepairCommands repairs, Cancel
         Task<Listed<WorkRow>> sent = ListAsync(ReadSentAsync(ring.Name, key));
         Task<Listed<EventRow>>? events =
             schema?.Sheet.Methods.Any(line => SchemaNote.IsEvent(line.Name)) == false ? null : ListAsync(ReadEventsAsync(ring, key));
+        ILookup<Guid?, AttemptReport> attempts = await ReadAttemptsAsync(ring, key, work).ConfigureAwait(false);
         var report = new KeyReport(ring.Name, key, state, stateError)
         {
-            DeadLetters = rows?.Entries(areDead: true) ?? Unread<WorkRow>(workError),
-            Pending = rows?.Entries(areDead: false) ?? Unread<WorkRow>(workError),
+            DeadLetters = rows?.Entries(areDead: true, attempts) ?? Unread<WorkRow>(workError),
+            Pending = rows?.Entries(areDead: false, attempts) ?? Unread<WorkRow>(workError),
             Timers = rows?.Timers ?? Unread<TimerRow>(workError),
         };
         if (schema?.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker) is not null && (state is not null || stateError is not null))
         {
-            (KeyReport? whole, string? error) = await TryAsync(AddWorkflowAsync(report, ring, schema.Sheet)).ConfigureAwait(false);
+            (KeyReport? whole, string? error) = await TryAsync(AddWorkflowAsync(report, ring, schema.Sheet, attempts)).ConfigureAwait(false);
             report = whole ?? report with { Steps = Unread<StepRow>(error) };
         }
 
@@ -130,15 +132,38 @@ internal sealed class KeyReader(IDikeAdmin admin, RepairCommands repairs, Cancel
             .Cut(KeyWork.MostItems, $"Only the newest {KeyWork.MostItems} are shown. See 'dike events'.");
     }
 
-    private async Task<KeyReport> AddWorkflowAsync(KeyReport report, RingRoute ring, ContractSheet sheet)
+    /// <summary>None from a leader of release 0.4, whose entries then show only their last error.</summary>
+    private async Task<ILookup<Guid?, AttemptReport>> ReadAttemptsAsync(RingRoute ring, string key, KeyWork? work)
+    {
+        ImmutableArray<AttemptReport> found = default;
+        if (work?.Items.Any(item => item.Entry is { Kind: OutboxEntryKind.Effect, IsDeadLetter: false }) == true)
+        {
+            (found, _) = await TryAsync(_inspector.ReadAttemptsAsync(ring, key)).ConfigureAwait(false);
+        }
+
+        return (found.IsDefault ? [] : found).ToLookup(one => (Guid?)one.EffectId);
+    }
+
+    private async Task<KeyReport> AddWorkflowAsync(KeyReport report, RingRoute ring, ContractSheet sheet, ILookup<Guid?, AttemptReport> attempts)
     {
         WorkflowStatus status = await QueryAsync("WorkflowStatus", InspectionJson.Default.WorkflowStatus).ConfigureAwait(false);
-        WorkflowStep[] steps = await QueryAsync("WorkflowSteps", InspectionJson.Default.WorkflowStepArray).ConfigureAwait(false);
-        IEnumerable<StepRow> shown = steps.Select((step, index) => new StepRow(index + 1, step))
+        KeyState? whole = report.State;
+        if (whole?.ShownBytes < whole?.Bytes && whole!.Bytes <= Scan.MostKeys << 10)
+        {
+            (whole, _) = await TryAsync(_inspector.ReadStateAsync(ring, report.Key, Scan.MostKeys)).ConfigureAwait(false);
+        }
+
+        var timeline = WorkflowTimeline.Of(whole);
+        StepRow[] steps = timeline?.StepsWith(id => attempts[id].FirstOrDefault()) ??
+        [
+            .. (await QueryAsync("WorkflowSteps", InspectionJson.Default.WorkflowStepArray).ConfigureAwait(false))
+                .Select((step, index) => new StepRow(index + 1, step)),
+        ];
+        IEnumerable<StepRow> shown = steps
             .OrderByDescending(row => (row.Step.Outcome is WorkflowStepOutcome.Pending or WorkflowStepOutcome.Failed, row.Number))
             .Take(MostSteps).OrderBy(row => row.Number);
         string[] gaps = steps.Length > MostSteps ? [$"Only {MostSteps} of {steps.Length} steps are shown. See 'dike workflows show'."] : [];
-        return report with { Workflow = status, Steps = new([.. shown], gaps) };
+        return report with { Workflow = status, Steps = new([.. shown], gaps), Values = timeline?.ValuesOf(whole!) };
 
         async Task<T> QueryAsync<T>(string name, JsonTypeInfo<T> type)
         {

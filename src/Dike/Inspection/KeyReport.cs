@@ -12,6 +12,9 @@ internal sealed record KeyReport(string Ring, string Key, KeyState? State, strin
 
     public Listed<StepRow>? Steps { get; init; }
 
+    /// <summary>Null if the values of the workflow could not be read.</summary>
+    public WorkflowValueRows? Values { get; init; }
+
     public required Listed<WorkRow> DeadLetters { get; init; }
 
     public required Listed<WorkRow> Pending { get; init; }
@@ -30,10 +33,25 @@ internal sealed record Listed<T>(T[] Items, string[] Gaps)
 /// <summary>Something that holds up the whole key.</summary>
 internal sealed record KeyNotice(string Title, string Text, RepairCommand[] Repairs);
 
-internal sealed record StepRow(int Number, WorkflowStep Step);
+internal sealed record StepRow(int Number, WorkflowStep Step)
+{
+    /// <summary>What it has returned, as JSON. Null if it has no value, or the instance has ended.</summary>
+    public string? Value { get; init; }
+
+    public string? Code { get; init; }
+
+    public AttemptReport? Attempt { get; init; }
+}
+
+internal sealed record SignalRow(DateTimeOffset Time, string Name, string? Value, bool IsUnread);
+
+/// <summary>The values of an instance that belong to no step.</summary>
+internal sealed record WorkflowValueRows(string Input, string? Result, Listed<SignalRow> Signals);
 
 internal sealed record WorkRow(DikeOutboxEntry Entry, string? Arguments, RepairCommand[] Repairs)
 {
+    public AttemptReport? Attempt { get; init; }
+
     public double AgeSeconds => Entry.Age.TotalSeconds;
 }
 

@@ -25,10 +25,13 @@ internal sealed class KeyRows(KeyWork work, RepairCommands repairs)
         type.Method[EventContract.Prefix.Length..],
         Render(MachineSchema.Parse(type.Schema, machine), type.Method, KeyWork.CallBytes.Of(0, one.Data)));
 
-    public Listed<WorkRow> Entries(bool areDead)
+    public Listed<WorkRow> Entries(bool areDead, ILookup<Guid?, AttemptReport> attempts)
     {
         IEnumerable<WorkRow> rows = work.Items.Where(item => item.Entry.IsDeadLetter == areDead).Select(
-            item => new WorkRow(item.Entry, Render(_schemas[item.Arguments.Schema], item.Entry.Method, item.Arguments), repairs.For(item.Entry)));
+            item => new WorkRow(item.Entry, Render(_schemas[item.Arguments.Schema], item.Entry.Method, item.Arguments), repairs.For(item.Entry))
+            {
+                Attempt = areDead ? null : attempts[item.Entry.EffectId].FirstOrDefault(),
+            });
         return new Listed<WorkRow>([.. rows], []).Cut(KeyWork.MostItems, $"Only {KeyWork.MostItems} are shown. See 'dike outbox list'.");
     }
 

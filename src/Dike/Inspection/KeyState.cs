@@ -1,5 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;
@@ -19,6 +21,14 @@ internal sealed record KeyState(string Json, int Bytes, int ShownBytes)
         MaxDepth = (2 * WireType.MaxDepth) + 128,
     };
 
+    /// <summary>The members of <see cref="Json"/>.</summary>
+    [JsonIgnore]
+    internal JsonObject? Fields { get; private init; }
+
+    /// <summary>The contract of the build that has written it.</summary>
+    [JsonIgnore]
+    internal ContractSheet? Sheet { get; private init; }
+
     /// <summary>Reads the answer to <see cref="ScanKind.InspectState"/>.</summary>
     public static KeyState Read(ReadOnlySpan<byte> answer, string machine)
     {
@@ -28,7 +38,29 @@ internal sealed record KeyState(string Json, int Bytes, int ShownBytes)
         ReadOnlySpan<byte> shown = reader.Span();
         Layout layout = new LayoutReader(schema, schema).State();
         ReadOnlySpan<byte> members = shown.IsEmpty ? [] : shown[1..];
-        string json = JsonRenderer.Render(layout, members, isCut: shown.Length < bytes)!.ToJsonString(Readable);
-        return new KeyState(PlainText.Escape(json, keepsLayout: true), bytes, shown.Length);
+        JsonNode tree = JsonRenderer.Render(layout, members, isCut: shown.Length < bytes)!;
+        return new KeyState(TextOf(tree), bytes, shown.Length) { Fields = tree as JsonObject, Sheet = schema.Sheet };
     }
+
+    /// <summary>The user's fields and the generated ones, each as indented JSON. Null unless the machine has a workflow.</summary>
+    public StateParts? Split()
+    {
+        if (Fields is null || !GeneratedMembers.HasWorkflow(Sheet))
+        {
+            return null;
+        }
+
+        JsonObject own = [], generated = [];
+        foreach ((string name, JsonNode? value) in Fields)
+        {
+            (GeneratedMembers.IsField(Sheet!, name, value) ? generated : own).Add(name, value?.DeepClone());
+        }
+
+        return new StateParts(own.Count == 0 ? null : TextOf(own), TextOf(generated));
+    }
+
+    private static string TextOf(JsonNode tree) => PlainText.Escape(tree.ToJsonString(Readable), keepsLayout: true);
 }
+
+/// <summary>A state in two parts. The first is null if the user has declared no field.</summary>
+internal sealed record StateParts(string? Own, string Generated);

@@ -100,7 +100,7 @@ internal sealed record Call(
             return $"a bound of {MaxStalenessMs} ms belongs to stale queries only and is 0 or more";
         }
 
-        if (Scan is not null && (!IsQuery || Scan is { Kind: > ScanKind.InspectState and not ScanKind.InspectWork, Index: null, Keys: null }))
+        if (Scan is not null && (!IsQuery || Scan is { Kind: > ScanKind.InspectState, InspectsOutbox: false, Index: null, Keys: null }))
         {
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }

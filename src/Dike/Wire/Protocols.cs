@@ -56,6 +56,9 @@ internal static class Protocols
     /// <summary>Nodes take <see cref="ScanKind.ChosenKeys"/>.</summary>
     public const ushort ChosenKeys = 6;
 
+    /// <summary>Nodes take <see cref="ScanKind.InspectAttempts"/>.</summary>
+    public const ushort Attempts = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -52,6 +52,9 @@ internal enum ScanKind : byte
 
     /// <summary>A <see cref="KeyOutcome"/> for each of the first <see cref="Scan.Keys"/>, and at least for one.</summary>
     ChosenKeys = 16,
+
+    /// <summary>For an operator: an <c>AttemptReport</c> for each pending effect of the call's key.</summary>
+    InspectAttempts = 50,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -75,9 +78,11 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues;
 
     /// <summary>Whether it reads only the call's key.</summary>
-    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.InspectWork;
+    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState || InspectsOutbox;
 
-    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex or ScanKind.InspectWork;
+    public bool InspectsOutbox => Kind is ScanKind.InspectWork or ScanKind.InspectAttempts;
+
+    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex || InspectsOutbox;
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 

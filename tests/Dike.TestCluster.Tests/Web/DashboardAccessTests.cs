@@ -24,7 +24,7 @@ public sealed class DashboardAccessTests
         var cluster = new ScriptedCluster("Ring", 1);
         await using WebApplication app = await TestApp.StartAsync(environment, Register, Map);
 
-        string[] data = expected == 200 ? [] : [path + "/status/keys", path + "/status/state", path + "/status/key", path + "/status/stuck"];
+        string[] data = expected == 200 ? [] : Array.ConvertAll(["keys", "state", "key", "stuck", "workflows"], one => $"{path}/status/{one}");
         foreach (string url in data.Concat([path, path + "/", path + "/status"]))
         {
             var http = await app.GetTestServer().SendAsync(request =>

@@ -158,6 +158,67 @@ public sealed class DashboardBrowserTests
         }
     }
 
+    /// <summary>With the variable DIKE_SCREENSHOTS, it saves each view into that folder.</summary>
+    [Theory]
+    [InlineData(1200)]
+    [InlineData(380)]
+    public async Task Operator_FindsInstancesByStatus_AndRetriesSignalsAndCancelsThem(int width)
+    {
+        await using IBrowser browser = await Chromium.LaunchAsync();
+        await using RefundApp app = await RefundApp.StartAsync();
+        IPage page = await browser.NewPageAsync();
+        ConcurrentQueue<string> errors = [];
+        page.DefaultTimeout = Chromium.TimeoutMs;
+        page.PageError += (_, error) => errors.Enqueue(error.Message);
+        page.Dialog += (_, asked) => _ = asked.Dialog.Accept();
+        await page.SetViewportAsync(new ViewPortOptions { Width = width, Height = 800 });
+
+        await page.GoToAsync(app.Url + "/dike");
+        await WaitForAsync(page, "#generated", "Refund.Workflow_effect_Appraise");
+        await ShowsAsync("list", "#workflowlist", "Running 2Failed 1Completed 1", "waits for signal Verdict");
+        Assert.DoesNotMatch("Workflow", await page.EvaluateExpressionAsync<string>("document.querySelector('#methods').textContent"));
+        await ClickAsync("#workflows .key");
+        await ShowsAsync("retrying", "#workflow", "Result \"a used pen\"", "Received signal Verdict", "Attempts 1 of 5Next retry", "Gives up 2");
+
+        await ClickAsync("#keypage a");
+        await ClickAsync("#phaseFailed");
+        await WaitForAsync(page, "#workflows", "sold-out");
+        await ClickAsync("#workflows .key");
+        await ShowsAsync("failed", "#workflow", "Code sold-out");
+        await app.Cluster.Client.Inventory("mug").RestockAsync(1);
+        await ClickAsync("#retry");
+        await WaitForAsync(page, "#outcome", "resumed");
+        await WaitForAsync(page, "#workflow", "Workflow Running");
+        await page.TypeAsync("#signalvalue", """{"IsGranted": true, "Cents": 9007199254740993""");
+        await ClickAsync("#signal");
+        await ShowsAsync("refused", "#outcome", "A closing bracket is missing");
+        await page.TypeAsync("#signalvalue", "}");
+        await ClickAsync("#signal");
+        await WaitForAsync(page, "#outcome", "delivered");
+        Assert.Equal(9007199254740993, await app.Cluster.Client.Refund("failed").WaitForSettleAsync());
+        await ClickAsync("#refresh");
+        await ShowsAsync("completed", "#workflow", "CompletedResult 9007199254740993");
+
+        await page.GoToAsync(app.Url + "/dike#ring=Refund&key=waiting");
+        await WaitForAsync(page, "#workflow", "waits for signal Verdict");
+        await ClickAsync("#cancel");
+        await WaitForAsync(page, "#workflow", "Workflow Cancelled");
+        Assert.Empty(errors);
+
+        Task ClickAsync(string selector) => page.EvaluateFunctionAsync("one => document.querySelector(one).click()", selector);
+
+        async Task ShowsAsync(string view, string selector, params string[] texts)
+        {
+            await Task.WhenAll(texts.Select(text => WaitForAsync(page, selector, text)));
+            if (Environment.GetEnvironmentVariable("DIKE_SCREENSHOTS") is { Length: > 0 } folder)
+            {
+                await page.ScreenshotAsync(Path.Combine(folder, $"{view}-{width}.png"), new ScreenshotOptions { FullPage = true });
+            }
+
+            Assert.True(await page.EvaluateExpressionAsync<bool>("document.documentElement.scrollWidth <= innerWidth"));
+        }
+    }
+
     private static Task WaitForAsync(IPage page, string selector, string text) => page.EvaluateFunctionAsync(
         """
         async (selector, text, timeout) => {

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Security.Claims;
+using Dike.AspNetCore;
+using Dike.Tests.Stuck;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
@@ -36,6 +38,42 @@ public sealed class DashboardExampleTests
         await app.StopAsync();
 
         Assert.All([page, data], response => Assert.Equal((status, redirect), ((int)response.StatusCode, response.Headers.Location?.AbsolutePath)));
+    }
+
+    [Theory]
+    [InlineData("ops", 403)]
+    [InlineData("on-call", 403)]
+    [InlineData("ops on-call", 200)]
+    public async Task ExampleWithButtons_NeedsBothPolicies(string roles, int status)
+    {
+        await using RefundApp refunds = await RefundApp.StartAsync();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = "Development" });
+        builder.WebHost.UseTestServer();
+        builder.Services.AddRouting().AddSingleton(refunds.Cluster.Client).AddAuthentication().AddBearerToken();
+        builder.Services.AddDataProtection().DisableAutomaticKeyGeneration().UseEphemeralDataProtectionProvider();
+        builder.Services.AddAuthorizationBuilder().AddPolicy("ops", policy => policy.RequireRole("ops"));
+        builder.Services.AddAuthorizationBuilder().AddPolicy("repair", policy => policy
+            .RequireRole("on-call")
+            .RequireAssertion(context => context.Resource is DikeWorkflowAction { Name: "retry" or "cancel" }));
+
+        var app = builder.Build();
+        app.MapDikeDashboard("/dike").RequireAuthorization("ops").AllowDikeWorkflowActions("repair");
+        await using WebApplication started = app;
+        await app.StartAsync();
+
+        HttpContext http = await app.GetTestServer().SendAsync(request =>
+        {
+            request.Request.Method = HttpMethods.Post;
+            request.Request.Path = "/dike/status/action";
+            request.Request.Headers["Dike-Dashboard"] = "1";
+            request.Request.Headers["Sec-Fetch-Site"] = "same-origin";
+            request.Request.Body = new MemoryStream("""{"action":"cancel","ring":"Refund","key":"waiting"}"""u8.ToArray());
+            request.User = new(new ClaimsIdentity(roles.Split(' ').Select(role => new Claim(ClaimTypes.Role, role)), "test"));
+        });
+        await app.StopAsync();
+
+        Assert.Equal(status, http.Response.StatusCode);
+        Assert.Equal(status == 200, (await refunds.Cluster.Client.Refund("waiting").StatusAsync()).IsCancelRequested);
     }
 
     [Fact]

@@ -20,6 +20,9 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     /// <summary>Answers <see cref="ScanKind.InspectWork"/> for a key, at a time in ticks.</summary>
     public required Func<string, long, KeyWork> WorkOf { get; init; }
 
+    /// <summary>Answers <see cref="ScanKind.InspectAttempts"/> for a key.</summary>
+    public required Func<string, AttemptReport[]> AttemptsOf { get; init; }
+
     public Watches Watches => field ??= new Watches(applier, Evaluate);
 
     /// <summary>How many queries wait, without polls.</summary>
@@ -248,6 +251,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     {
         { Scan.Kind: ScanKind.KeyEvents or ScanKind.PartitionEvents or ScanKind.ValueInFeed } => Events.Run(call, utcTicks),
         { Scan.Kind: ScanKind.InspectWork } => StoredResult.Done(applier.Applied, Payloads.Encode(WorkOf(call.Key, utcTicks).Write)),
+        { Scan.Kind: ScanKind.InspectAttempts } =>
+            StoredResult.Done(applier.Applied, Payloads.Encode(writer => AttemptReport.WriteAll(writer, [.. AttemptsOf(call.Key)]))),
         { Scan: { Index: not null } lookup } => IndexReads.Run(call, lookup, applier, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(

@@ -615,5 +615,6 @@ internal sealed class GroupCore
     {
         Events = new EventReads(_applier, _options.Cluster, _options.DurabilityOf(Machine)),
         WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
+        AttemptsOf = key => Outbox.ReportOn(key),
     };
 }

@@ -1,3 +1,4 @@
+using Dike.Inspection;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -12,6 +13,9 @@ internal sealed partial class EffectSchedule
 
     private readonly LinkedList<Run> _running = [];
     private long _nextPollMs;
+
+    /// <summary>Both clocks at the last poll, by which a report turns monotonic times into dates.</summary>
+    private (long MonotonicMs, long UtcTicks) _polledAt;
 
     /// <summary>The entries that the job has yet to log.</summary>
     public List<AttemptCommand> Unlogged { get; } = [];
@@ -49,6 +53,40 @@ internal sealed partial class EffectSchedule
         Enqueue(run, 0);
     }
 
+    /// <returns>Null unless it is an effect that this leader tries.</returns>
+    public AttemptReport? Report(OutboxItem effect)
+    {
+        if (!_runs.TryGetValue(effect.Sequence, out Run? run) || run.Queue is not { Policy: var policy })
+        {
+            return null;
+        }
+
+        bool isWaiting = run is { Attempt: null, IsInLine: false } && !_table.Head.IsPaused;
+        DateTimeOffset? giveUpAt = null;
+        if (policy.GiveUpAfterMsOf(effect) is { } afterMs)
+        {
+            giveUpAt = run.GiveUpAtMs is { } atMs ? DateOf(atMs) : AttemptReport.TimeOf(effect.Since + (afterMs * TimeSpan.TicksPerMillisecond));
+        }
+
+        string? heartbeat = (run.Attempt?.Pulse.Last ?? run.Heartbeat) switch
+        {
+            (0, var cursor) => cursor,
+            var (position, cursor) => FormattableString.Invariant($"{position} {cursor}").TrimEnd(),
+        };
+        return new AttemptReport(
+            effect.EffectId,
+            run.Attempts,
+            policy.MaxAttemptsOf(effect),
+            run.Attempt is not null,
+            isWaiting ? DateOf(Math.Max(run.DueMs, _polledAt.MonotonicMs)) : null,
+            giveUpAt,
+            heartbeat is null ? null : OutboxTable.Shorten(heartbeat),
+            run.Error);
+    }
+
+    private DateTimeOffset DateOf(long monotonicMs) =>
+        AttemptReport.TimeOf(_polledAt.UtcTicks + ((monotonicMs - _polledAt.MonotonicMs) * TimeSpan.TicksPerMillisecond));
+
     /// <summary>Whether an effect with limited attempts can have another now. Otherwise this ends it, or lets it wait.</summary>
     private bool MayCount(Run run, OutboxItem effect, int maxAttempts, in Moment now)
     {
@@ -80,6 +118,7 @@ internal sealed partial class EffectSchedule
         }
 
         _nextPollMs = now.MonotonicMs + PollMs;
+        _polledAt = (now.MonotonicMs, now.UtcTicks);
         foreach (Run run in _running)
         {
             TakeHeartbeat(run);

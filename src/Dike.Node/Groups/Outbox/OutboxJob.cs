@@ -1,3 +1,4 @@
+using Dike.Inspection;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -34,6 +35,11 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         : item.Kind == WorkKind.Wait ? default
         : term.Effects.Describe(item) is { Attempts: > 0 } or { Error: not null } ? term.Effects.Describe(item)
         : (0, term.Results.ErrorOf(item.Method));
+
+    /// <summary>How the attempts of a key's pending effects stand.</summary>
+    public AttemptReport[] ReportOn(string key) => Current is { } term
+        ? [.. term.Table.OwnedBy(key).Select(term.Effects.Report).OfType<AttemptReport>().Take(AttemptReport.MostItems)]
+        : [];
 
     public override string? FindWarning(long utcTicks)
     {

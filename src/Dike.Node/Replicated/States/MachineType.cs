@@ -56,7 +56,8 @@ internal abstract class MachineType
     public MachineSchema Schema => field ??= StateMigration.Describe(this);
 
     /// <summary>One for each of the contract's indexes.</summary>
-    public IndexReader[] Indexes => field ??= Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema));
+    public IndexReader[] Indexes => field ??=
+        Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema) { Workflows = WorkflowEntries.For(index, Schema) });
 
     /// <summary>How many keys an index's build reads in one turn. The simulator makes it tiny.</summary>
     public int IndexSliceKeys { get; set; } = 512;

@@ -111,7 +111,7 @@ internal sealed class TransactionTable(StateScope scope)
         }
 
         // It reports the lock, which may be what the operator is looking for.
-        if (query.Scan?.Kind == ScanKind.InspectWork)
+        if (query.Scan is { InspectsOutbox: true })
         {
             return false;
         }

@@ -110,19 +110,22 @@ internal static class HistoryCodec
     public static int LevelOf(ImmutableArray<byte> bytes) => bytes is [FormatWithRules, ..] ? FeatureLevels.KeyedIds : FeatureLevels.Initial;
 
     /// <exception cref="InvalidFrameException">The bytes are no history.</exception>
-    public static WorkflowHistory Read(ImmutableArray<byte> bytes) => Read(bytes, isWhole: true);
+    public static WorkflowHistory Read(ImmutableArray<byte> bytes) => Read(bytes.AsSpan(), isWhole: true);
 
     /// <summary>Decodes only the steps that are awaited, because a caller that waits for the result reads the status after every step.</summary>
-    public static WorkflowStatus ReadStatus(ImmutableArray<byte> bytes) => Read(bytes, isWhole: false).ToStatus();
+    public static WorkflowStatus ReadStatus(ImmutableArray<byte> bytes) => ReadHead(bytes.AsSpan()).ToStatus();
 
-    private static WorkflowHistory Read(ImmutableArray<byte> bytes, bool isWhole)
+    /// <summary>The history without its events, and with only the steps that are awaited.</summary>
+    public static WorkflowHistory ReadHead(ReadOnlySpan<byte> bytes) => Read(bytes, isWhole: false);
+
+    private static WorkflowHistory Read(ReadOnlySpan<byte> bytes, bool isWhole)
     {
         if (bytes.IsEmpty)
         {
             return new WorkflowHistory();
         }
 
-        var reader = new WireReader(bytes.AsSpan());
+        var reader = new WireReader(bytes);
         bool hasRules = reader.Byte() switch
         {
             Format => false,
