@@ -4,8 +4,6 @@ using Dike.Workflows;
 
 namespace Dike.TestCluster.Tests.Web;
 
-#pragma warning disable xUnit1051 // Virtual time bounds every call.
-
 public sealed class DashboardWorkflowTests
 {
     private const string List = "/dike/status/workflows?ring=Refund&phase=";

@@ -113,7 +113,8 @@ public sealed class SuspendedRunTests
         return step.Kind switch
         {
             StepKind.Delay or StepKind.Signal => (machine, context) => engine.Wake(machine, context, index),
-            StepKind.Effect => (machine, context) => engine.ReceiveEffect(machine, context, step.Id, error, !isDefinite, NewSack()),
+            StepKind.Effect => (machine, context) =>
+                engine.ReceiveEffect(machine, context, step.Id, EffectErrors.ToStored(error, !isDefinite, code: null), NewSack()),
             _ => (machine, context) => engine.Receive(machine, context, step.Id, code, error, index),
         };
     }

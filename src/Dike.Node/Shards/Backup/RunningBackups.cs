@@ -44,7 +44,7 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
         PartitionSummary summary = spool.Capture(applier, setup.Identity.Name, keepsOrigins: knowsFormat5);
         if (summary.NeedsFormat5 && !knowsFormat5)
         {
-            return request.Failed("it holds an effect with a stop, a limit or a heartbeat, which this client cannot back up. Use release 0.5 or later");
+            return request.Failed("this client cannot back up an effect with a stop, a limit or a heartbeat. Use release 0.5 or later");
         }
 
         if (summary.NeedsFormat4 && request.Client.Protocol < Protocols.Background)

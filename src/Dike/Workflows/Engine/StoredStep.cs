@@ -88,7 +88,8 @@ internal sealed class StoredStep(string name)
     /// <summary>Whether it is a failed child that has yet to be told to end.</summary>
     /// <remarks>A child with a reserved code was cancelled, forgotten or never started. A message could create its key again.</remarks>
     public bool NeedsDismissal =>
-        this is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0, IsDismissed: false } && !WorkflowCodes.IsReserved(Code);
+        this is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Failed, StartedAt: > 0, IsDismissed: false }
+        && !WorkflowCodes.IsReserved(Code);
 
     public static StepKind KindOf(string name) => (StepKind)name[0];
 
