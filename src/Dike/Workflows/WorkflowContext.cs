@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+
 namespace Dike.Workflows;
 
 /// <summary>What a workflow may know and wait for. Every member gives the same again when the method is replayed.</summary>
@@ -20,6 +22,10 @@ public class WorkflowContext
 
     /// <summary>A text of your choice, which callers see in the status.</summary>
     public string? Progress { get; set; }
+
+    /// <summary>A logger of the machine's category. One node writes each line once, and a replay of earlier steps writes nothing.</summary>
+    /// <remarks><see cref="ILogger.IsEnabled"/> is true for every level, also in a replay. The host's filters apply afterwards.</remarks>
+    public ILogger Logger => field ??= new WorkflowLogger(Replay);
 
     /// <summary>While this is false, a cancel waits. Set it at a point of no return. Default: true.</summary>
     /// <remarks>It also holds up a <c>Within</c> or a cancel of the helper that sets it, or of that helper's callers.</remarks>

@@ -3,17 +3,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Testing.Tests.Handlers;
 
-/// <summary>Keeps the lines of the machine <see cref="Stall"/> from all nodes, and the nodes' event ids.</summary>
+/// <summary>Keeps the lines of one machine from all nodes, and the nodes' event ids.</summary>
 internal sealed class RecordedLines : ILoggerFactory, ILogger
 {
     private readonly Stack<object> _scopes = new();
 
     public ConcurrentQueue<(string Text, Dictionary<string, object?> Properties, string Scopes)> All { get; } = [];
 
+    public string Category { get; init; } = nameof(Stall);
+
     public bool Throws { get; set; }
 
     public ILogger CreateLogger(string categoryName) =>
-        categoryName == nameof(Stall) ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
+        categoryName == Category ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
 
     /// <summary>The key and the text of each line since the last call.</summary>
     public string[] Take()

@@ -49,6 +49,9 @@ internal sealed class WorkflowHistory
 
     public List<StoredEvent> Events { get; } = [];
 
+    /// <summary>Set only while a command runs the method. It is not stored.</summary>
+    public LiveCommand? Live { get; set; }
+
     public bool HasEnded => Phase is WorkflowPhase.Completed or WorkflowPhase.Cancelled;
 
     public void End(int step, WorkflowStepOutcome outcome, long time, int value = -1)

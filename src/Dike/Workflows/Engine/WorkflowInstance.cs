@@ -11,6 +11,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>The arguments of the timers that belong to no step.</summary>
     public const int NextRound = -1, Expiry = WorkflowCatalog.ExpiryStep;
 
+    private readonly int _storedEvents = history.Events.Count;
+
     /// <summary>The replay after which the instance waits for a step, and its method.</summary>
     private (WorkflowReplay Replay, WorkflowMethod<T> Method)? _waiting;
 
@@ -216,6 +218,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Run(WorkflowMethod<T> method)
     {
+        history.Live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0);
         WorkflowReplay replay = Suspended?.Method == method
             ? WorkflowCode<T>.Continue(Suspended.Replay, machine)
             : engine.Code.Replay(method, machine, context.Key, history);
@@ -226,6 +229,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
         IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history) : new NamedStopPolicy<T>(Actions, history);
         new StepDriver<T>(Actions, policy, history).Drive(replay);
+        history.Live = null;
         if (replay.Fault is { } fault)
         {
             FailUnreplayed($"The workflow cannot continue, because {fault}");

@@ -60,6 +60,9 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     public long Time { get; private set; } = history.StartedAt;
 
+    /// <summary>The index of the event that the method has seen last; -1 before the first.</summary>
+    public int CurrentEvent { get; private set; } = -1;
+
     public WorkflowContext Context { get; private set; } = null!;
 
     public WorkflowTask Root { get; private set; } = null!;
@@ -164,6 +167,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
             StoredEvent next = history.Events[_delivered];
             Time = Math.Max(Time, next.Time);
             _firstOfEvent = Steps.Count;
+            CurrentEvent = _delivered;
             Runner.Run((Replay: this, Event: next), static one => one.Replay.Deliver(one.Event));
             TakePutOffSignals();
         }
