@@ -18,6 +18,7 @@ internal readonly record struct WorkItem(byte Kind, string Key, string PeerRing,
     private const int Wait = 8;
     private const int Stopped = 11;
     private const int WithOrigin = 12;
+    private const int Controlled = 20;
 
     /// <summary>The source, the effect's id, the signature's id, and whether it is an orphan.</summary>
     private const int IdBytes = 16 + 16 + 8 + 1;
@@ -38,6 +39,12 @@ internal readonly record struct WorkItem(byte Kind, string Key, string PeerRing,
         if (kind == WithOrigin)
         {
             _ = reader.UInt128();
+            kind = reader.Byte();
+        }
+
+        if (kind == Controlled)
+        {
+            _ = reader.Span();
             kind = reader.Byte();
         }
 

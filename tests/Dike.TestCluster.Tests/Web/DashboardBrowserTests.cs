@@ -191,7 +191,7 @@ public sealed class DashboardBrowserTests
         await WaitForAsync(page, "#workflow", "Workflow Running");
         await page.TypeAsync("#signalvalue", """{"IsGranted": true, "Cents": 9007199254740993""");
         await ClickAsync("#signal");
-        await ShowsAsync("refused", "#outcome", "A closing bracket is missing");
+        await ShowsAsync("refused", "#outcome", "expected JSON");
         await page.TypeAsync("#signalvalue", "}");
         await ClickAsync("#signal");
         await WaitForAsync(page, "#outcome", "delivered");

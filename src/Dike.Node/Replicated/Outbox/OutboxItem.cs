@@ -140,7 +140,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         EffectControl? control = null;
         if (kind == (byte)WorkKind.Controlled)
         {
-            control = EffectControl.Read(ref reader);
+            control = Payloads.Decode(reader.Bytes(int.MaxValue), EffectControl.Read);
             kind = reader.Byte();
         }
 
@@ -198,7 +198,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
         {
             Invariant.Require(Kind == WorkKind.Effect, $"item {Sequence} of kind {Kind} has attempts");
             writer.Byte((byte)WorkKind.Controlled);
-            Control.Write(writer);
+
+            // With its length, so that a restore can skip it.
+            writer.Bytes(Payloads.Encode(Control.Write).Span);
         }
 
         if (Stop != EffectStop.None)

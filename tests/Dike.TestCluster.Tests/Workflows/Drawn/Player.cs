@@ -114,7 +114,7 @@ public sealed partial class Player
         {
             try
             {
-                await flow.Start().Call(path + "$");
+                await flow.Start(new() { MaxAttempts = 2 }).Call(path + "$");
             }
             catch (Exception error)
                 when (error is WorkflowStepException { MayHaveHappened: true } or WorkflowCancelledException { MayHaveHappened: true })
