@@ -28,6 +28,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
         DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
         DIKE0083_EventInvalid.Descriptor,
+        DIKE0134_WorkflowStateWritten.Descriptor, DIKE0135_ValidatorWrites.Descriptor,
         DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor, DIKE0102_LifetimeInvalid.Descriptor,
         DIKE0103_CompensationSkipped.Descriptor, DIKE0104_RaceLoserGoesOn.Descriptor, DIKE0105_BlockIsUnclear.Descriptor,
     ];

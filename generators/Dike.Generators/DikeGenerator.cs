@@ -5,6 +5,7 @@ using Dike.Generators.Expansion;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
+using Dike.Generators.Workflows;
 using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators;
@@ -65,6 +66,9 @@ public sealed class DikeGenerator : IIncrementalGenerator
         context.RegisterSourceOutput(
             context.CompilationProvider.SelectMany(static (compilation, _) => AskMethods.Emit(ExpandedProject.Of(compilation).Compilation)),
             static (output, text) => output.AddSource(AskMethods.HintName, text));
+        context.RegisterSourceOutput(
+            context.CompilationProvider.SelectMany(static (compilation, _) => ExpandedProject.Of(compilation).SharedSteps),
+            static (output, text) => output.AddSource(SharedStepMethods.HintName, text));
     }
 
     /// <summary>

@@ -21,9 +21,14 @@ public sealed partial class Order
     private string _tenant = "";
     private string _product = "";
     private int _count;
-    private OrderStatus _status;
-    private string _note = "";
     private DateTimeOffset _placedAt;
+
+    // The workflow sets these two as flow.State.
+    [DikeWorkflowState]
+    private OrderStatus _status;
+
+    [DikeWorkflowState]
+    private string _note = "";
 
     /// <summary>A workflow starts once per key, so a second call is rejected and changes nothing.</summary>
     [Command(Creates = true)]
@@ -45,42 +50,34 @@ public sealed partial class Order
     [Query]
     public OrderSummary Read() => new(_product, _count, _status, _note, _placedAt);
 
-    [Command(Internal = true)]
-    internal void Mark(OrderStatus status, string note = "")
-    {
-        _status = status;
-        _note = note;
-    }
-
     [Workflow]
     private static async WorkflowTask Fulfil(string tenant, string product, int count, WorkflowContext<Order> flow)
     {
-        Stack<Func<WorkflowTask>> undo = [];
+        var saga = new DikeWorkflowSaga();
         string? parcel = null;
         string reason = "";
         try
         {
             await flow.Ask<Tenant>(tenant).RequireActive();
             long cents = await flow.Ask<Product>(product).Reserve(count);
-            undo.Push(() => flow.Ask<Product>(product).Release(count));
+            saga.Add(() => flow.Ask<Product>(product).Release(count));
             if (cents > ApprovalLimit && !await IsApproved(flow))
             {
                 reason = "It was not approved.";
                 return;
             }
 
+            // A call that gave up or was cancelled may have reached its provider, so Run takes it back too.
             Guid payment = flow.NewGuid();
-            WorkflowTask Refund() => flow.Start().Refund(payment);
-            if (!await UndoIfUnsure(flow.Start().Charge(tenant, cents, payment), Refund, undo))
+            if (!await saga.Run(flow.Start().Charge(tenant, cents, payment), () => flow.Start().Refund(payment)))
             {
                 reason = "The card was declined.";
                 return;
             }
 
-            undo.Push(Refund);
-            await flow.Ask<Order>(flow.Key).Mark(OrderStatus.Shipping);
-            parcel = await UndoIfUnsure(flow.Start().Ship(product, count), () => flow.Start().Recall(), undo);
-            undo.Clear();
+            flow.State = (OrderStatus.Shipping, "");
+            parcel = await saga.Run(flow.Start().Ship(product, count), () => flow.Start().Recall());
+            saga.Complete();
         }
         catch (WorkflowStepException failure)
         {
@@ -89,32 +86,14 @@ public sealed partial class Order
         }
         finally
         {
-            foreach (Func<WorkflowTask> step in undo)
-            {
-                await step();
-            }
-
-            await flow.Ask<Order>(flow.Key).Mark(parcel is null ? OrderStatus.Cancelled : OrderStatus.Shipped, parcel ?? reason);
-        }
-    }
-
-    /// <summary>A call that gave up or was cancelled may have reached its provider, so it is taken back like one that has succeeded.</summary>
-    private static async WorkflowTask<T> UndoIfUnsure<T>(WorkflowTask<T> call, Func<WorkflowTask> takeBack, Stack<Func<WorkflowTask>> undo)
-    {
-        try
-        {
-            return await call;
-        }
-        catch (Exception end) when (end is WorkflowStepException { MayHaveHappened: true } or WorkflowCancelledException { MayHaveHappened: true })
-        {
-            undo.Push(takeBack);
-            throw;
+            await saga.Compensate();
+            flow.State = parcel is null ? (OrderStatus.Cancelled, reason) : (OrderStatus.Shipped, parcel);
         }
     }
 
     private static async WorkflowTask<bool> IsApproved(WorkflowContext<Order> flow)
     {
-        await flow.Ask<Order>(flow.Key).Mark(OrderStatus.AwaitingApproval);
+        flow.State = (OrderStatus.AwaitingApproval, "");
         return await flow.Signal<Approval>(TimeSpan.FromDays(3)) is { IsGranted: true };
     }
 

@@ -34,7 +34,7 @@ public sealed class ShopDeployTests(LocalFeed feed) : IDisposable
         await TypeAsync("deploy", @"RenamedFrom\(""_inStock""\).*Failed: all nodes run build 1");
         Edit("Product.cs", "private long _available", "[RenamedFrom(\"_inStock\")] private long _available");
         await TypeAsync("deploy", "Done: all");
-        Edit("Order.cs", "undo.Clear();", "undo.Clear(); await flow.Ask<Tenant>(tenant).Notify(\"Shipped as \" + parcel);");
+        Edit("Order.cs", "saga.Complete();", "saga.Complete(); await flow.Ask<Tenant>(tenant).Notify(\"Shipped as \" + parcel);");
         Edit("Order.cs", "[Workflow]", "[Workflow(Continues = \"*\")]");
         await TypeAsync("kill 1\ndeploy", "Done: all");
         await stop.CancelAsync();

@@ -35,7 +35,9 @@ internal static class WorkflowRules
 
         IEnumerable<Diagnostic> faults =
             root.DescendantNodes().SelectMany(node => Check(node, model, context.CancellationToken)).OfType<Diagnostic>();
-        foreach (Diagnostic fault in faults.Distinct())
+        IEnumerable<Diagnostic> writes = root.DescendantNodes().OfType<TypeDeclarationSyntax>()
+            .SelectMany(part => DIKE0134_WorkflowStateWritten.Check(part, model, context.CancellationToken));
+        foreach (Diagnostic fault in faults.Concat(writes).Distinct())
         {
             context.ReportDiagnostic(fault);
         }
@@ -49,6 +51,9 @@ internal static class WorkflowRules
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Signal" or "Start" or "Ask" } }
             when model.GetOperation(node, cancellation) is IInvocationOperation call =>
             [DIKE0100_WorkflowInvalid.Check(call, model.GetEnclosingSymbol(node.SpanStart, cancellation)?.ContainingType)],
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name: GenericNameSyntax { Identifier.ValueText: "Update" } } }
+            when model.GetOperation(node, cancellation) is IInvocationOperation call && DIKE0135_ValidatorWrites.IsUpdate(call) =>
+            [DIKE0100_WorkflowInvalid.CheckUpdate(call), .. DIKE0135_ValidatorWrites.Check(call)],
         InvocationExpressionSyntax race when race.Expression.DescendantTokens().Any(token => token.ValueText == "WhenAny")
             && model.GetOperation(node, cancellation) is IInvocationOperation { TargetMethod.Name: "WhenAny" } call =>
             [DIKE0104_RaceLoserGoesOn.Check(call)],

@@ -35,17 +35,23 @@ internal sealed class ExpandedProject
 
         // One workflow may await the generated commands of another, so those come first.
         Compilation outlined = With(source, workflows.Select(workflow => Write(workflow, [], access: null)));
+        var helpers = new SharedHelpers(source.SyntaxTrees, outlined);
         foreach (string name in workflows.Select(workflow => SymbolNames.MetadataNameOf(workflow.Machine)))
         {
             var workflow = new WorkflowShape(outlined.Assembly.GetTypeByMetadataName(name)!, outlined);
-            _workflows[name] = (workflow, WorkflowSteps.Of(workflow, outlined));
+            _workflows[name] = (workflow, WorkflowSteps.Of(workflow, helpers, outlined));
         }
 
+        SharedSteps = [.. SharedStepMethods.Write(helpers, outlined, hasBodies: true)];
         Compilation = With(source, _workflows.Values.Select(one => Write(one.Workflow, one.Steps, access: null))
+            .Concat(SharedStepMethods.Write(helpers, outlined, hasBodies: false))
             .Concat(_expiring.Values.Select(lifetime => ExpiryMembers.Write(lifetime, hasBodies: false))));
     }
 
     public Compilation Compilation { get; }
+
+    /// <summary>The file with the steps of generic helpers, if any has some.</summary>
+    public string[] SharedSteps { get; }
 
     public static ExpandedProject Of(Compilation source) => Projects.GetValue(source, static key => new ExpandedProject(key));
 
@@ -94,8 +100,10 @@ internal sealed class ExpandedProject
     private static string Write(WorkflowShape workflow, StepShape[] steps, string? access)
     {
         var writer = new MemberWriter(workflow.Machine, hasBodies: access is not null);
-        new WorkflowMembers(workflow, Array.FindAll(steps, step => step.IsUsed), writer).Write();
+        var members = new WorkflowMembers(workflow, Array.FindAll(steps, step => step.IsUsed), writer);
+        members.Write();
         new WorkflowExtensions(workflow, writer).Write(steps, access ?? "internal");
+        members.WriteStateProperty();
         return writer.Code.End();
     }
 }

@@ -23,6 +23,11 @@ internal static class WorkflowParts
         SourcePieces pinned = sources.ForWorkflowOf(machine.Type);
         var options = new Reach(machine, sources);
         options.AddFact($"{workflow.Current.Name} {workflow.KeepFor}");
+        if (workflow.Interaction.Reuse != 0)
+        {
+            options.AddFact("reuse " + GeneratedNames.Number((uint)workflow.Interaction.Reuse));
+        }
+
         if (workflow.KeepEarlySignalsFor is { } time)
         {
             options.AddFact("early signals " + time);

@@ -95,7 +95,9 @@ internal sealed class RuleNotes(MachineShape machine)
     /// <summary>The generated start of a workflow has the parameters of its method, without their attributes.</summary>
     private IEnumerable<ISymbol> WorkflowInputs(HandlerShape handler, string name) =>
         from method in WorkflowShape.MethodsOf(machine.Type)
-        where handler.WireName == WorkflowShape.Prefix + "Start" && !WorkflowShape.IsRetired(method)
+        where handler.WireName == WorkflowShape.Prefix + "Start"
+            || handler.WireName.StartsWith(WorkflowShape.Prefix + "SignalOrStart", StringComparison.Ordinal)
+        where !WorkflowShape.IsRetired(method)
         from input in method.Parameters
         where input.Name == name
         select input;

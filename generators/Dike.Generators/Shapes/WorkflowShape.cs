@@ -28,6 +28,10 @@ internal sealed class WorkflowShape
 
     public (string Name, ITypeSymbol Type)[] Signals { get; }
 
+    public InteractionShape Interaction => field ??= new(this);
+
+    public TypeClassifier Types => _types;
+
     public IMethodSymbol Current => Methods[0];
 
     /// <summary>The current method's name, as the client's methods have it.</summary>
@@ -92,6 +96,7 @@ internal sealed class WorkflowShape
             .. Methods.Select(method => (method, FindProblem(method) ?? FindProblemOfOptions(method))),
             .. Methods.SelectMany(InputOf).Select(parameter => (parameter, FindProblem(parameter))),
             .. Signals.Select(signal => (Current, FindProblem(signal))),
+            .. Interaction.FindProblems(FindProblem),
             .. Effects.Select(effect => (effect, FindProblem($"the value of the effect {effect.Name}", ValueOf(effect.ReturnType)))),
             .. Machine.GetMembers().Where(TakesAName).Select(member => (member, $"its class needs the name '{member.Name}'; rename that member")),
         ];
@@ -117,7 +122,8 @@ internal sealed class WorkflowShape
     /// <summary>A static method, such as an effect, is only an overload of the generated one.</summary>
     private bool TakesAName(ISymbol member) => member is not IMethodSymbol { IsStatic: true }
         && !SymbolNames.HasAttribute(member, KnownNames.GeneratedCode)
-        && (PublicNames.Contains(member.Name) || member.Name == "Start" + Name || member.Name is "_workflow" or "_result");
+        && (PublicNames.Concat(Interaction.Names).Contains(member.Name)
+            || member.Name == "Start" + Name || member.Name is "_workflow" or "_result");
 
     private string? FindProblemOfMachine() => SymbolNames.FindAttribute(Machine, KnownNames.StateMachineAttribute) switch
     {

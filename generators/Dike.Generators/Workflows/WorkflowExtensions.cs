@@ -57,13 +57,22 @@ internal sealed class WorkflowExtensions(WorkflowShape workflow, MemberWriter wr
     {
         bool hasValue = workflow.Result is not null;
         string change = hasValue ? "(status, value)" : "status";
+        string watch = $"workflow.Watch{(hasValue ? "Result" : "Status")}Async(cancellationToken)";
+        if (workflow.Interaction.Reuse != 0)
+        {
+            // A watch may skip the end of an instance if the next one starts at once.
+            change = hasValue ? "(_, status, value)" : "(_, status)";
+            watch = "workflow.WatchOutcomeAsync("
+                + "(await workflow.OutcomeAsync(null, cancellationToken).ConfigureAwait(false)).Instance, cancellationToken)";
+        }
+
         writer.Code.Line($$"""
             /// <summary>Waits until the workflow has completed, however long that takes.</summary>
             /// <exception cref="{{Space}}.WorkflowFailedException">It has failed, was cancelled, or was not started.</exception>
             public static async {{TaskType}}{{(hasValue ? $"<{Spell(workflow.Result)}>" : "")}} WaitFor{{workflow.Name}}Async(
                 this {{Beside(workflow.Machine, "I{0}")}} workflow, {{TokenType}} cancellationToken = default)
             {
-                var changes = workflow.Watch{{(hasValue ? "Result" : "Status")}}Async(cancellationToken);
+                var changes = {{watch}};
                 await foreach (var {{change}} in {{TaskType}}AsyncEnumerableExtensions.ConfigureAwait(changes, false))
                 {
                     if (status.Phase == {{Space}}.WorkflowPhase.Completed)

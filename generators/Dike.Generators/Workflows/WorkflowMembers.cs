@@ -8,7 +8,7 @@ using static Dike.Generators.Expansion.MemberWriter;
 namespace Dike.Generators.Workflows;
 
 /// <summary>Writes the fields, commands and queries that make a workflow an ordinary machine. Stored data depends on their names.</summary>
-internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps, MemberWriter writer)
+internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[] steps, MemberWriter writer)
 {
     public const string Space = "global::Dike.Workflows";
 
@@ -31,6 +31,7 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         WriteControls();
         WriteOutcomes();
         WriteQueries();
+        WriteInteraction();
         if (writer.HasBodies)
         {
             WriteEngine();
@@ -75,7 +76,8 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         string[] parameters = [.. input.Select(one => MarksOf(one, "") + Declare(one))];
         string access = AccessOf(input.Select(one => one.Type).Append(workflow.Result));
         string values = $"[{List(NamesOf(input))}]";
-        Summary($"Starts <c>{workflow.Name}</c> on this key. A second start is rejected with <c>already-started</c>.");
+        string refused = Interaction.Reuse == 0 ? "A second start" : "A start that its <c>Reuse</c> does not allow";
+        Summary($"Starts <c>{workflow.Name}</c> on this key. {refused} is rejected with <c>already-started</c>.");
         Command("\"WorkflowStart\"", access, "Start" + workflow.Name, parameters, "Start", values);
         Command(
             $"{Text(StepShape.RunAsChild)}, Internal = true",
@@ -159,9 +161,10 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
             "},",
             "[",
             .. workflow.Signals.Select(signal => StepType("signal " + signal.Name, 0, false, signal.Type) + ","),
+            .. UpdateTypes,
             .. steps.Select(step => StepType(step.Name, step.Shape, step.IsCompensation, step.Value)
                 + (step.HasPlainArguments ? " { HasPlainArguments = true }," : ",")),
-            "]),",
+            $"]){CatalogOptions()},",
             $"new({calls}.WorkflowTimer, {calls}.WorkflowFailed, {calls}.WorkflowNotify,",
             $"    static (to, outcome, value) => {calls}.{WorkflowShape.CommandOf(AsStep)}(to, {answer})),",
             "[",

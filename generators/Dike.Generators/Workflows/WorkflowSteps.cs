@@ -33,18 +33,16 @@ internal sealed record StepShape(
 /// <summary>Finds the steps of a workflow. Its calls cannot be bound before they are generated, so names decide, and too many do no harm.</summary>
 internal static class WorkflowSteps
 {
-    public static StepShape[] Of(WorkflowShape workflow, Compilation compilation)
+    public static StepShape[] Of(WorkflowShape workflow, SharedHelpers helpers, Compilation compilation)
     {
-        SyntaxNode[] nodes = [.. workflow.Machine.DeclaringSyntaxReferences.SelectMany(part => part.GetSyntax().DescendantNodes())];
+        IEnumerable<SyntaxNode> code = workflow.Machine.DeclaringSyntaxReferences.Select(part => part.GetSyntax());
+        SyntaxNode[] nodes = [.. code.Concat(helpers.Of(workflow.Machine)).SelectMany(part => part.DescendantNodes())];
         HashSet<string> used = [.. nodes.OfType<SimpleNameSyntax>().Select(name => name.Identifier.ValueText)];
         HashSet<string> compensation = new Compensation(workflow.Machine).FindNames();
         var kinds = new UndoKinds(new TypeClassifier(compilation, workflow.Machine), compilation);
-        IEnumerable<INamedTypeSymbol> targets = nodes.OfType<GenericNameSyntax>().Where(name => name.Identifier.ValueText == "Ask")
-            .Select(name => compilation.GetSemanticModel(name.SyntaxTree).GetTypeInfo(name.TypeArgumentList.Arguments[0]).Type)
-            .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
         return
         [
-            .. EffectsOf(workflow, compilation).Concat(targets.SelectMany(target => CommandsOf(target, compilation)))
+            .. EffectsOf(workflow, compilation).Concat(AskedIn(nodes, compilation))
                 .OrderBy(step => step.Name, StringComparer.Ordinal)
                 .Select(step => step with
                 {
@@ -54,6 +52,15 @@ internal static class WorkflowSteps
                     HasPlainArguments = step.Parameters.All(parameter => kinds.IsPlain(parameter.Type)),
                 }),
         ];
+    }
+
+    /// <summary>The commands and workflows of the machines that some code asks.</summary>
+    public static IEnumerable<StepShape> AskedIn(IEnumerable<SyntaxNode> nodes, Compilation compilation)
+    {
+        IEnumerable<INamedTypeSymbol> targets = nodes.OfType<GenericNameSyntax>().Where(name => name.Identifier.ValueText == "Ask")
+            .Select(name => compilation.GetSemanticModel(name.SyntaxTree).GetTypeInfo(name.TypeArgumentList.Arguments[0]).Type)
+            .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
+        return targets.SelectMany(target => CommandsOf(target, compilation));
     }
 
     private static ImmutableArray<HandlerShape> HandlersOf(INamedTypeSymbol machine, Compilation compilation) =>

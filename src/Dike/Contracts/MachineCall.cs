@@ -73,7 +73,11 @@ public ref struct MachineCall
             return;
         }
 
-        if (tail is not { Code: not null } and not { IsDeferred: true })
+        if (tail?.ValueBytes is { } bytes)
+        {
+            _scratch.Write(bytes);
+        }
+        else if (tail is not { Code: not null } and not { IsDeferred: true })
         {
             _scratch.Encode(reply.RawValue, encode);
         }

@@ -107,6 +107,9 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
         writer.Flush();
     }
 
+    /// <summary>Takes a value that is written already.</summary>
+    public void Write(ReadOnlySpan<byte> value) => _result.Write(value);
+
     public void Dispose() => Return(_writerState, ReaderState);
 
     private void RenewStates()

@@ -21,6 +21,9 @@ internal sealed record ReplyTail
     /// <summary>A <c>Func&lt;ReplyContext, ValueTask&lt;T&gt;&gt;</c> of the reply's own T, or null.</summary>
     public object? From { get; init; }
 
+    /// <summary>The value as it was written when a workflow answered with it; otherwise null.</summary>
+    public byte[]? ValueBytes { get; init; }
+
     public ImmutableArray<Func<ReplyContext, ValueTask>> Then { get; init; } = [];
 
     public ReplyTail Append(Func<ReplyContext, ValueTask> next) => this with { Then = Then.Add(next) };

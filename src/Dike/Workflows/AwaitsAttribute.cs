@@ -8,4 +8,7 @@ public sealed class AwaitsAttribute<TSignal> : Attribute
 {
     /// <summary>The name under which these signals are stored. Set it to the old one when you rename the type. Default: the type's name.</summary>
     public string? Name { get; init; }
+
+    /// <summary>Gives the client a <c>SignalOrStartAsync</c>, which starts the workflow if need be and sends this signal, in one command.</summary>
+    public bool Starts { get; init; }
 }

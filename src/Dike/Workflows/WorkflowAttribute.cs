@@ -15,6 +15,9 @@ public sealed class WorkflowAttribute : Attribute
     /// </summary>
     public string? Continues { get; init; }
 
+    /// <summary>Whether a key may start again once its instance has ended. Default: never.</summary>
+    public DikeWorkflowReuse Reuse { get; init; }
+
     /// <summary>How long a completed or cancelled instance stays, such as <c>30d</c>. Then its key is forgotten. Default: for ever.</summary>
     public string? KeepFor { get; init; }
 

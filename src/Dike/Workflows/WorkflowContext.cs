@@ -76,7 +76,7 @@ public class WorkflowContext
     public WorkflowTask<TSignal?> Signal<TSignal>(TimeSpan timeout)
         where TSignal : class => Replay.Wait(new WorkflowTask<TSignal?>(), Replay.Catalog.SignalOf(typeof(TSignal)), Checked(timeout));
 
-    private static TimeSpan Checked(TimeSpan delay)
+    internal static TimeSpan Checked(TimeSpan delay)
     {
         if (delay < TimeSpan.Zero || delay > CommandContext.LongestDelay)
         {

@@ -6,7 +6,7 @@ public sealed class WorkflowFailedException(WorkflowStatus status) : Exception(s
 {
     WorkflowPhase.Failed => $"The workflow has failed. {status.Error?.TrimEnd('.')}. {WorkflowAdvice.After(status.Error)}",
     WorkflowPhase.Cancelled => "The workflow was cancelled.",
-    _ => "This key has no workflow. It was not started, or has expired.",
+    _ => status.Error ?? "This key has no workflow. It was not started, or has expired.",
 })
 {
     /// <summary>The generated timer that throws it on purpose, to leave a dead letter for a failed instance.</summary>

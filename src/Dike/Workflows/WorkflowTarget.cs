@@ -31,4 +31,24 @@ public sealed class WorkflowTarget<T, TTarget>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public WorkflowTask<TValue> AddStep<TValue>(string name, Action<Schedule<TTarget>, Guid> call) =>
         _replay.Call(new WorkflowTask<TValue>(), name, _to.Key, _to.Ring, (context, id) => call(context.Send<TTarget>(_to.Key, _to.Ring), id));
+
+    /// <summary>Adds a step of a helper that workflows share. Called by generated code.</summary>
+    /// <typeparam name="TValue">The value of the command or workflow.</typeparam>
+    /// <param name="name">The name of the step's type.</param>
+    /// <param name="call">Sends the command. It gets the wire name of the asking machine, and the id by which a child workflow answers.</param>
+    /// <returns>What to await.</returns>
+    /// <exception cref="NotSupportedException">The build has not seen that the workflow uses this step.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public WorkflowTask<TValue> AddSharedStep<TValue>(string name, Action<Schedule<TTarget>, string, Guid> call)
+    {
+        string machine = _replay.Catalog.MachineName;
+        if (!_replay.Catalog.Steps.ContainsKey(name))
+        {
+            throw new NotSupportedException(
+                $"The build has not seen that {machine} uses the step '{name}'. "
+                + "Keep a shared helper in the workflow's project, and call it by name.");
+        }
+
+        return AddStep<TValue>(name, (to, id) => call(to, machine, id));
+    }
 }

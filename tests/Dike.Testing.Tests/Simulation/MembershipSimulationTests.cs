@@ -25,6 +25,14 @@ public sealed class MembershipSimulationTests
     }
 
     [Fact]
+    public async Task WorkflowSeed_WithUpdatesAndReuse_Passes()
+    {
+        using RecordedCommandLine line = new(_ => null);
+
+        Assert.True(await line.RunAsync("simulate", "workflows", "--from", "3", "--seeds", "1") == 0, line.Output);
+    }
+
+    [Fact]
     public async Task ManyNodesJoinAtOnce_AndConverge()
     {
         (int nodes, int partitions) = Tier.Pick((8, 16), (32, 1024));

@@ -11,6 +11,9 @@ namespace Dike.Testing.Tests.Workflows;
 internal sealed class Triplets<T>(Random random)
     where T : class, IStateMachine<T>
 {
+    /// <summary>The rejection code by which a test's command says that its caller waits on a ticket.</summary>
+    public const string Deferred = "deferred";
+
     private const string Key = "key";
 
     private readonly MachineType<T> _type = new();
@@ -18,6 +21,7 @@ internal sealed class Triplets<T>(Random random)
     private readonly SuspendedRun?[] _runs = new SuspendedRun?[3];
     private readonly IdSecret _secret = new((UInt128)random.NextInt64());
     private long _index;
+    private long[] _answered = [];
 
     public WorkflowEngine<T> Engine { get; } = (WorkflowEngine<T>)T.FindRefusal!.Target!;
 
@@ -25,6 +29,9 @@ internal sealed class Triplets<T>(Random random)
 
     /// <summary>How many commands the second replica has applied without a replay, and suspended again.</summary>
     public int Continued { get; private set; }
+
+    /// <summary>The slots of the commands whose callers wait.</summary>
+    public HashSet<long> OpenTickets { get; } = [];
 
     public void Apply(Func<T, CommandContext, Reply> command)
     {
@@ -41,6 +48,12 @@ internal sealed class Triplets<T>(Random random)
         Assert.Equal(expected, Run(2, command, disturbed));
         _runs[2] = disturbed.Left;
 
+        OpenTickets.ExceptWith(_answered);
+        if (expected.StartsWith(Deferred, StringComparison.Ordinal))
+        {
+            OpenTickets.Add(_index);
+        }
+
         Assert.Equal(Describe(History.ToStatus()), Describe(HistoryCodec.ReadStatus(Engine.Catalog.HistoryOf(_machines[1]))));
     }
 
@@ -51,6 +64,8 @@ internal sealed class Triplets<T>(Random random)
         + $"{request.Stop} {request.ReplyCommand}";
 
     private static string Describe(TimerRequest timer) => $"{timer.Method} {Convert.ToHexString(timer.Arguments)} {timer.Call.Delay}";
+
+    private static string Describe(Completion answer) => $"{answer.Slot} {answer.Code} {Convert.ToHexString(answer.Value ?? [])}";
 
     private void Disturb(Func<T, CommandContext, Reply> command)
     {
@@ -74,17 +89,21 @@ internal sealed class Triplets<T>(Random random)
     /// <returns>The reply, all that the command leaves, and the state.</returns>
     private string Run(int replica, Func<T, CommandContext, Reply> command, RunHandover? handover)
     {
-        var context = new CommandContext(T.Contract.Name, 0, Key, _index, 1, DateTimeOffset.UnixEpoch.AddSeconds(_index), 1, default)
+        var desk = new Tickets(OpenTickets);
+        var context = new CommandContext(T.Contract.Name, 0, Key, _index, 1, DateTimeOffset.UnixEpoch.AddSeconds(_index), 1, default, desk)
         {
             Ring = T.Contract.Name,
             Contract = T.Contract,
             Secret = _secret,
             Handover = handover,
         };
+        DeferralScope.Enter(_index, default);
         ReplyTail? tail = command(_machines[replica], context).Tail;
-        return string.Join(
-            '\n',
-            [$"{tail?.Code} {tail?.Message}", .. context.Requests.Select(Describe), .. context.Timers.Select(Describe), StateOf(replica)]);
+        DeferralScope.Leave();
+        _answered = [.. context.Completions.Select(answer => answer.Slot)];
+        IEnumerable<string> outputs =
+            [.. context.Requests.Select(Describe), .. context.Timers.Select(Describe), .. context.Completions.Select(Describe)];
+        return string.Join('\n', [$"{tail?.Code} {tail?.Message}", .. outputs, StateOf(replica)]);
     }
 
     private string StateOf(int replica) => Convert.ToBase64String(Export(replica));
@@ -94,5 +113,12 @@ internal sealed class Triplets<T>(Random random)
         var output = new ArrayBufferWriter<byte>();
         _type.Export(_machines[replica], ref output);
         return output.WrittenSpan.ToArray();
+    }
+
+    private sealed class Tickets(HashSet<long> open) : TicketDesk
+    {
+        public override bool IsOpen(long slot, CommandId commandId) => open.Contains(slot);
+
+        public override byte[] Encode<TValue>(TValue value) => EncodedArguments.Of(value, T.Contract.FindEncoder<TValue>());
     }
 }

@@ -6,6 +6,7 @@ using Dike.Workflows;
 namespace Dike.Testing.Workloads;
 
 /// <summary>Workflows book trips while callers signal, cancel and retry them. Even seeds also deploy an inserted step, and roll it back.</summary>
+/// <remarks>Every third seed also sends updates to a workflow that starts again and again.</remarks>
 internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 {
     /// <summary>Calls go to so many of the latest orders, which are likely to be running.</summary>
@@ -13,6 +14,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 
     private readonly Deployer? _deployer = seed % 2 == 0 ? new(isCalm: false, MakeBuilds) : null;
     private readonly List<Traveller> _travellers = [];
+    private readonly Bar? _bar = seed % 3 == 0 ? new() : null;
     private Agency _agency = null!;
 
     public override int Acknowledged => _travellers.Sum(traveller => traveller.Acknowledged);
@@ -26,6 +28,11 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     protected override void AddMachine(StateMachineCollection machines)
     {
         machines.Add<Coach>(Declare).Add<Fare>(Declare);
+        if (_bar is not null)
+        {
+            machines.Add<Tab>(Declare).Add<Tap>(Declare);
+        }
+
         if (_deployer is null)
         {
             machines.Add<Trip>();
@@ -61,6 +68,12 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
             await PauseAsync(run, 1500).ConfigureAwait(true);
         }
 
+        if (_bar is not null && run.Random.Next(2) == 0)
+        {
+            await _bar.CallAsync(run).ConfigureAwait(true);
+            return;
+        }
+
         int kind = run.Random.Next(10);
         if (kind < 3 || _travellers.Count == 0)
         {
@@ -93,6 +106,8 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         await run.Cluster.UntilAsync("the workflows to leave no call or timer", () => run.Cluster.Replicas.All(IsIdle)).ConfigureAwait(true);
         (Seat[] held, Seat[] released) = await run.Client.Coach(Coach.Key).SeatsAsync().ConfigureAwait(true);
         await Task.WhenAll(_travellers.Select(traveller => traveller.AuditAsync(_agency, held, released))).ConfigureAwait(true);
+
+        await (_bar?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
 
         WorkflowStatus[] fares = await Task.WhenAll(held.Select(seat => run.Client.Fare($"{seat.Ticket}").StatusAsync())).ConfigureAwait(true);
         run.Require(fares.All(fare => fare.Phase != WorkflowPhase.Running), "A child workflow still runs after its parent has ended.");

@@ -197,7 +197,7 @@ internal static class HistoryCodec
         var kind = (StepKind)reader.Span()[0];
         reader.Skip(TimesAndOutcome);
         bool isAwaited = reader.Bool();
-        if (kind is StepKind.Delay or StepKind.Signal)
+        if (kind is StepKind.Delay or StepKind.Signal or StepKind.Update)
         {
             reader.Skip(sizeof(long));
         }

@@ -4,7 +4,8 @@ namespace Dike.Workflows;
 /// <param name="Context">The command's context.</param>
 /// <param name="StoredEvents">How many events the history had before the command.</param>
 /// <param name="IsFirstRun">Whether the round's method has never run.</param>
-internal sealed record LiveCommand(CommandContext Context, int StoredEvents, bool IsFirstRun)
+/// <param name="Updates">Takes the method's answers.</param>
+internal sealed record LiveCommand(CommandContext Context, int StoredEvents, bool IsFirstRun, UpdateCallers Updates)
 {
     /// <summary>Whether the code that an event resumes runs for the first time.</summary>
     /// <remarks>A failed instance stores events without running any code. Their steps are still awaited, and their signals unread.</remarks>

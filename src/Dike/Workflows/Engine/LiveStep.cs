@@ -12,5 +12,8 @@ internal sealed record LiveStep(int Index, StoredStep Stored, WorkflowStepType T
     /// <summary>The index of the event of a signal's timeout. Only earlier signals count.</summary>
     public int? TimedOutAt { get; set; }
 
+    /// <summary>Null unless it waits for an update.</summary>
+    public IUpdateWait? Update { get; set; }
+
     public bool IsAwaited => this is { Task.Continuations: not null };
 }

@@ -7,6 +7,7 @@ internal enum StepKind
     Delay = 'd',
     Effect = 'e',
     Signal = 's',
+    Update = 'u',
     Workflow = 'w',
 }
 
@@ -30,7 +31,7 @@ internal sealed class StoredStep(string name)
 
     public StepKind Kind => KindOf(name);
 
-    public bool IsWait => Kind is StepKind.Delay or StepKind.Signal;
+    public bool IsWait => Kind is StepKind.Delay or StepKind.Signal or StepKind.Update;
 
     /// <summary>A call whose failure has arrived stays pending until the driver knows whether a cancel is thrown in its place.</summary>
     public bool IsUnderWay => StartedAt > 0 && Outcome == WorkflowStepOutcome.Pending && Error is null;

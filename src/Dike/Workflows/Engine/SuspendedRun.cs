@@ -24,7 +24,8 @@ internal sealed class SuspendedRun(WorkflowReplay replay, object method)
     public long MemoryBytes => replay.Runner.AllocatedBytes + replay.CopiedBytes + ((long)BytesPerStoredByte * _rewriter.Bytes.Length);
 
     /// <summary>Whether the replay of a running instance stands exactly where a replay of its stored history would.</summary>
-    public static bool CanSuspend(WorkflowReplay replay) => replay.History.Rules >= WorkflowRules.Scopes && replay.Open.TrueForAll(IsAsReplayed);
+    public static bool CanSuspend(WorkflowReplay replay) => replay.History.Rules >= WorkflowRules.Scopes
+        && !replay.Catalog.AlwaysReplays && replay.RefusedUpdates.Count == 0 && replay.Open.TrueForAll(IsAsReplayed);
 
     /// <summary>Whether this is the very array that the run wrote last. A rollback, an import or another write leaves another.</summary>
     public bool Fits(ImmutableArray<byte> stored) => stored == _rewriter.Bytes;

@@ -28,6 +28,22 @@ public sealed class WorkflowCatalog(
     /// <summary>Likewise, with which it sets the expiry of an ended instance by the current <c>KeepFor</c>. Clients may send this one.</summary>
     internal const int RetentionStep = -5;
 
+    private Func<string>? _machineName;
+
+    /// <summary>Null unless a field has <see cref="DikeWorkflowStateAttribute"/>.</summary>
+    public DikeWorkflowStateMember? State { get; init; }
+
+    /// <summary>Null unless a key may start again.</summary>
+    public DikeWorkflowInstances? Instances { get; init; }
+
+    /// <summary>Whether writing the state or a reply may run the user's code, which a replay would not run as often as a suspended run.</summary>
+    public bool AlwaysReplays { get; init; }
+
+    internal bool HasUpdates { get; } = Array.Exists(steps, step => step.TicketOf is not null);
+
+    /// <summary>The machine's wire name.</summary>
+    internal string MachineName => _machineName!();
+
     internal WorkflowValues? Result => result;
 
     internal OrderedDictionary<string, WorkflowValues> Inputs => inputs;
@@ -40,7 +56,15 @@ public sealed class WorkflowCatalog(
     /// <summary>Whether a command is a generated one that can run the method. It changes the stored values only through the engine.</summary>
     internal bool Advances(MethodContract command) =>
         command.Name is Marker or "WorkflowStart" or "WorkflowRun" or "WorkflowCancel"
-        || Array.Exists(steps, step => step.Command == command.Name || SignalCommandOf(step) == command.Name);
+        || Array.Exists(steps, step => step.Command == command.Name || SignalCommandOf(step) == command.Name
+            || SignalCommandOf(step, "WorkflowSignalOrStart") == command.Name);
+
+    /// <param name="machineName">Is asked later, because a machine's contract may not exist yet when its engine is made.</param>
+    internal WorkflowCatalog NamedBy(Func<string> machineName)
+    {
+        _machineName = machineName;
+        return this;
+    }
 
     internal ref ImmutableArray<byte> HistoryOf(object machine) => ref history(machine);
 
@@ -82,6 +106,6 @@ public sealed class WorkflowCatalog(
         return [.. kept.Select(one => one.Signal with { Value = Steps[one.Signal.Signal].Values!.Add(machine, one.Value) })];
     }
 
-    private static string? SignalCommandOf(WorkflowStepType step) =>
-        StoredStep.KindOf(step.Name) == StepKind.Signal ? "WorkflowSignal" + step.Name["signal ".Length..] : null;
+    private static string? SignalCommandOf(WorkflowStepType step, string prefix = "WorkflowSignal") =>
+        StoredStep.KindOf(step.Name) == StepKind.Signal ? prefix + step.Name["signal ".Length..] : null;
 }

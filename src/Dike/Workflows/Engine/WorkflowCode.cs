@@ -88,7 +88,7 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
     }
 
     /// <summary>The method may change the objects that it is given, and the next replay must get them as they were.</summary>
-    private static T CopyIfMutable(T machine, out long memoryBytes)
+    public static T CopyIfMutable(T machine, out long memoryBytes)
     {
         memoryBytes = 0;
         if (T.Contract.Undo == UndoKind.Fields)

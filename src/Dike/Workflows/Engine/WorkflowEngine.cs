@@ -10,7 +10,7 @@ namespace Dike.Workflows;
 /// <param name="methods">The current method, then the retired ones.</param>
 /// <param name="keepFor">See <see cref="WorkflowAttribute.KeepFor"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> calls, WorkflowMethod<T>[] methods, TimeSpan? keepFor)
+public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> calls, WorkflowMethod<T>[] methods, TimeSpan? keepFor)
     where T : class, IStateMachine<T>
 {
     private const string OncePerKey = "This key has a workflow already. Each key runs one.";
@@ -18,7 +18,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     /// <summary>See <see cref="WorkflowAttribute.KeepEarlySignalsFor"/>.</summary>
     public TimeSpan KeepEarlySignalsFor { get; init; } = TimeSpan.FromDays(keepFor is null ? 30 : 1);
 
-    internal WorkflowCatalog Catalog { get; } = catalog;
+    internal WorkflowCatalog Catalog { get; } = catalog.NamedBy(static () => T.Contract.Name);
 
     /// <summary>A node whose machine lacks them holds the cluster below <see cref="Wire.FeatureLevels.WorkflowScopes"/>.</summary>
     internal bool HasBlockTables { get; } = BlockTable.AreListedIn(typeof(T).Assembly);
@@ -33,11 +33,13 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     public Reply Start(T machine, CommandContext context, object?[] input)
     {
         WorkflowInstance<T> instance = Open(machine, context);
-        if (instance.History.Phase != WorkflowPhase.NotStarted)
+        if (!MayStart(instance.History.Phase))
         {
-            return Reply.Reject(WorkflowCodes.AlreadyStarted, OncePerKey);
+            return Reply.Reject(WorkflowCodes.AlreadyStarted, WhyNoStart(instance.History.Phase));
         }
 
+        // The parent of the instance before must not be able to cancel this one.
+        instance.History.Parent = null;
         instance.Begin(input);
         return instance.Advance();
     }
@@ -55,11 +57,12 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
         }
 
         // A parent that starts over, or is retried from its start, uses its children's keys again.
-        bool isNew = instance.History.Phase == WorkflowPhase.NotStarted
+        bool isNew = (MayStart(instance.History.Phase) && instance.History.Parent?.Step != step)
             || (instance.History is { HasEnded: true, Parent: { } earlier } && earlier.Address == caller.Address && earlier.Step != step);
         if (!isNew && instance.History.Parent?.Step != step)
         {
-            calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, WorkflowCodes.AlreadyStarted, OncePerKey), null);
+            string reason = WhyNoStart(instance.History.Phase);
+            calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, WorkflowCodes.AlreadyStarted, reason), null);
             return Reply.Done;
         }
 

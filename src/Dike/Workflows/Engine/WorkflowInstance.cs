@@ -24,6 +24,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>False while the command must do what release 0.4 does.</summary>
     public bool HasScopes => engine.HasScopes(context);
 
+    public UpdateCallers Updates => field ??= new(engine.Catalog, machine, context, history);
+
     private long Now => context.Time.UtcTicks;
 
     private StepActions<T> Actions => field ??= new(engine.Calls, machine, context, history, HasScopes);
@@ -33,6 +35,15 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     {
         // A command that starts a later step has no caller who could wait for the level.
         context.RequireLevel(FeatureLevels.Background);
+        Updates.EndRound(WorkflowPhase.Running);
+        engine.Catalog.State?.Begin(machine, history.Phase);
+        engine.Catalog.Instances?.Begin(machine, history, engine.Catalog.Result, Now);
+        if (engine.Catalog.Instances is not null)
+        {
+            // Below that level, the ids of an instance's steps do not follow from a secret of its own.
+            context.RequireLevel(FeatureLevels.WorkflowScopes);
+        }
+
         if (history.HasEnded)
         {
             engine.Calls.Timer(context.Cancel(machine), Expiry);
@@ -218,7 +229,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Run(WorkflowMethod<T> method)
     {
-        history.Live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0);
+        history.Live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0, Updates);
+        Updates.BeginRun();
         WorkflowReplay replay = Suspended?.Method == method
             ? WorkflowCode<T>.Continue(Suspended.Replay, machine)
             : engine.Code.Replay(method, machine, context.Key, history);
@@ -232,10 +244,13 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.Live = null;
         if (replay.Fault is { } fault)
         {
+            Updates.DropAnswersOfRun();
             FailUnreplayed($"The workflow cannot continue, because {fault}");
             return;
         }
 
+        Updates.Refuse(replay.RefusedUpdates);
+        engine.Catalog.State?.Publish(machine, replay);
         history.Pin = method.Pin;
         history.Progress = replay.Context.Progress;
         if (HasScopes)
@@ -330,6 +345,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Fail(string error)
     {
+        Updates.EndRound(WorkflowPhase.Failed);
         history.Phase = WorkflowPhase.Failed;
         history.Error = error;
         engine.Calls.Alarm(context.After(machine, TimeSpan.Zero));
@@ -338,6 +354,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>Drops all values but the result, so that an instance which has ended holds up no deploy.</summary>
     private void Finish(WorkflowPhase phase)
     {
+        Updates.EndRound(phase);
+        engine.Catalog.State?.End(machine);
         Actions.LetGo();
         history.Phase = phase;
         if (HasScopes)

@@ -23,6 +23,7 @@ internal static class WorkflowLifetime<T>
                 "A command cannot both forget its key and start a step of its workflow. Forget the key, and send it the start as a message.");
         }
 
+        new UpdateCallers(engine.Catalog, machine, context, history).EndRound(WorkflowPhase.Completed);
         if (history.Parent is { IsWaiting: true } parent)
         {
             var outcome = new AskResult(default, AskOutcome.Rejected, WorkflowCodes.Forgotten, "Its key was forgotten or erased.");

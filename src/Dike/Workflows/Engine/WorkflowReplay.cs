@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 using static System.FormattableString;
 
 namespace Dike.Workflows;
@@ -66,6 +67,12 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     public WorkflowContext Context { get; private set; } = null!;
 
     public WorkflowTask Root { get; private set; } = null!;
+
+    /// <summary>The value of <c>flow.State</c>; null until the method has used that.</summary>
+    public StrongBox<object?>? State { get; set; }
+
+    /// <summary>The updates that validators have refused. The history must lose them, and this replay then no longer fits it.</summary>
+    public List<(StoredEvent Update, Rejection Reason)> RefusedUpdates { get; } = [];
 
     /// <summary>Set when the method starts over.</summary>
     public object?[]? NextInput { get; set; }
@@ -179,7 +186,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         if (Add(task, type, "", null) is { } step)
         {
             step.Wait = (length, from);
-            if (step.Stored.Kind == StepKind.Signal)
+            if (step.Stored.Kind is StepKind.Signal or StepKind.Update)
             {
                 _listeners.Add(step);
                 task.Poll = () => TakeSignal(step);
@@ -390,6 +397,12 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
             at = -1;
         }
 
+        while (at >= 0 && step.Update?.Refuses(history.Events[Unread[at]]) == true)
+        {
+            Unread.RemoveAt(at);
+            at = FindSignal(step);
+        }
+
         if (at >= 0)
         {
             StoredEvent signal = history.Events[Unread[at]];
@@ -412,7 +425,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
             return;
         }
 
-        step.Task.End(value);
+        step.Task.End(step.Update?.Wrap(outcome, value!) ?? value);
     }
 
     private void ReportMissingStep() => Fault = Invariant($"step {Steps.Count + 1} was {history.Steps[Steps.Count]}, which the code does not reach");

@@ -16,6 +16,9 @@ public sealed class WorkflowStepType(string name, string command, uint shape, bo
 
     internal static WorkflowStepType Delay { get; } = new("delay", "", 0, false, null);
 
+    /// <summary>Of an update, finds the caller's ticket in a stored value. Only a rejection can use it, because its type is lost.</summary>
+    internal Func<object, Deferred<bool>>? TicketOf { get; init; }
+
     internal string Name => name;
 
     internal string Command => command;

@@ -20,6 +20,9 @@ public abstract class WorkflowValues
 
     internal abstract bool TryGet(object machine, int index, out object? value);
 
+    /// <summary>Moves the later values up. Nothing happens if there is no such value.</summary>
+    internal abstract void RemoveAt(object machine, int index);
+
     internal abstract void Clear(object machine);
 
     private sealed class Typed<T>(Member<T> member) : WorkflowValues
@@ -37,6 +40,14 @@ public abstract class WorkflowValues
             bool isThere = index >= 0 && index < member(machine).Length;
             value = isThere ? member(machine)[index] : null;
             return isThere;
+        }
+
+        internal override void RemoveAt(object machine, int index)
+        {
+            if (index < member(machine).Length)
+            {
+                member(machine) = member(machine).RemoveAt(index);
+            }
         }
 
         internal override void Clear(object machine) => member(machine) = [];
