@@ -38,7 +38,7 @@ internal sealed class WorkflowActions(IDikeClient client, ILogger logger)
         }
 
         IEnumerable<SignalView> signals =
-            from line in SignalsOf(sheet)
+            from line in GeneratedMembers.SignalsOf(sheet)
             let members = LayoutReader.For(sheet).Arguments(line).Members[0].Layout.Members.Select(one => $"\"{one.Name}\": {one.Layout.Type}")
             select new SignalView(line.Name[GeneratedMembers.SignalPrefix.Length..], $"{{{string.Join(", ", members)}}}");
         return new ActionsView(
@@ -84,9 +84,6 @@ internal sealed class WorkflowActions(IDikeClient client, ILogger logger)
         return new Browsed();
     }
 
-    private static IEnumerable<ContractLine> SignalsOf(ContractSheet sheet) => sheet.Methods.Where(line =>
-        line is { Kind: LineKind.Command, Parameters.Count: 1 } && line.Name.StartsWith(GeneratedMembers.SignalPrefix, StringComparison.Ordinal));
-
     private static DikeConfigurationException Invalid(string problem) => new($"{problem} Nothing was sent.", CommandId.None);
 
     private static async Task<ActionRequest> ReadAsync(HttpContext http)
@@ -119,11 +116,12 @@ internal sealed class WorkflowActions(IDikeClient client, ILogger logger)
     /// <summary>A retry continues at the failed step, and a cancel compensates. The riskier modes are left to the tool.</summary>
     private static (ContractLine Command, byte[] Arguments) Encode(ActionRequest request, MachineSchema schema)
     {
+        string signalCommand = GeneratedMembers.SignalPrefix + request.Signal;
         (ContractLine? command, string json) = request.Action switch
         {
             Retry => (schema.Sheet.Find(LineKind.Command, "WorkflowRetry"), "false"),
             Cancel => (schema.Sheet.Find(LineKind.Command, "WorkflowCancel"), $"\"{nameof(WorkflowCancelMode.Wait)}\""),
-            _ => (SignalsOf(schema.Sheet).FirstOrDefault(line => line.Name == GeneratedMembers.SignalPrefix + request.Signal), request.Value ?? ""),
+            _ => (GeneratedMembers.SignalsOf(schema.Sheet).FirstOrDefault(line => line.Name == signalCommand), request.Value ?? ""),
         };
         if (command is null)
         {

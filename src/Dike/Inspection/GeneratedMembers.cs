@@ -9,15 +9,27 @@ internal static class GeneratedMembers
 {
     public const string InputPrefix = "_input_", ResultField = "_result", SignalPrefix = "WorkflowSignal";
 
-    private const string Workflow = "Workflow", SignalField = "_signal_";
+    private const string Workflow = "Workflow", SignalField = "_signal_", UpdateField = "_update_", UpdatePrefix = "WorkflowUpdate";
+    private const string SignalOrStartPrefix = "WorkflowSignalOrStart";
 
     private static readonly string[] Controls =
-        ["Start", "Run", "Cancel", "Retry", "Timer", "Notify", "Discarded", "Failed", "Status", "Steps", "Result"];
+    [
+        "Start", "Run", "Cancel", "Retry", "Timer", "Notify", "Discarded", "Failed", "RejectUpdate", "Status", "Steps", "Result", "State", "Outcome",
+    ];
 
     public static bool HasWorkflow(ContractSheet? sheet) => sheet?.Find(LineKind.Command, WorkflowCatalog.Marker) is not null;
 
     /// <summary>The field that has the values of a step or signal, such as <c>effect Charge</c>.</summary>
     public static string FieldOf(string step) => "_" + string.Concat(step.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
+
+    /// <summary>The commands that bring a signal, without those that may also start the instance.</summary>
+    public static IEnumerable<ContractLine> SignalsOf(ContractSheet sheet) =>
+        from line in sheet.Methods
+        where line is { Kind: LineKind.Command, Parameters.Count: 1 } && line.Name.StartsWith(SignalPrefix, StringComparison.Ordinal)
+        let isStarting = line.Name.StartsWith(SignalOrStartPrefix, StringComparison.Ordinal)
+            && sheet.Find(LineKind.Command, SignalPrefix + line.Name[SignalOrStartPrefix.Length..]) is not null
+        where !isStarting
+        select line;
 
     public static bool IsMethod(ContractSheet? sheet, string name)
     {
@@ -28,6 +40,7 @@ internal static class GeneratedMembers
 
         return name.StartsWith(Workflow + "_", StringComparison.Ordinal)
             || name.StartsWith(SignalPrefix, StringComparison.Ordinal)
+            || name.StartsWith(UpdatePrefix, StringComparison.Ordinal)
             || Controls.Contains(name[Workflow.Length..]);
     }
 
@@ -41,9 +54,11 @@ internal static class GeneratedMembers
 
         string method = name switch
         {
-            WorkflowIndex.Member => WorkflowCatalog.Marker,
+            WorkflowIndex.Member or "_workflow_state" => WorkflowCatalog.Marker,
+            "_workflow_instance" or "_workflow_previous" or "_result_previous" => Workflow + "Outcome",
             ResultField => Workflow + "Result",
             _ when name.StartsWith(SignalField, StringComparison.Ordinal) => SignalPrefix + name[SignalField.Length..],
+            _ when name.StartsWith(UpdateField, StringComparison.Ordinal) => UpdatePrefix + name[UpdateField.Length..],
             _ => Workflow + name,
         };
         return name.StartsWith('_') && sheet.Find(LineKind.Command, method) is not null;

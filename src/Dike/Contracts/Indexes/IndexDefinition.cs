@@ -27,8 +27,13 @@ internal sealed class IndexDefinition(string name, string text)
            select new IndexMember(parts[0], parts.ElementAtOrDefault(1) ?? "", parts.ElementAtOrDefault(2)?.Split(',')),
     ];
 
+    /// <summary>The indexes that a build declares. The <see cref="WorkflowIndex"/> is left out, because its values are no members.</summary>
     public static IndexDefinition[] AllIn(string notes, string machine) =>
-        [.. SchemaNote.AllIn(notes, machine).Where(one => one.Kind == SchemaNote.Index).Select(one => new IndexDefinition(one.Place, one.Value))];
+    [
+        .. from note in SchemaNote.AllIn(notes, machine)
+           where note.Kind == SchemaNote.Index && note.Place != WorkflowIndex.Definition.Name
+           select new IndexDefinition(note.Place, note.Value),
+    ];
 
     /// <summary>Whether a range that another build has made from its own text means the same here.</summary>
     public bool Agrees(string other) => other == text
