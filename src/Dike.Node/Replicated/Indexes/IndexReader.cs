@@ -20,13 +20,13 @@ internal sealed class IndexReader
         Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{definition.Name}\n{plan}"));
     }
 
+    /// <summary>Null unless it is the index of workflows, whose values are no members.</summary>
+    public WorkflowEntries? Workflows { get; init; }
+
     public IndexDefinition Definition { get; }
 
     /// <summary>Builds with the same id make the same entry of the same bytes, so one can use the index that another has saved.</summary>
     public ulong Id { get; }
-
-    /// <summary>Null unless it is the index of workflows, whose values are no members.</summary>
-    public WorkflowEntries? Workflows { get; init; }
 
     /// <summary>Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.</summary>
     public ReadOnlySpan<byte> EntryOf(string key, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output)

@@ -27,9 +27,9 @@ internal sealed class IndexDefinition(string name, string text)
            select new IndexMember(parts[0], parts.ElementAtOrDefault(1) ?? "", parts.ElementAtOrDefault(2)?.Split(',')),
     ];
 
-    /// <summary>The indexes that a build declares. The <see cref="WorkflowIndex"/> is left out, because its values are no members.</summary>
     public static IndexDefinition[] AllIn(string notes, string machine) =>
     [
+        // The index of workflows is never taken from the notes of another build, because its values are no members.
         .. from note in SchemaNote.AllIn(notes, machine)
            where note.Kind == SchemaNote.Index && note.Place != WorkflowIndex.Definition.Name
            select new IndexDefinition(note.Place, note.Value),
