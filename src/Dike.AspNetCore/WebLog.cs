@@ -33,4 +33,7 @@ internal static partial class WebLog
 
     [LoggerMessage(EventId = 3015, Message = "The health check {Check} is {Status}: {Reason}")]
     public static partial void ProbeFails(ILogger logger, LogLevel level, string check, HealthStatus status, string? reason, Exception? error);
+
+    [LoggerMessage(3020, LogLevel.Information, "{User} sends {Command} to {Ring} '{Key}' from the dashboard.")]
+    public static partial void WorkflowAction(ILogger logger, string user, string command, string ring, string key);
 }

@@ -8,7 +8,7 @@ using static Dike.Generators.Expansion.MemberWriter;
 namespace Dike.Generators.Workflows;
 
 /// <summary>Writes the fields, commands and queries that make a workflow an ordinary machine. Stored data depends on their names.</summary>
-internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps, MemberWriter writer)
+internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[] steps, MemberWriter writer)
 {
     public const string Space = "global::Dike.Workflows";
 
@@ -31,6 +31,7 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         WriteControls();
         WriteOutcomes();
         WriteQueries();
+        WriteInteraction();
         if (writer.HasBodies)
         {
             WriteEngine();
@@ -75,7 +76,8 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         string[] parameters = [.. input.Select(one => MarksOf(one, "") + Declare(one))];
         string access = AccessOf(input.Select(one => one.Type).Append(workflow.Result));
         string values = $"[{List(NamesOf(input))}]";
-        Summary($"Starts <c>{workflow.Name}</c> on this key. A second start is rejected with <c>already-started</c>.");
+        string refused = Interaction.Reuse == 0 ? "A second start" : "A start that its <c>Reuse</c> does not allow";
+        Summary($"Starts <c>{workflow.Name}</c> on this key. {refused} is rejected with <c>already-started</c>.");
         Command("\"WorkflowStart\"", access, "Start" + workflow.Name, parameters, "Start", values);
         Command(
             $"{Text(StepShape.RunAsChild)}, Internal = true",
@@ -118,7 +120,7 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
         void Outcome(string step, string access, string type, ITypeSymbol? value)
         {
             bool isEffect = type == "EffectResult";
-            string failure = isEffect ? "result.Error, result.MayHaveHappened" : "result.Code, result.Error";
+            string failure = isEffect ? "result.StoredError" : "result.Code, result.Error";
             string arguments = List("result.Id", failure, value is null ? "null" : "result.Value");
             string[] parameters = [$"global::Dike.{Generic(type, value)} result"];
             Command("Internal = true", access, WorkflowShape.CommandOf(step), parameters, isEffect ? "ReceiveEffect" : "Receive", arguments);
@@ -159,9 +161,10 @@ internal sealed class WorkflowMembers(WorkflowShape workflow, StepShape[] steps,
             "},",
             "[",
             .. workflow.Signals.Select(signal => StepType("signal " + signal.Name, 0, false, signal.Type) + ","),
+            .. UpdateTypes,
             .. steps.Select(step => StepType(step.Name, step.Shape, step.IsCompensation, step.Value)
                 + (step.HasPlainArguments ? " { HasPlainArguments = true }," : ",")),
-            "]),",
+            $"]){CatalogOptions()},",
             $"new({calls}.WorkflowTimer, {calls}.WorkflowFailed, {calls}.WorkflowNotify,",
             $"    static (to, outcome, value) => {calls}.{WorkflowShape.CommandOf(AsStep)}(to, {answer})),",
             "[",

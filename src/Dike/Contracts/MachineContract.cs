@@ -131,7 +131,7 @@ public sealed class MachineContract
 
     internal ArgumentEquality ArgumentEquality => field ??= new(this);
 
-    internal IndexDefinition[] Indexes => field ??= IndexDefinition.AllIn(CallNotes, Name);
+    internal IndexDefinition[] Indexes => field ??= [.. IndexDefinition.AllIn(CallNotes, Name), .. WorkflowIndex.Of(this)];
 
     internal UniqueRule[] UniqueRules => field ??= UniqueRule.AllIn(CallNotes, Name);
 

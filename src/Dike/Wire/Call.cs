@@ -106,7 +106,7 @@ internal sealed record Call(
         }
 
         if (Scan is not null
-            && (!IsQuery || Scan is { Kind: > ScanKind.InspectState and not ScanKind.InspectWork, Index: null, Keys: null, IsAboutUnique: false }))
+            && (!IsQuery || Scan is { Kind: > ScanKind.InspectState, InspectsOutbox: false, Index: null, Keys: null, IsAboutUnique: false }))
         {
             return $"a scan of kind {(byte)Scan.Kind} is unknown, or part of a command";
         }

@@ -62,6 +62,9 @@ internal static class Protocols
     /// <summary>Nodes take an <see cref="IndexSelection"/>, and keep the indexes of their peers' builds.</summary>
     public const ushort IndexSelections = 6;
 
+    /// <summary>Nodes take <see cref="ScanKind.InspectAttempts"/>.</summary>
+    public const ushort Attempts = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

@@ -76,6 +76,9 @@ internal enum ScanKind : byte
 
     /// <summary>The same for a question whose answer lists keys.</summary>
     UniqueOfPartition = 41,
+
+    /// <summary>For an operator: an <c>AttemptReport</c> for each pending effect of the call's key.</summary>
+    InspectAttempts = 50,
 }
 
 /// <summary>The end of a <see cref="Call"/> that is part of a query to all partitions or replicas.</summary>
@@ -99,12 +102,14 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool ListsValues => Kind is ScanKind.Values or ScanKind.IndexValues or ScanKind.SelectValues;
 
     /// <summary>Whether it reads only the call's key.</summary>
-    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.InspectWork
-        or ScanKind.UniqueOfKey;
+    public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.UniqueOfKey
+        || InspectsOutbox;
 
     public bool IsAboutUnique => Kind is ScanKind.UniqueOfKey or ScanKind.UniqueOfPartition;
 
-    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex or ScanKind.InspectWork
+    public bool InspectsOutbox => Kind is ScanKind.InspectWork or ScanKind.InspectAttempts;
+
+    public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex || InspectsOutbox
         || Index is { Selection.Inspects: true };
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;

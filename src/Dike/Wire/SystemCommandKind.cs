@@ -47,4 +47,8 @@ internal enum SystemCommandKind : byte
 
     /// <summary>Needs <see cref="FeatureLevels.UniqueRules"/>.</summary>
     MarkClaimed = 35,
+
+    // These need FeatureLevels.EffectControl.
+    CountAttempt = 40,
+    SaveHeartbeat = 41,
 }

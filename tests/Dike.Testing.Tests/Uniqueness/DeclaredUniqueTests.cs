@@ -207,7 +207,7 @@ public sealed class DeclaredUniqueTests
     [Fact]
     public async Task HandlerThatClaims_LogsOnce()
     {
-        using var lines = new RecordedLines(nameof(Member));
+        using var lines = new RecordedLines { Category = nameof(Member) };
         var options = new DikeTestClusterOptions { LoggerFactory = lines };
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options.AddRing<Member>());
 

@@ -383,6 +383,14 @@ internal sealed class GroupCore
         Leave();
     }
 
+    /// <summary>One of <see cref="GroupOutputs.Attempts"/> has a place, and waits until the log has counted it.</summary>
+    public void AttemptIsReady(EffectAttempt attempt, Moment now)
+    {
+        Enter();
+        Outbox.Count(attempt, now);
+        Leave();
+    }
+
     /// <summary>Proposes an entry at whose slot every replica hashes its state. False if this replica does not lead.</summary>
     public bool RequestStateCheck(ulong checkId)
     {
@@ -612,5 +620,6 @@ internal sealed class GroupCore
     {
         Events = new EventReads(_applier, _options.Cluster, _options.DurabilityOf(Machine)),
         WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
+        AttemptsOf = key => Outbox.ReportOn(key),
     };
 }

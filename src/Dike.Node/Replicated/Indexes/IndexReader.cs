@@ -25,6 +25,9 @@ internal sealed class IndexReader
         Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{definition.Name}\n{plan}"));
     }
 
+    /// <summary>Null unless it is the index of workflows, whose values are no members.</summary>
+    public WorkflowEntries? Workflows { get; init; }
+
     public IndexDefinition Definition { get; }
 
     /// <summary>Whether it is kept only while a peer runs another build. No snapshot saves such an index.</summary>
@@ -45,6 +48,11 @@ internal sealed class IndexReader
         if (state.IsEmpty)
         {
             return [];
+        }
+
+        if (Workflows is not null)
+        {
+            return Workflows.EntryOf(key, state, output);
         }
 
         try

@@ -57,7 +57,8 @@ internal abstract class MachineType
     public MachineSchema Schema => field ??= StateMigration.Describe(this);
 
     /// <summary>One for each of the contract's indexes.</summary>
-    public IndexReader[] Indexes => field ??= Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema));
+    public IndexReader[] Indexes => field ??=
+        Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema) { Workflows = WorkflowEntries.For(index, Schema) });
 
     /// <summary>The indexes that only the builds of its peers declare. Set by the node that runs it, from any thread.</summary>
     public IndexReader[] PeerIndexes { get => _peerIndexes; set => _peerIndexes = value; }

@@ -111,7 +111,7 @@ internal sealed class TransactionTable(StateScope scope)
         }
 
         // These report the lock, which may be what the caller is looking for.
-        if (query.Scan is { Kind: ScanKind.InspectWork } or { IsAboutUnique: true })
+        if (query.Scan is { InspectsOutbox: true } or { IsAboutUnique: true })
         {
             return false;
         }

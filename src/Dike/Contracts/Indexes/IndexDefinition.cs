@@ -45,7 +45,12 @@ internal sealed class IndexDefinition(string name, string text)
     public bool NeedsSelection => Collection >= 0 || text.Contains(IndexMember.Folded, StringComparison.Ordinal);
 
     public static IndexDefinition[] AllIn(string notes, string machine) =>
-        [.. SchemaNote.AllIn(notes, machine).Where(one => one.Kind == SchemaNote.Index).Select(one => new IndexDefinition(one.Place, one.Value))];
+    [
+        // The index of workflows is never taken from the notes of another build, because its values are no members.
+        .. from note in SchemaNote.AllIn(notes, machine)
+           where note.Kind == SchemaNote.Index && note.Place != WorkflowIndex.Definition.Name
+           select new IndexDefinition(note.Place, note.Value),
+    ];
 
     /// <summary>Whether a range that another build has made from its own text means the same here.</summary>
     public bool Agrees(string other) => other == text

@@ -49,6 +49,9 @@ internal sealed class WorkflowHistory
 
     public List<StoredEvent> Events { get; } = [];
 
+    /// <summary>Set only while a command runs the method. It is not stored.</summary>
+    public LiveCommand? Live { get; set; }
+
     public bool HasEnded => Phase is WorkflowPhase.Completed or WorkflowPhase.Cancelled;
 
     public void End(int step, WorkflowStepOutcome outcome, long time, int value = -1)
@@ -87,7 +90,8 @@ internal sealed class WorkflowHistory
         List<string> notes =
         [
             .. from child in Steps
-               where child is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Cancelled, Code: null, Error: not null }
+               where child is { Kind: StepKind.Workflow, Outcome: WorkflowStepOutcome.Cancelled, Error: not null }
+                   && !WorkflowCodes.IsReserved(child.Code)
                select $"The child {child} has failed instead of ending, so see its status.",
         ];
         foreach (IGrouping<string, StoredEvent> unread in Events.Where(one => one.IsUnread).GroupBy(one => one.Signal, StringComparer.Ordinal))

@@ -11,6 +11,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>The arguments of the timers that belong to no step.</summary>
     public const int NextRound = -1, Expiry = WorkflowCatalog.ExpiryStep;
 
+    private readonly int _storedEvents = history.Events.Count;
+
     /// <summary>The replay after which the instance waits for a step, and its method.</summary>
     private (WorkflowReplay Replay, WorkflowMethod<T> Method)? _waiting;
 
@@ -22,6 +24,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>False while the command must do what release 0.4 does.</summary>
     public bool HasScopes => engine.HasScopes(context);
 
+    public UpdateCallers Updates => field ??= new(engine.Catalog, machine, context, history);
+
     private long Now => context.Time.UtcTicks;
 
     private StepActions<T> Actions => field ??= new(engine.Calls, machine, context, history, HasScopes);
@@ -31,6 +35,15 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     {
         // A command that starts a later step has no caller who could wait for the level.
         context.RequireLevel(FeatureLevels.Background);
+        Updates.EndRound(WorkflowPhase.Running);
+        engine.Catalog.State?.Begin(machine, history.Phase);
+        engine.Catalog.Instances?.Begin(machine, history, engine.Catalog.Result, Now);
+        if (engine.Catalog.Instances is not null)
+        {
+            // Below that level, the ids of an instance's steps do not follow from a secret of its own.
+            context.RequireLevel(FeatureLevels.WorkflowScopes);
+        }
+
         if (history.HasEnded)
         {
             engine.Calls.Timer(context.Cancel(machine), Expiry);
@@ -165,7 +178,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             {
                 WorkflowPhase.Completed => default,
                 WorkflowPhase.Cancelled => new(default, AskOutcome.Rejected, WorkflowCodes.Cancelled, "The workflow was cancelled."),
-                _ => new(default, AskOutcome.Failed, null, history.Error),
+                _ => CodedError.ToOutcome(history.Error),
             };
             engine.Calls.AnswerParent(context, parent, outcome, engine.ResultOf(machine));
             history.Parent = parent with { IsWaiting = false };
@@ -216,6 +229,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Run(WorkflowMethod<T> method)
     {
+        history.Live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0, Updates);
+        Updates.BeginRun();
         WorkflowReplay replay = Suspended?.Method == method
             ? WorkflowCode<T>.Continue(Suspended.Replay, machine)
             : engine.Code.Replay(method, machine, context.Key, history);
@@ -224,14 +239,23 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             replay.Fault = "Within and Cancel need feature level 7. Retry it once 'dike status' shows that level";
         }
 
+        if (replay.HasControlledStep && !HasScopes)
+        {
+            replay.Fault = "Fail and the options of a call need feature level 7. Retry it once 'dike status' shows that level";
+        }
+
         IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history) : new NamedStopPolicy<T>(Actions, history);
         new StepDriver<T>(Actions, policy, history).Drive(replay);
+        history.Live = null;
         if (replay.Fault is { } fault)
         {
+            Updates.DropAnswersOfRun();
             FailUnreplayed($"The workflow cannot continue, because {fault}");
             return;
         }
 
+        Updates.Refuse(replay.RefusedUpdates);
+        engine.Catalog.State?.Publish(machine, replay);
         history.Pin = method.Pin;
         history.Progress = replay.Context.Progress;
         if (HasScopes)
@@ -326,6 +350,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Fail(string error)
     {
+        Updates.EndRound(WorkflowPhase.Failed);
         history.Phase = WorkflowPhase.Failed;
         history.Error = error;
         engine.Calls.Alarm(context.After(machine, TimeSpan.Zero));
@@ -334,6 +359,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>Drops all values but the result, so that an instance which has ended holds up no deploy.</summary>
     private void Finish(WorkflowPhase phase)
     {
+        Updates.EndRound(phase);
+        engine.Catalog.State?.End(machine);
         Actions.LetGo();
         history.Phase = phase;
         if (HasScopes)
