@@ -32,7 +32,16 @@ public sealed class DIKE0100Tests
             [Effect] static Task Mail() => null!;
         }
 
-        static class Far { static WorkflowTask Help(WorkflowContext<K> flow) => flow.Start().Mail(); } // DIKE0100 move this helper
+        static class Far { static WorkflowTask Help(WorkflowContext<K> flow) => flow.Start().Mail(); }
+        static class Lost { static WorkflowTask Help(Box box) => box.Flow.Start().Mail(); } // DIKE0100 give it a parameter
+        sealed class Box { public WorkflowContext<K> Flow => null!; }
+        [StateMachine] partial class L
+        {
+            [DikeWorkflowState] readonly int _stage; // DIKE0100 readonly
+            [Command] public void Go(CommandContext context) => context.Every(this, TimeSpan.FromDays(1)).Go();
+            [Workflow(Reuse = DikeWorkflowReuse.AfterEnd, KeepFor = "1h")]
+            static async WorkflowTask Run(WorkflowContext flow) { } // DIKE0100 schedule
+        }
         """));
 
     [Fact]
