@@ -45,7 +45,9 @@ public sealed class IdentityGenerator : IIncrementalGenerator
                where machine.Problem == MachineProblem.None
                let ofWorkflow = WorkflowParts.Of(machine, project.StepsOf(type), sources, libraries)
                let parts = new MachineParts(machine, sources, libraries).All().Concat(ofWorkflow).ToArray()
-               select isEditor ? CodePart.Format(machine.WireName, parts) : Emit(machine, parts, new PartGuards(machine, sources, libraries)),
+               let outlines = isEditor || project.StepsOf(type) is null ? null : WorkflowOutlines.TextOf(machine, libraries, output.CancellationToken)
+               let guards = new PartGuards(machine, sources, libraries)
+               select isEditor ? CodePart.Format(machine.WireName, parts) : Emit(machine, parts, guards, outlines),
         ];
         if (classes.Length > 0)
         {
@@ -63,7 +65,7 @@ public sealed class IdentityGenerator : IIncrementalGenerator
         .SelectMany(tree => FileOutline.Of(tree).Marked.Select(type => compilation.GetSemanticModel(tree).GetDeclaredSymbol(type.Declaration)))
         .Distinct(SymbolEqualityComparer.Default).OfType<INamedTypeSymbol>();
 
-    private static string Emit(MachineShape machine, CodePart[] parts, PartGuards guards)
+    private static string Emit(MachineShape machine, CodePart[] parts, PartGuards guards, string? outlines)
     {
         var writer = new CodeWriter();
         List<string> scopes = [.. MachineParser.ContainersOf(machine.Type), MachineParser.HeaderOf(machine.Type)];
@@ -84,6 +86,13 @@ public sealed class IdentityGenerator : IIncrementalGenerator
             string text = GeneratedNames.Text(VersionGuards.Format(machine.WireName, guards.All()));
             writer.Line(GeneratedNames.GeneratedCode);
             writer.Line($"static string global::Dike.IStateMachine<{TypeNames.ForCodec(machine.Type)}>.VersionGuards => {text};");
+        }
+
+        if (outlines is not null)
+        {
+            string text = GeneratedNames.Text(outlines);
+            writer.Line(GeneratedNames.GeneratedCode);
+            writer.Line($"static string global::Dike.IStateMachine<{TypeNames.ForCodec(machine.Type)}>.WorkflowOutlines => {text};");
         }
 
         scopes.ForEach(_ => writer.Close());

@@ -37,6 +37,10 @@ internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<Addit
         return [.. found.Values];
     }
 
+    public string? PathOf(string name) => lists.SelectMany(list => list.GetText()?.Lines.Select(line => line.ToString()) ?? [])
+        .Concat(compilation.References.OfType<PortableExecutableReference>().Select(reference => reference.FilePath))
+        .FirstOrDefault(file => name.Equals(Path.GetFileNameWithoutExtension(file), StringComparison.OrdinalIgnoreCase));
+
     private static IEnumerable<Compilation> ProjectsOf(Compilation owner) =>
         owner.References.OfType<CompilationReference>().Select(reference => reference.Compilation);
 
@@ -51,13 +55,7 @@ internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<Addit
         return new(name, Guid.Empty, sources, [.. ProjectsOf(project).Select(one => one.AssemblyName ?? "")]);
     }
 
-    private Library Find(string name)
-    {
-        string? path = lists.SelectMany(list => list.GetText()?.Lines.Select(line => line.ToString()) ?? [])
-            .Concat(compilation.References.OfType<PortableExecutableReference>().Select(reference => reference.FilePath))
-            .FirstOrDefault(file => name.Equals(Path.GetFileNameWithoutExtension(file), StringComparison.OrdinalIgnoreCase));
-        return (path is null ? null : Read(name, path)) ?? new(name, Guid.Empty, "", []);
-    }
+    private Library Find(string name) => (PathOf(name) is { } path ? Read(name, path) : null) ?? new(name, Guid.Empty, "", []);
 
     private static Library? Read(string name, string path)
     {

@@ -11,7 +11,7 @@ namespace Dike.Generators.Identity;
 /// <remarks>Logs store these hashes. A change to what is hashed makes every user's code look edited after an upgrade of Dike.</remarks>
 internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, CancellationToken cancellation, INamedTypeSymbol? pinned = null)
 {
-    private static readonly SymbolDisplayFormat FullName = new(
+    public static readonly SymbolDisplayFormat FullName = new(
         typeQualificationStyle: SymbolDisplayTypeQualificationStyle.NameAndContainingTypesAndNamespaces,
         genericsOptions: SymbolDisplayGenericsOptions.IncludeTypeParameters,
         memberOptions: SymbolDisplayMemberOptions.IncludeContainingType | SymbolDisplayMemberOptions.IncludeParameters,
@@ -196,17 +196,17 @@ internal sealed class PieceReader(SemanticModel model, SyntaxNode declaration, C
     };
 
     /// <summary>A compiler that runs on .NET Framework prints floating-point numbers differently.</summary>
-    private static string? Format(object? constant) => constant switch
+    public static string? Format(object? constant) => constant switch
     {
         float single => Format((double)single),
         double number => Format(BitConverter.DoubleToInt64Bits(number)),
         _ => SymbolDisplay.FormatPrimitive(constant!, quoteStrings: true, useHexadecimalNumbers: false),
     };
 
-    private static bool IsMember(ISymbol symbol) => symbol is IFieldSymbol { IsConst: false } or IPropertySymbol or IEventSymbol
+    public static bool IsMember(ISymbol symbol) => symbol is IFieldSymbol { IsConst: false } or IPropertySymbol or IEventSymbol
         or IMethodSymbol { MethodKind: not (MethodKind.LocalFunction or MethodKind.AnonymousFunction) };
 
-    private static bool IsQualifier(SyntaxNode name) => name.Parent switch
+    public static bool IsQualifier(SyntaxNode name) => name.Parent switch
     {
         MemberAccessExpressionSyntax access => access.Expression == name || IsQualifier(access),
         QualifiedNameSyntax qualified => qualified.Left == name || IsQualifier(qualified),

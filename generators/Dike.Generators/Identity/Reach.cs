@@ -65,16 +65,27 @@ internal sealed class Reach(MachineShape machine, SourcePieces sources)
         }
     }
 
+    /// <summary>All that was reached, except for libraries.</summary>
+    public string ToSourceText()
+    {
+        VisitOpen();
+        return string.Join("\n", _facts);
+    }
+
     public CodePart ToPart(string name, LibraryFiles files)
+    {
+        VisitOpen();
+        Library[] libraries = files.WithDependencies(_libraries);
+        string hash = WireNames.HexHashOf(string.Join("\n", _facts.Concat(libraries.Select(library => library.Name + library.Hash))));
+        return new(name, hash.Substring(0, CodePart.HashDigits), [.. libraries.Select(library => (library.Name, library.Module))]);
+    }
+
+    private void VisitOpen()
     {
         while (_open.Count > 0)
         {
             Visit(_open.Pop());
         }
-
-        Library[] libraries = files.WithDependencies(_libraries);
-        string hash = WireNames.HexHashOf(string.Join("\n", _facts.Concat(libraries.Select(library => library.Name + library.Hash))));
-        return new(name, hash.Substring(0, CodePart.HashDigits), [.. libraries.Select(library => (library.Name, library.Module))]);
     }
 
     /// <summary>The machine's own commands are covered by their parts.</summary>

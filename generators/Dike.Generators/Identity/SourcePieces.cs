@@ -22,6 +22,9 @@ internal sealed class SourcePieces(Compilation compilation, CancellationToken ca
     /// <summary>Module initializers and interceptors, which run although no source calls them.</summary>
     public ISymbol?[] Hooks => _hooks.Value;
 
+    /// <summary>Reads a declaration in place of a <see cref="PieceReader"/>.</summary>
+    public Func<ISymbol, SyntaxNode, SourcePiece>? Reader { get; init; }
+
     public static bool IsPlatform(ISymbol symbol) => symbol.ContainingAssembly is not { } assembly
         || (assembly is not ISourceAssemblySymbol && CodePart.IsPlatform(assembly.Name, [.. assembly.Identity.PublicKeyToken]));
 
@@ -43,8 +46,9 @@ internal sealed class SourcePieces(Compilation compilation, CancellationToken ca
                select Of(symbol, node);
     }
 
-    public SourcePiece Of(ISymbol owner, SyntaxNode node) =>
-        _pieces.GetOrAdd(node, _ => new PieceReader(compilation.GetSemanticModel(node.SyntaxTree), node, cancellation, pinned).Read(owner));
+    public SourcePiece Of(ISymbol owner, SyntaxNode node) => _pieces.GetOrAdd(
+        node,
+        _ => Reader?.Invoke(owner, node) ?? new PieceReader(compilation.GetSemanticModel(node.SyntaxTree), node, cancellation, pinned).Read(owner));
 
     private static IEnumerable<ISymbol?> FindHooks(Compilation compilation) =>
         from tree in compilation.SyntaxTrees

@@ -17,6 +17,7 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
         Retry(),
         Cancel(),
         Expire(),
+        Unused(),
     };
 
     private static Option<T?> Choice<T>(string name, string description)
@@ -75,6 +76,16 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
             new("expire", "Applies an added or shortened KeepFor to the instances that have ended. It forgets those past it.") { ring },
             async (parsed, client, token) => await new WorkflowExpiryJob(terminal, parsed.GetValue(_json))
                 .RunAsync(await WorkflowRing.FindAsync(client, parsed.GetRequiredValue(ring), token), token));
+    }
+
+    private Command Unused()
+    {
+        var ring = new Argument<string>("RING") { Description = "The ring, which by default has its machine's name." };
+        var assembly = new Argument<string>("ASSEMBLY") { Description = "The .dll with the workflow, from the build that the nodes run." };
+        return Connected(
+            new("unused", "Says which retired methods and patches no instance needs.") { ring, assembly },
+            async (parsed, client, token) => await new UnusedCodeJob(terminal, parsed.GetValue(_json))
+                .RunAsync(await WorkflowRing.FindAsync(client, parsed.GetRequiredValue(ring), token), parsed.GetRequiredValue(assembly)));
     }
 
     private Command ForInstance(Command command, Func<ParseResult, WorkflowRing, string, Task<int>> run)

@@ -80,13 +80,14 @@ internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSche
             ContractLine[] computed = [.. sheet.Lines.Where(line => line.Kind == LineKind.Member).IntersectBy(literals, line => line.Name)];
             CodePart[] parts = CodePart.Parse(code).Parts;
             string notes = Find($"# {sheet.Machine} {SchemaNote.Order} ") + InitialNotes(sheet, computed);
+            List<WorkflowOutline> outlines = WorkflowOutline.Parse(Find(WorkflowOutline.HeaderOf(sheet.Machine)) ?? "");
             machines[sheet.Machine] = new(
                 parts.ToDictionary(part => part.Name, folder.HashOf),
                 MachineSchema.Parse(sheet + notes, sheet.Machine),
                 Find(VersionGuards.HeaderOf(sheet.Machine)) ?? "")
             {
                 Indexes = [.. literals.Where(text => text.StartsWith('#')).SelectMany(text => IndexDefinition.AllIn(text, sheet.Machine))],
-                Workflows = BuiltWorkflow.AllOf(sheet.Machine, parts, metadata, folder),
+                Workflows = BuiltWorkflow.AllOf(sheet.Machine, parts, outlines, metadata, folder),
                 Release = ReleaseOf(metadata),
                 UncheckedMembers = hasUnchecked ? [.. computed.Select(LabelOf)] : [],
             };

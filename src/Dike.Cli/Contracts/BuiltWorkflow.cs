@@ -14,12 +14,15 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
     private const int PrologBytes = 2;
 
     /// <inheritdoc cref="WorkflowAttribute.Retired"/>
-    public bool IsRetired { get; private init; }
+    public bool IsRetired { get; init; }
 
     /// <inheritdoc cref="WorkflowAttribute.Continues"/>
     public string[] Continued { get; private init; } = [];
 
-    public static BuiltWorkflow[] AllOf(string machine, CodePart[] parts, MetadataReader metadata, BuildFolder folder) =>
+    /// <summary>Null if a generator before 0.5 compiled it.</summary>
+    public WorkflowOutline? Outline { get; init; }
+
+    public static BuiltWorkflow[] AllOf(string machine, CodePart[] parts, List<WorkflowOutline> outlines, MetadataReader metadata, BuildFolder folder) =>
     [
         .. from type in metadata.TypeDefinitions.Select(metadata.GetTypeDefinition)
            where AttributesOf(type.GetCustomAttributes(), nameof(StateMachineAttribute), metadata).Any(one => NameOf(type, one, metadata) == machine)
@@ -29,10 +32,17 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
            from part in parts
            where part.Name == CodePart.WorkflowPrefix + name
            let workflow = new BuiltWorkflow(name, folder.HashOf(part), [.. part.Libraries.Select(library => library.Name)])
+           {
+               Outline = outlines.Find(outline => outline.Method == name),
+           }
            select workflow.With(metadata.GetBlobReader(attribute.Value)),
     ];
 
     public bool Continues(string pin) => WorkflowPins.Continue(Continued, pin);
+
+    /// <summary>Whether a hash, or its first digits, is that of this method or of a variant of its outline.</summary>
+    public bool Has(string code) => WorkflowPins.Name([code], Pin)
+        || Outline?.Variants.Exists(variant => WorkflowPins.Name([code], WorkflowOutline.CodeOf(variant.Hash))) == true;
 
     private static IEnumerable<CustomAttribute> AttributesOf(CustomAttributeHandleCollection all, string name, MetadataReader metadata) =>
         from attribute in all.Select(metadata.GetCustomAttribute)

@@ -19,6 +19,7 @@ internal sealed record WorkflowDetails(string Ring, string Key, WorkflowStatus S
 [JsonSourceGenerationOptions(UseStringEnumConverter = true)]
 [JsonSerializable(typeof(WorkflowList))]
 [JsonSerializable(typeof(WorkflowDetails))]
+[JsonSerializable(typeof(CodeUse[]))]
 internal sealed partial class WorkflowJson : JsonSerializerContext
 {
     public static WorkflowJson Readable { get; } = new(new JsonSerializerOptions(ReportJson.Readable.Options) { PropertyNameCaseInsensitive = true });

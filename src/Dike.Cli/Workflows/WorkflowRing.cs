@@ -19,6 +19,8 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
 
     public string Name => machine.Ring;
 
+    public string Machine => machine.Sheet.Machine;
+
     public static bool HasWorkflow(MachineSchema schema) => schema.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker) is not null;
 
     /// <exception cref="UsageException">There is no such ring, or it has no workflow.</exception>

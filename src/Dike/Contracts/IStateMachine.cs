@@ -35,6 +35,10 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual string VersionGuards => "";
 
+    /// <summary>Hashes of a workflow's code that harmless edits leave alone. Empty if it has none, or a generator before 0.5 compiled it.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual string WorkflowOutlines => "";
+
     /// <summary>Says why this build must not take over the state of a key from another build, or returns null.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual Func<TSelf, string, string?>? FindRefusal => null;

@@ -187,6 +187,9 @@ public sealed class MachineContract
     /// <summary>Whether this build can read the arguments of one of its methods.</summary>
     internal Fit Check(uint tag, ReadOnlySpan<byte> arguments) => Text.Length == 0 ? Fit.Unknown : (_layouts ??= MakeLayouts())[tag].Check(arguments);
 
+    /// <summary>How this build writes the arguments of one of its methods. Null if it has no contract.</summary>
+    internal Layout? FindLayout(uint tag) => Text.Length == 0 ? null : (_layouts ??= MakeLayouts()).GetValueOrDefault(tag);
+
     private FrozenDictionary<uint, Layout> MakeLayouts()
     {
         var reader = LayoutReader.For(Sheet!);

@@ -47,6 +47,18 @@ public class WorkflowContext
     /// <returns>122 bits of a keyed hash, whose key only this round's history holds.</returns>
     public Guid NewGuid() => Chance.NewGuid();
 
+    /// <summary>
+    /// Chooses between new and old code, so that an edit needs no retired copy: <c>if (flow.Patched("check")) await flow.Start().Check();</c>
+    /// Use it as the condition of an <c>if</c> or of <c>?:</c>. The first answer for a name holds until the workflow starts over.
+    /// </summary>
+    /// <param name="name">A constant of 1 to 100 ASCII letters, digits, dots, hyphens and underscores.</param>
+    /// <returns>False if this instance had passed this point before the patch was deployed, and otherwise true.</returns>
+    public bool Patched(string name)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return Replay.Patched(name);
+    }
+
     /// <summary>Sleeps.</summary>
     /// <param name="delay">0 to <see cref="CommandContext.LongestDelay"/>.</param>
     /// <returns>What to await.</returns>

@@ -12,6 +12,8 @@ internal sealed record DeployEdit(string Name, string Old, string New, string Fi
     private const string Flow = $"[Workflow] {Go} {{ {Wait} }}";
     private const string Longer = $"{Go} {{ {Wait} {Wait} }}";
     private const string Retired = $"[Workflow(Retired = true)] static async WorkflowTask Before(WorkflowContext<$> flow) {{ {Wait} }}";
+    private const string Local = $"[Workflow] {Go} {{ var day = TimeSpan.FromDays(1); await flow.Delay(day); }}";
+    private const string Days = $"[Workflow] {Go} {{ await flow.Delay(TimeSpan.FromDays(Days)); }}";
     private const string Later = "c.After(this, TimeSpan.FromDays(1))";
 
     /// <summary>Words of the forecast, if only the build's own code can tell whether nodes refuse. Otherwise a refusal must fail the check.</summary>
@@ -97,6 +99,9 @@ internal sealed record DeployEdit(string Name, string Old, string New, string Fi
         new("FlowEdited", Flow, "[Workflow] " + Longer),
         new("FlowRetired", Flow, $"[Workflow] {Longer} {Retired}"),
         new("FlowContinued", Flow, """[Workflow(Continues = "*")] """ + Longer),
+        new("FlowRenamed", Local, Local.Replace("day", "time", StringComparison.Ordinal)),
+        new("FlowPatched", Flow, $$"""[Workflow] {{Go}} { if (flow.Patched("first")) {{Wait}} {{Wait}} }"""),
+        new("FlowConstant", "const int Days = 1;" + Days, "const int Days = 2;" + Days),
         new("FlowOtherPin", Flow, """[Workflow(Continues = "00000000")] """ + Longer),
         new("FlowMismatched", Flow, $$"""[Workflow(Continues = "*")] {{Go}} { }""") { Doubt = "do not match Go" },
     }.Select(edit => edit with { Group = "Flow" });

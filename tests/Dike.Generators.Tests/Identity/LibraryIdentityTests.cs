@@ -79,8 +79,10 @@ public sealed class LibraryIdentityTests : IDisposable
 
         using var output = new StringWriter();
         var job = new ContractJob(new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), isJson: false);
-        Assert.Equal(1, job.Diff(was, now, judgesDeploy: true));
-        Assert.Matches($"if a workflow is running on code {pin}: Go .* all code of Fees, Rates.*Continues = \"{pin}\"", output.ToString());
+        Assert.Equal(isRebuilt ? 1 : 0, job.Diff(was, now, judgesDeploy: true));
+        Assert.Matches(
+            isRebuilt ? $"Go has changed in: the code that it calls in Rates.*Continues = \"{pin}\"" : "its recorded steps do not match Go",
+            output.ToString());
     }
 
     private (byte[] Project, byte[][] Libraries) Build(string source, string folder, string machine = Machine)

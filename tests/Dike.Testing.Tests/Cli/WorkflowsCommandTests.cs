@@ -11,7 +11,11 @@ internal sealed partial class Shipment
     private static async WorkflowTask Ship(WorkflowContext<Shipment> flow)
     {
         flow.Progress = "packed";
-        await flow.Start().Label();
+        if (flow.Patched("label"))
+        {
+            await flow.Start().Label();
+        }
+
         if (flow.Key == "bug")
         {
             throw new InvalidOperationException("no\naddress");
@@ -19,6 +23,9 @@ internal sealed partial class Shipment
 
         await flow.DelayUntil(flow.Time.AddDays(30));
     }
+
+    [Workflow(Retired = true)]
+    private static async WorkflowTask ShipByPost(WorkflowContext<Shipment> flow) => await flow.Start().Label();
 
     [Effect]
     private static Task Label(EffectContext effect) => effect.Key == "@stuck" ? throw new IOException("out of paper") : Task.CompletedTask;
@@ -55,6 +62,11 @@ public sealed class WorkflowsCommandTests
         await UntilAsync(@"(?s)""outcome"": ""Pending"".*""outbox"": \[\]", "show", "Shipment", "asleep", "--json");
         JsonNode list = JsonNode.Parse(await UntilAsync("", "list", "Shipment", "--limit", "1", "--json"))!;
         Assert.Equal((1, 2, 2), (list["instances"]!.AsArray().Count, (int)list["omitted"]!, (int)list["counts"]!["Shipment"]!["Running"]!));
+
+        string assembly = typeof(Shipment).Assembly.Location;
+        await UntilAsync(@"^The retired ShipByPost can go\.\s+The patch ""label"" can go\.", "unused", "Shipment", assembly);
+        await UntilAsync(@"(?s)""kind"": ""patch"".*""instances"": 0", "unused", "Shipment", assembly, "--json");
+        await RefuseAsync(ExitCode.WrongUsage, "holds no contracts", "unused", "Shipment", typeof(Assert).Assembly.Location);
 
         await RefuseAsync(ExitCode.WrongUsage, @"Courier has no \[Workflow\]", "list", "Courier");
         await RefuseAsync(ExitCode.Failed, "'other'  not-started", "show", "Shipment", "other");

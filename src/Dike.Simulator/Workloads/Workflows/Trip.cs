@@ -102,22 +102,22 @@ internal sealed partial class Trip
     private static Task<Guid> TakeBack(Seat seat, EffectContext effect) => Agency.CallAsync(Errand.TakeBack, seat, effect);
 }
 
-/// <summary>It inserts a step and retires the old method. Its bodies must equal those of <see cref="Trip"/>, or the pins differ.</summary>
+/// <summary>It inserts a step and retires the old method. Its bodies differ from those of <see cref="Trip"/> only in names.</summary>
 [StateMachine(nameof(Trip), ClientName = nameof(InsuredTrip)), Awaits<Consent>]
 internal sealed partial class InsuredTrip
 {
     [Workflow(Retired = true)]
-    private static async WorkflowTask<Guid?> BookPlain(int order, WorkflowContext<InsuredTrip> flow) => await Run(order, insures: false, flow);
+    private static async WorkflowTask<Guid?> BookPlain(int order, WorkflowContext<InsuredTrip> flow) => await Arrange(order, insures: false, flow);
 
     [Workflow]
-    private static async WorkflowTask<Guid?> Book(int order, WorkflowContext<InsuredTrip> flow) => await Run(order, insures: true, flow);
+    private static async WorkflowTask<Guid?> Book(int order, WorkflowContext<InsuredTrip> flow) => await Arrange(order, insures: true, flow);
 
-    private static async WorkflowTask<Guid?> Run(int order, bool insures, WorkflowContext<InsuredTrip> flow)
+    private static async WorkflowTask<Guid?> Arrange(int order, bool insures, WorkflowContext<InsuredTrip> flow)
     {
         flow.Progress = insures ? "insured" : "plain";
         var seat = new Seat(order, flow.NewGuid());
         await flow.Ask<Coach>(Coach.Key).Hold(seat);
-        Guid? receipt = null;
+        Guid? proof = null;
         try
         {
             await WorkflowTask.WhenAll(flow.Start().Call(Errand.Quote, seat), flow.Delay(TimeSpan.FromMilliseconds(200)));
@@ -129,10 +129,10 @@ internal sealed partial class InsuredTrip
             Consent? consent = order % 2 == 0 ? await flow.Signal<Consent>(TimeSpan.FromMilliseconds(400)) : await flow.Signal<Consent>();
             if (consent?.Order == order)
             {
-                receipt = await (order % 3 == 0 ? flow.Ask<Fare>($"{seat.Ticket}").Pay(seat) : flow.Start().Call(Errand.Charge, seat));
+                proof = await (order % 3 == 0 ? flow.Ask<Fare>($"{seat.Ticket}").Pay(seat) : flow.Start().Call(Errand.Charge, seat));
             }
 
-            return receipt;
+            return proof;
         }
         catch (WorkflowCancelledException stop) when (stop.MayHaveHappened)
         {
@@ -141,7 +141,7 @@ internal sealed partial class InsuredTrip
         }
         finally
         {
-            if (receipt is null)
+            if (proof is null)
             {
                 await flow.Start().Apologize(seat);
                 await flow.Ask<Coach>(Coach.Key).Release(seat);

@@ -94,6 +94,11 @@ internal static class HistoryCodec
             writer.Bool(step.HadNoEffect);
             writer.Bool(step.IsDismissed);
             Write(writer, step.IsWait ? step.Error : null);
+            writer.Byte((byte)step.Digest.Length);
+            foreach (ulong entry in step.Digest)
+            {
+                writer.UInt64(entry);
+            }
         }
     }
 
@@ -136,6 +141,7 @@ internal static class HistoryCodec
             Secret = rules == WorkflowRules.Initial ? null : new IdSecret(reader.UInt128()),
             Open = hasRules ? Known((OpenWork)reader.Byte()) : OpenWork.Unknown,
             IsFailureDismissed = hasRules && reader.Bool(),
+            Stamp = hasRules && reader.Bool() ? CodeStamp.Read(ref reader) : null,
             Phase = (WorkflowPhase)reader.Byte(),
             Pin = Text(ref reader),
             Seed = reader.UInt128(),
@@ -160,6 +166,8 @@ internal static class HistoryCodec
             {
                 history.Events.Add(new StoredEvent(reader.Int64(), reader.Int32(), Text(ref reader), reader.Int32(), reader.Bool()));
             }
+
+            history.KnownEvents = history.Events.Count;
         }
 
         return history;
@@ -186,8 +194,20 @@ internal static class HistoryCodec
                 step.HadNoEffect = reader.Bool();
                 step.IsDismissed = reader.Bool();
                 step.Error = Optional(ref reader) ?? step.Error;
+                step.Digest = ReadDigest(ref reader);
             }
         }
+    }
+
+    private static ulong[] ReadDigest(ref WireReader reader)
+    {
+        ulong[] digest = reader.Byte() is > 0 and var count ? new ulong[count] : [];
+        for (int index = 0; index < digest.Length; index++)
+        {
+            digest[index] = reader.UInt64();
+        }
+
+        return digest;
     }
 
     /// <returns>Whether the step is awaited.</returns>
@@ -215,6 +235,7 @@ internal static class HistoryCodec
         {
             reader.Skip(StopAndFlags);
             SkipOptional(ref reader);
+            reader.Skip(reader.Byte() * sizeof(ulong));
         }
 
         return isAwaited;
@@ -230,7 +251,7 @@ internal static class HistoryCodec
 
     /// <summary>Only commands of level 7 set any of this, so the earlier ones write the bytes that 0.4 does.</summary>
     private static bool NeedsRules(WorkflowHistory history) =>
-        history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false }
+        history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false, Stamp: null }
         || history.Steps.Exists(step => step is not { StoppedBy: StopCause.None, HadNoEffect: false, IsDismissed: false })
         || history.Steps.Exists(step => step is { IsWait: true, Error: not null });
 
@@ -245,6 +266,8 @@ internal static class HistoryCodec
 
         writer.Byte((byte)history.Open);
         writer.Bool(history.IsFailureDismissed);
+        writer.Bool(history.Stamp is not null);
+        history.Stamp?.Write(writer);
     }
 
     private static T Known<T>(T value)

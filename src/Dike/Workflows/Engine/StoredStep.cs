@@ -62,6 +62,9 @@ internal sealed class StoredStep(string name)
     /// <summary>Hashes of the parameters' types and of the arguments. Arguments compare only while the types are the same.</summary>
     public (uint Shape, ulong Hash) Arguments { get; set; }
 
+    /// <summary>The <see cref="ArgumentDigest"/>, which compares once the types have changed. Empty in rounds from before feature level 7.</summary>
+    public ulong[] Digest { get; set; } = [];
+
     public long StartedAt { get; set; }
 
     public long DueAt { get; set; }

@@ -9,11 +9,17 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
 {
     public WorkflowMethod<T> Current => methods[0];
 
+    public WorkflowMethod<T>[] Methods => methods;
+
     public WorkflowHistory Read(T machine) => HistoryCodec.Read(catalog.HistoryOf(machine));
 
     public WorkflowReplay Replay(WorkflowMethod<T> method, T machine, string key, WorkflowHistory history, bool comparesArguments = false)
     {
-        var replay = new WorkflowReplay(history, catalog, CopyIfMutable(machine, out long bytes), comparesArguments) { CopiedBytes = bytes };
+        var replay = new WorkflowReplay(history, catalog, CopyIfMutable(machine, out long bytes), comparesArguments)
+        {
+            CopiedBytes = bytes,
+            Outline = method.Outline,
+        };
         replay.Run(method.Run, key);
         return replay;
     }
@@ -26,22 +32,32 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
         return replay;
     }
 
-    /// <summary>The methods that claim a pin, those that continue it first.</summary>
-    public IEnumerable<WorkflowMethod<T>> Claiming(string pin) =>
-        methods.Where(method => method.Continues(pin) && pin != Current.Pin).Union(methods.Where(method => method.Pin == pin));
+    /// <summary>The methods that claim an instance, in the order in which they may take it.</summary>
+    /// <param name="history">Its history.</param>
+    /// <param name="hasScopes">False for the order of 0.4, in which <c>*</c> comes before the instance's own code.</param>
+    public IEnumerable<WorkflowMethod<T>> Claiming(WorkflowHistory history, bool hasScopes = true)
+    {
+        WorkflowMethod<T>[] continuing = history.Pin == Current.Pin ? [] : Array.FindAll(methods, method => method.Continues(history));
+        return continuing.Where(method => !hasScopes || method.Names(history)).Union(Owning(history)).Union(continuing);
+    }
+
+    /// <summary>The methods that are the instance's code: exactly, and then apart from harmless edits and patches.</summary>
+    public IEnumerable<WorkflowMethod<T>> Owning(WorkflowHistory history) =>
+        methods.Where(method => method.Pin == history.Pin).Union(methods.Where(method => history.Stamp?.Matching(method.Outline).Any() == true));
 
     /// <summary>
     /// The method for the next step of a running instance, or null. An instance that no method claims gets here only in Development, because
     /// other nodes refuse the build. The choice must not depend on the environment, which replicas need not share.
     /// </summary>
-    public WorkflowMethod<T>? Choose(T machine, string key, string pin)
+    public WorkflowMethod<T>? Choose(T machine, string key, WorkflowHistory history, bool hasScopes)
     {
+        string pin = history.Pin;
         if (pin.Length == 0 || pin == Current.Pin)
         {
             return Current;
         }
 
-        return Claiming(pin).Append(Current).FirstOrDefault(method => method.Pin == pin || FindMismatch(method, machine, key) is null);
+        return Claiming(history, hasScopes).Append(Current).FirstOrDefault(method => method.Pin == pin || FindMismatch(method, machine, key) is null);
     }
 
     /// <summary>Why a method cannot take a running instance from where it stands, or null.</summary>
@@ -63,28 +79,6 @@ internal sealed class WorkflowCode<T>(WorkflowCatalog catalog, WorkflowMethod<T>
             || (step.Stored is { IsWait: true, StartedAt: > 0, Outcome: not WorkflowStepOutcome.Succeeded }
                 && step.Wait.Length.HasValue != step.Stored.DueAt > 0));
         return other is null ? null : Invariant($"the code waits for step {other.Index + 1}, {other.Stored}, in another way");
-    }
-
-    /// <summary>Why this build would strand an instance, or null. Even its own code replays it, because a migration may change values.</summary>
-    public string? FindRefusal(T machine, string key)
-    {
-        if (Read(machine) is not { Phase: WorkflowPhase.Running, Pin: { Length: > 0 } pin }
-            || Claiming(pin).Any(method => FindMismatch(method, machine, key) is null))
-        {
-            return null;
-        }
-
-        string code = WorkflowPins.Shorten(pin);
-        string continues = WorkflowPins.AttributeFor(Current.Continued, pin);
-        string opening = $"The workflow {T.Contract.Name} '{PlainText.Escape(key)}' is running on code {code}, and this build cannot continue it. ";
-        if (methods.Skip(1).FirstOrDefault(method => FindMismatch(method, machine, key) is null) is { } retired)
-        {
-            opening += $"If {retired.Name} is that code, then it or something that it uses has changed: add \"{code}\" to its Continues. ";
-        }
-
-        return opening + WorkflowPins.KeepRetired + (FindMismatch(Current, machine, key) is { } mismatch
-            ? $"{continues} on {Current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}."
-            : $"Or continue on {Current.Name} with {continues}; this instance's recorded steps match it.");
     }
 
     /// <summary>The method may change the objects that it is given, and the next replay must get them as they were.</summary>

@@ -265,7 +265,8 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
 
         WorkflowHistory history = Code.Read(machine);
         string? error = status.Error;
-        WorkflowReplay replay = Code.Replay(Code.Claiming(history.Pin).LastOrDefault(Code.Current), machine, key, history);
+        WorkflowMethod<T> own = Code.Owning(history).FirstOrDefault() ?? Code.Claiming(history).LastOrDefault(Code.Current);
+        WorkflowReplay replay = Code.Replay(own, machine, key, history);
         if (replay.Runner.Methods.Select(method => method.Failure).FirstOrDefault(one => one?.GetType().Name == error) is { } failure)
         {
             error = $"{error}: {failure.Message}";
@@ -291,7 +292,7 @@ public sealed class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowCalls<T> 
     public object? ResultOf(T machine) => Catalog.Result is { } result && result.TryGet(machine, 0, out object? value) ? value : null;
 
     /// <summary>Why this build would strand the instance, or null.</summary>
-    public string? FindRefusal(T machine, string key) => Code.FindRefusal(machine, key);
+    public string? FindRefusal(T machine, string key) => new WorkflowRefusal<T>(this, machine, key).Find();
 
     /// <summary>The batch's secret stands for level 7, because a command that an undo runs again knows only its batch.</summary>
     /// <remarks>A unit test has neither a secret nor a ring.</remarks>

@@ -15,6 +15,18 @@ internal sealed class WorkflowHistory
     /// <summary>The hash of its code. Empty until a round has run.</summary>
     public string Pin { get; set; } = "";
 
+    /// <summary>Null until a round has run at feature level 7.</summary>
+    public CodeStamp? Stamp { get; set; }
+
+    /// <summary>The hash that the status shows. With a stamp, harmless edits do not change it.</summary>
+    public string Code => Stamp?.Code ?? Pin;
+
+    /// <summary>How many events were stored before this command, so that the code may have seen them. It is not stored.</summary>
+    public int KnownEvents { get; set; }
+
+    /// <summary>False in a command below feature level 7. It is not stored.</summary>
+    public bool CanRecordPatches { get; set; } = true;
+
     /// <summary>Of the random numbers and the steps' ids of this round.</summary>
     public UInt128 Seed { get; set; }
 
@@ -63,6 +75,7 @@ internal sealed class WorkflowHistory
     public WorkflowHistory ReopenCauses()
     {
         Events.RemoveAll(one => one.Step >= 0 && Steps[one.Step].IsCause);
+        KnownEvents = Events.Count;
         for (int index = 0; index < Steps.Count; index++)
         {
             if (Steps[index].IsCause)
@@ -78,6 +91,7 @@ internal sealed class WorkflowHistory
     public void Reopen(int step)
     {
         Events.RemoveAll(one => one.Step == step);
+        KnownEvents = Events.Count;
         Steps[step].Outcome = WorkflowStepOutcome.Pending;
     }
 
@@ -109,7 +123,7 @@ internal sealed class WorkflowHistory
         [.. Steps.Where(step => step.IsAwaited && Phase == WorkflowPhase.Running).Select(step => step.ToString())],
         Error,
         Cancel is not null,
-        Pin,
+        Code,
         TimeOf(StartedAt),
         TimeOf(ChangedAt));
 

@@ -51,6 +51,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         bool isNextRound = history.Phase is WorkflowPhase.Running or WorkflowPhase.Failed;
         history.Phase = WorkflowPhase.Running;
         history.Pin = "";
+        history.Stamp = null;
         history.Error = null;
         history.Open = OpenWork.Unknown;
         history.IsFailureDismissed = false;
@@ -145,7 +146,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             return Save();
         }
 
-        if (engine.Code.Choose(machine, context.Key, history.Pin) is { } method)
+        if (engine.Code.Choose(machine, context.Key, history, HasScopes) is { } method)
         {
             Run(method);
         }
@@ -216,6 +217,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Run(WorkflowMethod<T> method)
     {
+        history.CanRecordPatches = HasScopes;
         WorkflowReplay replay = Suspended?.Method == method
             ? WorkflowCode<T>.Continue(Suspended.Replay, machine)
             : engine.Code.Replay(method, machine, context.Key, history);
@@ -233,6 +235,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
 
         history.Pin = method.Pin;
+        history.Stamp = HasScopes ? method.StampWith(replay.ReachedPatches) : null;
         history.Progress = replay.Context.Progress;
         if (HasScopes)
         {
@@ -344,6 +347,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         WorkflowInvariant.Require(
             !history.Steps.Exists(step => step is { IsWait: true, Outcome: WorkflowStepOutcome.Pending }), "an instance that has ended still waits");
         history.Events.Clear();
+        history.Stamp = history.Stamp?.WithOnlyCode();
         engine.Catalog.KeepOnly(machine, []);
         engine.Catalog.SetInput(machine, []);
         if (engine.KeepFor is { } time)

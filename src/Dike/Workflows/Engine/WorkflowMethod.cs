@@ -22,5 +22,15 @@ public sealed class WorkflowMethod<T>(string name, string[] continues, Func<Work
     internal string Pin => field ??=
         LoadedCode.HashOf(CodePart.Parse(T.CodeHashes).Parts.Single(part => part.Name == CodePart.WorkflowPrefix + name), typeof(T).Assembly);
 
-    internal bool Continues(string pin) => WorkflowPins.Continue(continues, pin);
+    /// <summary>Null if a generator before 0.5 compiled it.</summary>
+    internal WorkflowOutline? Outline => field ??= WorkflowOutline.Parse(T.WorkflowOutlines).Find(outline => outline.Method == name);
+
+    private CodeStamp PlainStamp => field ??= CodeStamp.Of(Outline, []);
+
+    internal CodeStamp StampWith((string Name, bool IsTaken)[] patches) => patches is [] ? PlainStamp : CodeStamp.Of(Outline, patches);
+
+    internal bool Continues(WorkflowHistory history) => WorkflowPins.Continue(continues, history.Pin) || Names(history);
+
+    /// <summary>Whether it continues an instance by its hash, and not by <c>*</c>.</summary>
+    internal bool Names(WorkflowHistory history) => WorkflowPins.Name(continues, history.Pin) || WorkflowPins.Name(continues, history.Code);
 }

@@ -7,14 +7,24 @@ internal static class WorkflowPins
 
     public const string KeepRetired = "Keep the old method under another name as [Workflow(Retired = true)], so that its instances end on it. ";
 
-    private const int ShownDigits = 8;
+    public const string Patch = "Put new or removed steps under if (flow.Patched(\"name\")), which needs no copy. ";
+
+    public const string RestoreCopy = "Give the copy the constants, helpers and types that it had. ";
+
+    private const int ShownDigits = 8, ShownChanges = 8;
 
     /// <summary>A pin as messages show it.</summary>
     public static string Shorten(string pin) => pin[..Math.Min(pin.Length, ShownDigits)];
 
     /// <summary>Whether the values of <see cref="WorkflowAttribute.Continues"/> name a pin.</summary>
-    public static bool Continue(string[] continued, string pin) =>
-        Array.Exists(continued, one => one == Any || pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
+    public static bool Continue(string[] continued, string pin) => continued.Contains(Any) || Name(continued, pin);
+
+    /// <summary>The same without <see cref="Any"/>.</summary>
+    public static bool Name(string[] continued, string pin) => Array.Exists(continued, one => pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>The words that follow "has changed" or "differs". Empty if no change is known.</summary>
+    public static string List(string[] changes) =>
+        changes is [] ? "" : $" in: {string.Join("; ", changes.Take(ShownChanges))}{(changes.Length > ShownChanges ? "; and more" : "")}";
 
     /// <summary>The attribute that continues one more pin.</summary>
     public static string AttributeFor(string[] continued, string pin) =>

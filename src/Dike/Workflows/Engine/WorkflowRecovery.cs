@@ -6,7 +6,7 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
 {
     private WorkflowHistory History => field ??= engine.Code.Read(machine);
 
-    private IEnumerable<WorkflowMethod<T>> Methods => engine.Code.Claiming(History.Pin).Prepend(engine.Code.Current).Distinct();
+    private IEnumerable<WorkflowMethod<T>> Methods => engine.Code.Claiming(History, hasScopes).Prepend(engine.Code.Current).Distinct();
 
     public OpenWork FindOpenWork()
     {
@@ -31,7 +31,7 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
     /// <summary>A method that can run the instance's compensation, or null. Its own code comes first.</summary>
     public (WorkflowMethod<T> Method, WorkflowReplay Replay)? FindUnwinding()
     {
-        foreach (WorkflowMethod<T> method in Methods.OrderBy(one => one.Pin != History.Pin))
+        foreach (WorkflowMethod<T> method in engine.Code.Owning(History).Union(Methods))
         {
             if (engine.Code.Replay(method, machine, key, engine.Code.Read(machine), comparesArguments: true) is { Fault: null } replay)
             {

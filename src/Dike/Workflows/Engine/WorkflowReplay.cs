@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using Dike.Compatibility;
 using static System.FormattableString;
 
 namespace Dike.Workflows;
@@ -29,12 +30,22 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     private int _firstOfEvent;
     private bool _hasPutOffSignal;
     private bool _wasInterrupted;
+    private bool _isDelivering;
+    private PatchDecisions? _patches;
 
     public WorkflowHistory History => history;
 
     public WorkflowCatalog Catalog => catalog;
 
     public object Machine => _machine!;
+
+    /// <summary>That of the method which it runs.</summary>
+    public WorkflowOutline? Outline { get; init; }
+
+    public (string Name, bool IsTaken)[] ReachedPatches => _patches?.Reached ?? [];
+
+    /// <summary>The first recorded step whose arguments it was to compare and could not, or null.</summary>
+    public StoredStep? Uncompared { get; private set; }
 
     /// <summary>The memory of the last copy of the machine, whose values the method may hold. 0 if it got the machine itself.</summary>
     public long CopiedBytes { get; set; }
@@ -164,10 +175,15 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
             StoredEvent next = history.Events[_delivered];
             Time = Math.Max(Time, next.Time);
             _firstOfEvent = Steps.Count;
+            _isDelivering = true;
             Runner.Run((Replay: this, Event: next), static one => one.Replay.Deliver(one.Event));
             TakePutOffSignals();
         }
     }
+
+    /// <summary>Code that runs on the start or on an event of an earlier command has run before, perhaps without the patch.</summary>
+    public bool Patched(string name) =>
+        (_patches ??= new(this, Outline)).Decide(name, isNew: history.Pin.Length == 0 || (_isDelivering && _delivered >= history.KnownEvents));
 
     public TTask Wait<TTask>(TTask task, WorkflowStepType type, TimeSpan? length, long? from = null)
         where TTask : WorkflowTask
@@ -200,11 +216,19 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         }
 
         // Writing arguments can run the method's own code, such as a lazy sequence. A replay must run what a suspended run has run.
-        bool compares = comparesArguments && stored.StartedAt > 0 && stored.Arguments.Shape == step.Type.Shape;
+        bool isRecorded = comparesArguments && stored.StartedAt > 0;
+        bool isSameShape = stored.Arguments.Shape == step.Type.Shape;
+        bool compares = isRecorded && (isSameShape || (stored.Digest.Length > 0 && step.Type.Shape != 0));
         CommandRequest? request = compares || (HasScopes && !step.Type.HasPlainArguments) ? Capture(call, stored.Id) : null;
-        if (compares && stored.Arguments.Hash != HashOf(request, step.Type))
+        if (compares && stored.Arguments.Hash != HashOf(request, step.Type)
+            && (isSameShape || request is null || ArgumentDigest.Differ(stored.Digest, ArgumentDigest.Of(request))))
         {
             Fault = Invariant($"step {Steps.Count}, {stored}, had other arguments");
+        }
+
+        if (isRecorded && !compares)
+        {
+            Uncompared ??= stored;
         }
 
         return task;
@@ -267,6 +291,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
         step.Request = Capture(call, stored.Id);
         stored.Arguments = (step.Type.Shape, HashOf(step.Request, step.Type));
+        stored.Digest = HasScopes && step.Type.Shape != 0 ? ArgumentDigest.Of(step.Request) : [];
         if (stored.Kind == StepKind.Effect && stored.Id == Guid.Empty)
         {
             stored.Id = Ids.IdOf(step);

@@ -80,6 +80,12 @@ public sealed partial class Player
 
     private static async WorkflowTask Step(Op op, string path, WorkflowContext<Player> flow)
     {
+        // A round that began on this code takes each patch, also in a retry and in a helper that runs beside others.
+        if (!(op == Op.Call ? flow.Patched("call") : flow.Patched("wait")))
+        {
+            throw new InvalidOperationException("A new round has skipped a patch.");
+        }
+
         if (op == Op.Call)
         {
             await flow.Start().Call(path);

@@ -1,0 +1,79 @@
+namespace Dike.Workflows;
+
+/// <summary>Decides whether a build may take over an instance, and says what has changed if it may not. No command depends on it.</summary>
+internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, string key)
+    where T : class, IStateMachine<T>
+{
+    private readonly WorkflowCode<T> _code = engine.Code;
+    private readonly WorkflowHistory _history = engine.Code.Read(machine);
+
+    private string Subject => $"The workflow {T.Contract.Name} '{PlainText.Escape(key)}'";
+
+    /// <summary>Why this build would strand the instance, or null. Even its own code replays it, because a migration may change values.</summary>
+    public string? Find()
+    {
+        if (_history is { Phase: WorkflowPhase.Running, Pin.Length: > 0 })
+        {
+            return _code.Claiming(_history).Any(method => MayRun(method) && FindMismatch(method) is null) ? null : ExplainRunning();
+        }
+
+        if (_history is not { Phase: WorkflowPhase.Failed, Open: OpenWork.Compensation or OpenWork.Helpers })
+        {
+            return null;
+        }
+
+        var recovery = new WorkflowRecovery<T>(engine, machine, key, hasScopes: true);
+        if (recovery.FindUnwinding() is not null || recovery.FindResumption(out _) is not null)
+        {
+            return null;
+        }
+
+        return $"{Subject} has failed on code {WorkflowPins.Shorten(_history.Code)} with its compensation open, and this build could not finish that: "
+            + $"{FindMismatch(_code.Current)}. {WorkflowPins.KeepRetired}Or first retry or cancel the instance on the running build.";
+    }
+
+    private string? FindMismatch(WorkflowMethod<T> method) => _code.FindMismatch(method, machine, key);
+
+    /// <summary>A method that has the instance's source may still call other code in a library.</summary>
+    private bool MayRun(WorkflowMethod<T> method) =>
+        method.Pin == _history.Pin || method.Continues(_history) || _history.Stamp?.IsKeptBy(method.Outline) == true;
+
+    private string ExplainRunning()
+    {
+        string opening = $"{Subject} is running on code {WorkflowPins.Shorten(_history.Code)}, and this build cannot continue it. ";
+        if (_code.Claiming(_history).FirstOrDefault(method => method.Pin == _history.Pin || _history.Stamp?.IsKeptBy(method.Outline) == true) is { } same)
+        {
+            return opening + $"{same.Name} has its code, but takes other steps: {FindMismatch(same)}. "
+                + "A package, a migrated value or the default value of a step's parameter has changed. Revert that until the instance has ended.";
+        }
+
+        WorkflowMethod<T>? copy = _code.Methods.Skip(1).Where(method => FindMismatch(method) is null).MinBy(method => ChangesOf(method).Length);
+        if (copy is not null)
+        {
+            opening += $"If the retired {copy.Name} is that code, then it has changed{WorkflowPins.List(ChangesOf(copy))}. "
+                + WorkflowPins.RestoreCopy + "Only if running instances should get those changes, "
+                + $"add \"{CodeFor(copy)}\" to its Continues. {WarnOfUncompared(copy)}";
+        }
+
+        WorkflowMethod<T> current = _code.Current;
+        string continues = WorkflowPins.AttributeFor(current.Continued, CodeFor(current));
+        opening += _history.Stamp is null
+            ? "It has taken no step at feature level 7, so every edit counts, and Dike cannot name it. "
+            : $"{current.Name} differs from that code{WorkflowPins.List(ChangesOf(current))}. {WorkflowPins.Patch}";
+        return opening + WorkflowPins.KeepRetired + (FindMismatch(current) is { } mismatch
+            ? $"{continues} on {current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}."
+            : $"Or, if its remaining steps should get the changes, continue on {current.Name} with {continues}; "
+                + $"this instance's recorded steps match it. {WarnOfUncompared(current)}".TrimEnd());
+    }
+
+    private string[] ChangesOf(WorkflowMethod<T> method) => method.Outline is { } outline ? _history.Stamp?.FindChanges(outline) ?? [] : [];
+
+    /// <summary>If only a library has changed, the method's own code in its <c>Continues</c> would accept every later change of it too.</summary>
+    private string CodeFor(WorkflowMethod<T> method) =>
+        WorkflowPins.Shorten(_history.Stamp?.Matching(method.Outline).Any() == true ? _history.Pin : _history.Code);
+
+    private string WarnOfUncompared(WorkflowMethod<T> method) =>
+        _code.Replay(method, machine, key, _code.Read(machine), comparesArguments: true).Uncompared is { } step
+            ? $"But the arguments of {step} cannot be compared, because their types have changed, so check that the code still gives the same. "
+            : "";
+}

@@ -1,0 +1,208 @@
+using Dike.Compatibility;
+using Dike.Generators.Tests.Consumers;
+using Dike.Workflows;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Dike.Generators.Tests.Identity;
+
+/// <summary>Which edits an instance survives without a word from the user, and what a refusal names for the others.</summary>
+public sealed class WorkflowOutlineTests : IDisposable
+{
+    private const string Order = """
+        using Dike.Workflows;
+        using Microsoft.Extensions.Logging;
+        public sealed record Approval(string By);
+        [StateMachine] public partial class Stock { [Command] public int Reserve(int count) => 7; }
+        static partial class Log { [LoggerMessage] public static partial void Held(this ILogger log, int n); }
+        static partial class Log { public static partial void Held(this ILogger log, int n) { } }
+        [StateMachine, Awaits<Approval>] public partial class M
+        {
+            const int Fee = 100;
+
+            [Workflow] static async WorkflowTask<long> Place(long net, long tip, WorkflowContext<M> flow)
+            {
+                var left = await flow.Ask<Stock>("pen").Reserve(count: 2);
+                int spare = 3;
+                /*1*/
+                try { await flow.Signal<Approval>(); }
+                catch (WorkflowStepException) { /*2*/ throw; }
+                if (left > spare) await Wait(flow);
+                foreach (int part in new[] { left }.Select(one => one + 1)) await flow.Start().Charge(part);
+                return await flow.Start().Charge(Gross(net) - Rebate(tip) + Fee);
+            }
+
+            static async WorkflowTask Wait(WorkflowContext context) => await context.Delay(TimeSpan.FromDays(1));
+            static long Gross(long cents) => cents * 119 / 100;
+            static long Rebate(long cents) => cents / 50;
+            [Effect] static Task<long> Charge(long amount) => Task.FromResult(amount);
+        }
+        """;
+
+    private const string Caller = """
+        using Dike.Workflows;
+        [StateMachine] public partial class M
+        {
+            [Workflow] static async WorkflowTask<long> Go(Item item, WorkflowContext flow) => Prices.Of(item with { Count = 2 });
+        }
+        """;
+
+    private const string Library = """
+        public sealed record Item(string Name, int Count);
+        public abstract class Rule { public abstract long Apply(long cents); }
+        sealed class Tax : Rule { public override long Apply(long cents) => cents * 119 / 100; }
+        public static class Prices
+        {
+            static readonly int[] Table = [10, 20, 30, 40];
+
+            public static long Of(Item item)
+            {
+                Rule rule = new Tax();
+                long sum = Parts(item).Where(part => part > 5 && item.Name != "free").Sum(part => Round(part));
+                if (sum >= 500 || item.Count == 0) { sum -= 25; }
+                return item.Count switch { 3 => 7, 4 => 9, _ => rule.Apply(sum) };
+            }
+
+            public static int Unused() => 77;
+            static long Round(int part) => part + 6;
+            static IEnumerable<int> Parts(Item item) { foreach (int part in Table) yield return part * item.Count * 12; }
+        }
+        // more
+        """;
+
+    private static readonly WorkflowOutline Original = OutlineOf(Consumer.Compile(Order));
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-outlines-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    /// <summary>Histories store it, so another hash here would strand sleeping instances at their next harmless edit.</summary>
+    [Fact]
+    public void Outline_IsTheReleasedOne() => Assert.Equal("OUTLINE", CodeStamp.Of(Original, []).Code);
+
+    [Theory]
+    [InlineData("left", "rest", "spare", "extra", "part ", "piece ", "(part)", "(piece)", "one", "each", "context", "run")]
+    [InlineData("Gross", "WithTax", "cents", "sum", "Fee", "Charges", "count", "pieces", "static long Rebate", "internal static long Rebate")]
+    [InlineData("net", "price", "long price", "[RenamedFrom(\"net\")] long price")]
+    [InlineData("int count)", "int count, Approval? by = null)", "long amount)", "long amount, int tries = 1)")]
+    [InlineData("/*1*/", "flow.Logger.LogInformation(\"{N}\", left + 1); flow.Logger.Held(left); System.Diagnostics.Debug.Assert(left > 0);")]
+    [InlineData("/*1*/", "if (flow.Logger.IsEnabled(LogLevel.Debug) && left > 1) { flow.Logger.LogDebug(string.Join(',', left, net)); }")]
+    [InlineData("Exception)", "Exception error)", "/*2*/", "flow.Logger.LogError(error, \"No\");")]
+    [InlineData("await Wait(flow);", "{ flow.Logger.Held(1); await Wait(flow); } else flow.Logger.Held(2);")]
+    [InlineData("=> await context.Delay(TimeSpan.FromDays(1));", "{ context.Logger.Held(1); await context.Delay(TimeSpan.FromDays(1)); }")]
+    public void HarmlessEdit_KeepsTheOutline(params string[] edits) =>
+        Assert.Equal(CodeStamp.Of(Original, []).Code, CodeStamp.Of(Edited(edits), []).Code);
+
+    [Theory]
+    [InlineData("the constant Fee", "= 100", "= 300")]
+    [InlineData("the helper Gross", "119", "107")]
+    [InlineData("the type Approval", "string By", "string By, int Rank")]
+    [InlineData("Place", "left > spare", "spare > left")]
+    [InlineData("Place", "(long net, long tip", "(long tip, long net", "Gross(net) - Rebate(tip)", "Gross(tip) - Rebate(net)")]
+    [InlineData("", "Gross(net) - Rebate(tip)", "Rebate(net) - Gross(tip)")]
+    [InlineData("Place", "/*1*/", "flow.Logger.Held(left++);")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{Id}\", flow.NewGuid());")]
+    [InlineData("Place", "/*1*/", "if (flow.Random.Next(2) == 0) flow.Logger.Held(1);")]
+    [InlineData("Place", "/*1*/", "if (flow.Patched(\"a\")) spare = 4; spare++;")]
+    [InlineData("Place; a call of Patched that is not the condition of an if or of ?:", "/*1*/", "bool isNew = flow.Patched(\"a\");")]
+    public void OtherEdit_IsNamed(string changes, params string[] edits)
+    {
+        (CodeStamp stamp, WorkflowOutline edited) = (CodeStamp.Of(Original, []), Edited(edits));
+
+        Assert.Equal((false, changes), (stamp.IsKeptBy(edited), string.Join("; ", stamp.FindChanges(edited))));
+    }
+
+    /// <summary>The patch has the old code while it is skipped, and the last code once it is taken.</summary>
+    [Theory]
+    [InlineData("/*1*/", "if (P) { await Wait(flow); spare++; }", "await Wait(flow); spare++;")]
+    [InlineData("/*1*/", "if (P) return 5;", "return 5;")]
+    [InlineData("/*1*/", "if (left > 9 && P) spare++;", "if (left > 9) spare++;")]
+    [InlineData("if (left > spare) await Wait(flow);", "if (!P) { if (left > spare) await Wait(flow); }", "")]
+    [InlineData("+ Fee", "+ (P ? 300 : Fee)", "+ 300")]
+    [InlineData("left > spare", "P || left > spare", null)]
+    public void Patch_HasTheCodeBeforeAndAfterIt(string old, string patched, string? last)
+    {
+        WorkflowOutline outline = Edited(old, patched.Replace("P", "flow.Patched(\"p\")", StringComparison.Ordinal));
+
+        Assert.True(CodeStamp.Of(Original, []).IsKeptBy(outline));
+        Assert.False(CodeStamp.Of(outline, [("p", true)]).IsKeptBy(Original));
+        if (last is not null)
+        {
+            WorkflowOutline unpatched = Edited(old, last);
+            Assert.True(CodeStamp.Of(outline, [("p", true)]).IsKeptBy(unpatched));
+            Assert.False(CodeStamp.Of(outline, [("p", false)]).IsKeptBy(unpatched));
+        }
+    }
+
+    [Theory]
+    [InlineData(WorkflowOutline.MaxPatches, true)]
+    [InlineData(WorkflowOutline.MaxPatches + 1, false)]
+    public void NestedPatches_AreFound_UpToTheLimit(int count, bool isKept)
+    {
+        WorkflowOutline outline =
+            Edited("/*1*/", string.Concat(Enumerable.Range(0, count).Select(patch => $"if (flow.Patched(\"p{patch}\")) ")) + "spare++;");
+
+        Assert.Equal((isKept, isKept ? count : 0), (CodeStamp.Of(Original, []).IsKeptBy(outline), outline.Patches.Length));
+    }
+
+    [Theory]
+    [InlineData(true, "// more", "public sealed record Other(int X) { public int Twice => X * 2; }")]
+    [InlineData(true, "77", "78")]
+    [InlineData(true, "Round", "Pad")]
+    [InlineData(true, "int Count)", "int Count, string? Note = null)")]
+    [InlineData(false, "119", "107")]
+    [InlineData(false, "40", "41")]
+    [InlineData(false, "12", "13")]
+    [InlineData(false, "free", "gift")]
+    [InlineData(false, ">= 500", "> 500")]
+    [InlineData(false, "part + 6", "part - 6")]
+    public void Library_CountsByWhatIsCalled_InDebugAndRelease(bool isKept, string before, string after)
+    {
+        CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release), []);
+        WorkflowOutline edited = WithLibrary(Library.Replace(before, after, StringComparison.Ordinal), "new", OptimizationLevel.Debug);
+
+        Assert.Equal((isKept, isKept ? "" : "the code that it calls in Prices"), (stamp.IsKeptBy(edited), string.Concat(stamp.FindChanges(edited))));
+    }
+
+    [Fact]
+    public void Package_MayChangeWhatIsCalled()
+    {
+        CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release), []);
+        File.WriteAllText(Path.Combine(_folder.CreateSubdirectory("package").FullName, ".nupkg.metadata"), "");
+        string updated = Library.Replace("119", "107", StringComparison.Ordinal);
+
+        Assert.True(stamp.IsKeptBy(WithLibrary(updated, "package/lib/net10.0", OptimizationLevel.Release)));
+    }
+
+    private static WorkflowOutline Edited(params string[] edits)
+    {
+        string source = Order;
+        foreach (string[] edit in edits.Chunk(2))
+        {
+            Assert.Contains(edit[0], source, StringComparison.Ordinal);
+            source = source.Replace(edit[0], edit[1], StringComparison.Ordinal);
+        }
+
+        return OutlineOf(Consumer.Compile(source));
+    }
+
+    private static WorkflowOutline OutlineOf(CSharpCompilation project)
+    {
+        Compilation built = BuiltCode.Generate(project);
+        Assert.DoesNotContain(
+            built.GetDiagnostics(TestContext.Current.CancellationToken), problem => problem.DefaultSeverity == DiagnosticSeverity.Error);
+        string text = built.SyntaxTrees.Single(tree => tree.FilePath.EndsWith("DikeCode.g.cs", StringComparison.Ordinal)).GetRoot()
+            .DescendantNodes().OfType<LiteralExpressionSyntax>().Select(literal => literal.Token.ValueText)
+            .Single(literal => literal.StartsWith(WorkflowOutline.HeaderOf("M"), StringComparison.Ordinal));
+        return Assert.Single(WorkflowOutline.Parse(text));
+    }
+
+    private WorkflowOutline WithLibrary(string source, string folder, OptimizationLevel level)
+    {
+        string path = Path.Combine(_folder.CreateSubdirectory(folder).FullName, "Prices.dll");
+        CSharpCompilation library = Consumer.Compile(source).WithAssemblyName("Prices");
+        File.WriteAllBytes(path, BuiltCode.Emit(library.WithOptions(library.Options.WithOptimizationLevel(level))));
+        return OutlineOf(Consumer.Compile(Caller).AddReferences(MetadataReference.CreateFromFile(path)));
+    }
+}
