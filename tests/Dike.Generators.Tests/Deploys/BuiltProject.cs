@@ -3,15 +3,18 @@ using System.Runtime.Loader;
 using Dike.Cli.Contracts;
 using Dike.Generators.Tests.Consumers;
 using Dike.Generators.Tests.Identity;
+using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Generators.Tests.Deploys;
 
 /// <summary>One build of a project, as nodes run it and as the tool reads it.</summary>
 internal sealed record BuiltProject(Assembly Assembly, Dictionary<string, BuiltMachine> Machines)
 {
-    public static BuiltProject Of(IEnumerable<string> sources)
+    public static BuiltProject Of(IEnumerable<string> sources) => Of(Consumer.Compile([.. sources]));
+
+    public static BuiltProject Of(CSharpCompilation project)
     {
-        byte[] image = BuiltCode.Emit(BuiltCode.Generate(Consumer.Compile([.. sources])));
+        byte[] image = BuiltCode.Emit(BuiltCode.Generate(project));
         DirectoryInfo folder = Directory.CreateTempSubdirectory("dike-forecast-");
         try
         {

@@ -1,9 +1,9 @@
-using Dike.Compatibility;
+using Dike.Cli.Contracts;
 using Dike.Generators.Tests.Consumers;
+using Dike.Generators.Tests.Deploys;
 using Dike.Workflows;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Generators.Tests.Identity;
 
@@ -71,7 +71,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         // more
         """;
 
-    private static readonly WorkflowOutline Original = OutlineOf(Consumer.Compile(Order));
+    private static readonly BuiltWorkflow Original = Build(Consumer.Compile(Order));
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-outlines-");
 
@@ -79,7 +79,7 @@ public sealed class WorkflowOutlineTests : IDisposable
 
     /// <summary>Histories store it, so another hash here would strand sleeping instances at their next harmless edit.</summary>
     [Fact]
-    public void Outline_IsTheReleasedOne() => Assert.Equal("OUTLINE", CodeStamp.Of(Original, []).Code);
+    public void Outline_IsTheReleasedOne() => Assert.Equal("OUTLINE", CodeStamp.Of(Original.Outline, []).Code);
 
     [Theory]
     [InlineData("left", "rest", "spare", "extra", "part ", "piece ", "(part)", "(piece)", "one", "each", "context", "run")]
@@ -92,7 +92,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData("await Wait(flow);", "{ flow.Logger.Held(1); await Wait(flow); } else flow.Logger.Held(2);")]
     [InlineData("=> await context.Delay(TimeSpan.FromDays(1));", "{ context.Logger.Held(1); await context.Delay(TimeSpan.FromDays(1)); }")]
     public void HarmlessEdit_KeepsTheOutline(params string[] edits) =>
-        Assert.Equal(CodeStamp.Of(Original, []).Code, CodeStamp.Of(Edited(edits), []).Code);
+        Assert.Equal(CodeStamp.Of(Original.Outline, []).Code, CodeStamp.Of(Edited(edits).Outline, []).Code);
 
     [Theory]
     [InlineData("the constant Fee", "= 100", "= 300")]
@@ -108,9 +108,9 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData("Place; a call of Patched that is not the condition of an if or of ?:", "/*1*/", "bool isNew = flow.Patched(\"a\");")]
     public void OtherEdit_IsNamed(string changes, params string[] edits)
     {
-        (CodeStamp stamp, WorkflowOutline edited) = (CodeStamp.Of(Original, []), Edited(edits));
+        (CodeStamp stamp, BuiltWorkflow edited) = (CodeStamp.Of(Original.Outline, []), Edited(edits));
 
-        Assert.Equal((false, changes), (stamp.IsKeptBy(edited), string.Join("; ", stamp.FindChanges(edited))));
+        Assert.Equal((false, changes), (stamp.IsKeptBy(edited.Outline), string.Join("; ", stamp.FindChanges(edited.Outline!))));
     }
 
     /// <summary>The patch has the old code while it is skipped, and the last code once it is taken.</summary>
@@ -123,27 +123,27 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData("left > spare", "P || left > spare", null)]
     public void Patch_HasTheCodeBeforeAndAfterIt(string old, string patched, string? last)
     {
-        WorkflowOutline outline = Edited(old, patched.Replace("P", "flow.Patched(\"p\")", StringComparison.Ordinal));
+        BuiltWorkflow patch = Edited(old, patched.Replace("P", "flow.Patched(\"p\")", StringComparison.Ordinal));
 
-        Assert.True(CodeStamp.Of(Original, []).IsKeptBy(outline));
-        Assert.False(CodeStamp.Of(outline, [("p", true)]).IsKeptBy(Original));
+        Assert.True(CodeStamp.Of(Original.Outline, []).IsKeptBy(patch.Outline));
+        Assert.False(CodeStamp.Of(patch.Outline, [("p", true)]).IsKeptBy(Original.Outline));
         if (last is not null)
         {
-            WorkflowOutline unpatched = Edited(old, last);
-            Assert.True(CodeStamp.Of(outline, [("p", true)]).IsKeptBy(unpatched));
-            Assert.False(CodeStamp.Of(outline, [("p", false)]).IsKeptBy(unpatched));
+            BuiltWorkflow unpatched = Edited(old, last);
+            Assert.True(CodeStamp.Of(patch.Outline, [("p", true)]).IsKeptBy(unpatched.Outline));
+            Assert.False(CodeStamp.Of(patch.Outline, [("p", false)]).IsKeptBy(unpatched.Outline));
         }
     }
 
     [Theory]
-    [InlineData(WorkflowOutline.MaxPatches, true)]
-    [InlineData(WorkflowOutline.MaxPatches + 1, false)]
+    [InlineData(6, true)]
+    [InlineData(7, false)]
     public void NestedPatches_AreFound_UpToTheLimit(int count, bool isKept)
     {
-        WorkflowOutline outline =
-            Edited("/*1*/", string.Concat(Enumerable.Range(0, count).Select(patch => $"if (flow.Patched(\"p{patch}\")) ")) + "spare++;");
+        BuiltWorkflow patch =
+            Edited("/*1*/", string.Concat(Enumerable.Range(0, count).Select(index => $"if (flow.Patched(\"p{index}\")) ")) + "spare++;");
 
-        Assert.Equal((isKept, isKept ? count : 0), (CodeStamp.Of(Original, []).IsKeptBy(outline), outline.Patches.Length));
+        Assert.Equal((isKept, isKept ? count : 0), (CodeStamp.Of(Original.Outline, []).IsKeptBy(patch.Outline), patch.Outline!.Patches.Length));
     }
 
     [Theory]
@@ -159,23 +159,24 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData(false, "part + 6", "part - 6")]
     public void Library_CountsByWhatIsCalled_InDebugAndRelease(bool isKept, string before, string after)
     {
-        CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release), []);
-        WorkflowOutline edited = WithLibrary(Library.Replace(before, after, StringComparison.Ordinal), "new", OptimizationLevel.Debug);
+        CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release).Outline, []);
+        BuiltWorkflow edited = WithLibrary(Library.Replace(before, after, StringComparison.Ordinal), "new", OptimizationLevel.Debug);
 
-        Assert.Equal((isKept, isKept ? "" : "the code that it calls in Prices"), (stamp.IsKeptBy(edited), string.Concat(stamp.FindChanges(edited))));
+        Assert.Equal(isKept ? "" : "the code that it calls in Prices", string.Concat(stamp.FindChanges(edited.Outline!)));
+        Assert.Equal(isKept, stamp.IsKeptBy(edited.Outline));
     }
 
     [Fact]
     public void Package_MayChangeWhatIsCalled()
     {
-        CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release), []);
+        CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release).Outline, []);
         File.WriteAllText(Path.Combine(_folder.CreateSubdirectory("package").FullName, ".nupkg.metadata"), "");
         string updated = Library.Replace("119", "107", StringComparison.Ordinal);
 
-        Assert.True(stamp.IsKeptBy(WithLibrary(updated, "package/lib/net10.0", OptimizationLevel.Release)));
+        Assert.True(stamp.IsKeptBy(WithLibrary(updated, "package/lib/net10.0", OptimizationLevel.Release).Outline));
     }
 
-    private static WorkflowOutline Edited(params string[] edits)
+    private static BuiltWorkflow Edited(params string[] edits)
     {
         string source = Order;
         foreach (string[] edit in edits.Chunk(2))
@@ -184,25 +185,16 @@ public sealed class WorkflowOutlineTests : IDisposable
             source = source.Replace(edit[0], edit[1], StringComparison.Ordinal);
         }
 
-        return OutlineOf(Consumer.Compile(source));
+        return Build(Consumer.Compile(source));
     }
 
-    private static WorkflowOutline OutlineOf(CSharpCompilation project)
-    {
-        Compilation built = BuiltCode.Generate(project);
-        Assert.DoesNotContain(
-            built.GetDiagnostics(TestContext.Current.CancellationToken), problem => problem.DefaultSeverity == DiagnosticSeverity.Error);
-        string text = built.SyntaxTrees.Single(tree => tree.FilePath.EndsWith("DikeCode.g.cs", StringComparison.Ordinal)).GetRoot()
-            .DescendantNodes().OfType<LiteralExpressionSyntax>().Select(literal => literal.Token.ValueText)
-            .Single(literal => literal.StartsWith(WorkflowOutline.HeaderOf("M"), StringComparison.Ordinal));
-        return Assert.Single(WorkflowOutline.Parse(text));
-    }
+    private static BuiltWorkflow Build(CSharpCompilation project) => Assert.Single(BuiltProject.Of(project).Machines["M"].Workflows);
 
-    private WorkflowOutline WithLibrary(string source, string folder, OptimizationLevel level)
+    private BuiltWorkflow WithLibrary(string source, string folder, OptimizationLevel level)
     {
         string path = Path.Combine(_folder.CreateSubdirectory(folder).FullName, "Prices.dll");
         CSharpCompilation library = Consumer.Compile(source).WithAssemblyName("Prices");
         File.WriteAllBytes(path, BuiltCode.Emit(library.WithOptions(library.Options.WithOptimizationLevel(level))));
-        return OutlineOf(Consumer.Compile(Caller).AddReferences(MetadataReference.CreateFromFile(path)));
+        return Build(Consumer.Compile(Caller).AddReferences(MetadataReference.CreateFromFile(path)));
     }
 }

@@ -30,7 +30,6 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     private int _firstOfEvent;
     private bool _hasPutOffSignal;
     private bool _wasInterrupted;
-    private bool _isDelivering;
     private PatchDecisions? _patches;
 
     public WorkflowHistory History => history;
@@ -70,6 +69,9 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     public List<int> OpenSignals { get; } = [];
 
     public long Time { get; private set; } = history.StartedAt;
+
+    /// <summary>The index of the event that the method has seen last; -1 before the first.</summary>
+    public int CurrentEvent { get; private set; } = -1;
 
     public WorkflowContext Context { get; private set; } = null!;
 
@@ -175,7 +177,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
             StoredEvent next = history.Events[_delivered];
             Time = Math.Max(Time, next.Time);
             _firstOfEvent = Steps.Count;
-            _isDelivering = true;
+            CurrentEvent = _delivered;
             Runner.Run((Replay: this, Event: next), static one => one.Replay.Deliver(one.Event));
             TakePutOffSignals();
         }
@@ -183,7 +185,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     /// <summary>Code that runs on the start or on an event of an earlier command has run before, perhaps without the patch.</summary>
     public bool Patched(string name) =>
-        (_patches ??= new(this, Outline)).Decide(name, isNew: history.Pin.Length == 0 || (_isDelivering && _delivered >= history.KnownEvents));
+        (_patches ??= new(this, Outline)).Decide(name, isNew: history.Pin.Length == 0 || CurrentEvent >= history.KnownEvents);
 
     public TTask Wait<TTask>(TTask task, WorkflowStepType type, TimeSpan? length, long? from = null)
         where TTask : WorkflowTask
