@@ -44,7 +44,8 @@ internal sealed class WorkflowOutlines(MachineShape machine, LibraryReach librar
 
         // The choice must not depend on the labels, which differ between builds that share a log.
         uint[] kept = [.. marks.Select(mark => mark.Hash).Distinct().OrderBy(hash => hash).Take(MaxMarks)];
-        marks = marks.Where(mark => kept.Contains(mark.Hash)).Distinct().OrderBy(mark => mark.Label, StringComparer.Ordinal).ThenBy(mark => mark.Hash);
+        marks = marks.Where(mark => kept.Contains(mark.Hash)).Distinct()
+            .OrderBy(mark => mark.Label, StringComparer.Ordinal).ThenBy(mark => mark.Hash);
         return new(method.Name, patches, [.. variants.Select(variant => variant.Outline)], [.. notes, .. marks]);
     }
 
@@ -62,7 +63,8 @@ internal sealed class WorkflowOutlines(MachineShape machine, LibraryReach librar
             }
         }
 
-        return Finish(method, [], [Read(method, _ => null)], new OutlineMark($"its patches, because it has more than {WorkflowOutline.MaxPatches}", 0));
+        var note = new OutlineMark($"its patches, because it has more than {WorkflowOutline.MaxPatches}", 0);
+        return Finish(method, [], [Read(method, _ => null)], note);
 
         bool? Takes(string name, string[] patches, int bits)
         {
@@ -105,7 +107,8 @@ internal sealed class WorkflowOutlines(MachineShape machine, LibraryReach librar
         }
 
         IEnumerable<string> calls = ordered.Select(piece => $"{piece.Source.Hash} {string.Join(" ", piece.Helpers.Select(one => numbers[one]))}");
-        IEnumerable<ISymbol> foreign = read.Keys.SelectMany(piece => piece.Symbols).Where(one => !SourcePieces.IsPlatform(one) && !sources.Declares(one));
+        IEnumerable<ISymbol> foreign = read.Keys.SelectMany(piece => piece.Symbols)
+            .Where(one => !SourcePieces.IsPlatform(one) && !sources.Declares(one));
         return new(new(HashOf(string.Join("\n", calls.Append(facts))), libraries.MarksOf(foreign)), [.. read.Values]);
     }
 

@@ -22,7 +22,8 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
     /// <summary>Null if a generator before 0.5 compiled it.</summary>
     public WorkflowOutline? Outline { get; init; }
 
-    public static BuiltWorkflow[] AllOf(string machine, CodePart[] parts, List<WorkflowOutline> outlines, MetadataReader metadata, BuildFolder folder) =>
+    public static BuiltWorkflow[] AllOf(
+        string machine, CodePart[] parts, List<WorkflowOutline> outlines, MetadataReader metadata, BuildFolder folder) =>
     [
         .. from type in metadata.TypeDefinitions.Select(metadata.GetTypeDefinition)
            where AttributesOf(type.GetCustomAttributes(), nameof(StateMachineAttribute), metadata).Any(one => NameOf(type, one, metadata) == machine)

@@ -12,7 +12,7 @@ internal sealed class UnusedCodeJob(Terminal terminal, bool json)
     {
         if (BuiltMachine.AllIn(assembly, ContractSource.Read(assembly)).GetValueOrDefault(ring.Machine) is not { Workflows: [_, ..] methods })
         {
-            throw new UsageException($"'{assembly}' has no workflow {ring.Machine}. Name the .dll with that class, from the build that the nodes run.");
+            throw new UsageException($"'{assembly}' has no workflow {ring.Machine}. Name the .dll with that class, from the running build.");
         }
 
         var code = new UnusedCode(methods);

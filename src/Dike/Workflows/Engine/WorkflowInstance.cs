@@ -352,6 +352,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             !history.Steps.Exists(step => step is { IsWait: true, Outcome: WorkflowStepOutcome.Pending }), "an instance that has ended still waits");
         history.Events.Clear();
         history.Stamp = history.Stamp?.WithOnlyCode();
+        history.Steps.ForEach(step => step.Digest = []);
         engine.Catalog.KeepOnly(machine, []);
         engine.Catalog.SetInput(machine, []);
         if (engine.KeepFor is { } time)

@@ -20,7 +20,8 @@ internal static class WorkflowPins
     public static bool Continue(string[] continued, string pin) => continued.Contains(Any) || Name(continued, pin);
 
     /// <summary>The same without <see cref="Any"/>.</summary>
-    public static bool Name(string[] continued, string pin) => Array.Exists(continued, one => pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
+    public static bool Name(string[] continued, string pin) =>
+        Array.Exists(continued, one => pin.StartsWith(one, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The words that follow "has changed" or "differs". Empty if no change is known.</summary>
     public static string List(string[] changes) =>

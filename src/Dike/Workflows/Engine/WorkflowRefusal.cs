@@ -28,20 +28,22 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
             return null;
         }
 
-        return $"{Subject} has failed on code {WorkflowPins.Shorten(_history.Code)} with its compensation open, and this build could not finish that: "
-            + $"{FindMismatch(_code.Current)}. {WorkflowPins.KeepRetired}Or first retry or cancel the instance on the running build.";
+        return $"{Subject} has failed on code {WorkflowPins.Shorten(_history.Code)} with its compensation open, "
+            + $"and this build could not finish that: {FindMismatch(_code.Current)}. {WorkflowPins.KeepRetired}"
+            + "Or first retry or cancel the instance on the running build.";
     }
 
     private string? FindMismatch(WorkflowMethod<T> method) => _code.FindMismatch(method, machine, key);
 
     /// <summary>A method that has the instance's source may still call other code in a library.</summary>
-    private bool MayRun(WorkflowMethod<T> method) =>
-        method.Pin == _history.Pin || method.Continues(_history) || _history.Stamp?.IsKeptBy(method.Outline) == true;
+    private bool HasItsCode(WorkflowMethod<T> method) => method.Pin == _history.Pin || _history.Stamp?.IsKeptBy(method.Outline) == true;
+
+    private bool MayRun(WorkflowMethod<T> method) => HasItsCode(method) || method.Continues(_history);
 
     private string ExplainRunning()
     {
         string opening = $"{Subject} is running on code {WorkflowPins.Shorten(_history.Code)}, and this build cannot continue it. ";
-        if (_code.Claiming(_history).FirstOrDefault(method => method.Pin == _history.Pin || _history.Stamp?.IsKeptBy(method.Outline) == true) is { } same)
+        if (Array.Find(_code.Methods, HasItsCode) is { } same)
         {
             return opening + $"{same.Name} has its code, but takes other steps: {FindMismatch(same)}. "
                 + "A package, a migrated value or the default value of a step's parameter has changed. Revert that until the instance has ended.";
