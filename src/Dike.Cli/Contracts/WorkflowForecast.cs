@@ -51,7 +51,7 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
 
     /// <summary>One for each way in which an instance can have passed the patches. Null stands for an instance that has only a pin.</summary>
     private static IEnumerable<CodeStamp?> StampsOf(BuiltWorkflow was) => was.Outline is not { } outline
-        ? [null]
+        ? Enumerable.Repeat<CodeStamp?>(null, 1)
         : Enumerable.Range(0, outline.Variants.Count)
             .Select(variant => CodeStamp.Of(outline, [.. outline.Patches.Select(patch => (patch, outline.Takes(variant, patch) == true))]))
             .DistinctBy(stamp => stamp.Code);
