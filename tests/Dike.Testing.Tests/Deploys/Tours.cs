@@ -37,7 +37,7 @@ internal sealed partial class RenamedTour
     private const int Fee = 100;
 
     [Workflow]
-    private static async WorktourTask<int> Go(WorktourContext<RenamedTour> tour)
+    private static async WorkflowTask<int> Go(WorkflowContext<RenamedTour> tour)
     {
         int sum = 0;
         while ((await tour.Signal<Boarding>()).Guests is not 0 and int count)
