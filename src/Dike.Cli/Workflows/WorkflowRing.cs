@@ -20,6 +20,8 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
 
     public string Name => machine.Ring;
 
+    public string Machine => machine.Sheet.Machine;
+
     public WorkflowListing Listing => new(machine.Open("*"), machine.Sheet, cancellationToken);
 
     public static bool HasWorkflow(MachineSchema schema) => schema.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker) is not null;

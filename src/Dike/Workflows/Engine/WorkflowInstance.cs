@@ -64,6 +64,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         bool isNextRound = history.Phase is WorkflowPhase.Running or WorkflowPhase.Failed;
         history.Phase = WorkflowPhase.Running;
         history.Pin = "";
+        history.Stamp = null;
         history.Error = null;
         history.Open = OpenWork.Unknown;
         history.IsFailureDismissed = false;
@@ -158,7 +159,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             return Save();
         }
 
-        if (engine.Code.Choose(machine, context.Key, history.Pin) is { } method)
+        if (engine.Code.Choose(machine, context.Key, history, HasScopes) is { } method)
         {
             Run(method);
         }
@@ -229,6 +230,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private void Run(WorkflowMethod<T> method)
     {
+        history.CanRecordPatches = HasScopes;
         history.Live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0, Updates);
         Updates.BeginRun();
         WorkflowReplay replay = Suspended?.Method == method
@@ -257,6 +259,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         Updates.Refuse(replay.RefusedUpdates);
         engine.Catalog.State?.Publish(machine, replay);
         history.Pin = method.Pin;
+        history.Stamp = HasScopes ? method.StampWith(replay.ReachedPatches) : null;
         history.Progress = replay.Context.Progress;
         if (HasScopes)
         {
@@ -371,6 +374,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         WorkflowInvariant.Require(
             !history.Steps.Exists(step => step is { IsWait: true, Outcome: WorkflowStepOutcome.Pending }), "an instance that has ended still waits");
         history.Events.Clear();
+        history.Stamp = history.Stamp?.WithOnlyCode();
+        history.Steps.ForEach(step => step.Digest = []);
         engine.Catalog.KeepOnly(machine, []);
         engine.Catalog.SetInput(machine, []);
         if (engine.KeepFor is { } time)
