@@ -73,7 +73,7 @@ internal sealed class IndexFilter
         if (equal.Count < Distinct?.Place)
         {
             string missing = Members[equal.Count].Name;
-            throw new InvalidRequestException(missing, $"The values of {Members[Distinct.Value.Place].Name} are listed for one {missing}. Give it.");
+            throw new InvalidRequestException(missing, $"To list the values of {Members[Distinct.Value.Place].Name}, give {missing} too.");
         }
 
         var lookup = DikeIndexChannel.Of(channel, _name, [.. equal]);
@@ -98,11 +98,25 @@ internal sealed class IndexFilter
         return UrlArguments.IsSet(request, Descending) ? lookup.Descending() : lookup;
     }
 
+    private static void RequireOneFilter(HttpRequest request, string name)
+    {
+        if (request.Query[name].Count > 1)
+        {
+            throw new InvalidRequestException(name, $"The parameter {name} is repeated. For any of several values, repeat {name}{In}.");
+        }
+
+        if (request.Query.ContainsKey(name + In) && (request.Query.ContainsKey(name) || UrlArguments.IsSet(request, name + IsNull)))
+        {
+            throw new InvalidRequestException(name + In, $"Give only one of {name}, {name}{In} and {name}{IsNull}.");
+        }
+    }
+
     private List<object?> ReadEqual(HttpRequest request, HashSet<string> used)
     {
         List<object?> equal = [];
         foreach ((string name, IndexMember member) in Members.Take(Distinct?.Place ?? Members.Length))
         {
+            RequireOneFilter(request, name);
             if (FixedValue(request, name) is { } given)
             {
                 equal.Add(Use(given, name, member, value => value));

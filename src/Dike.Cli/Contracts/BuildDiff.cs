@@ -73,7 +73,7 @@ internal static class BuildDiff
         {
             string change = Array.Exists(older.UniqueRules, one => one.Name == rule.Name) ? "has changed" : "is new";
             yield return $"unique rule {rule.Name}({rule.Paths}) {change}; commands that take a value wait until the keys' values are claimed "
-                + "(for an app's first rule, until the last node runs the new build), and status names the duplicates among them";
+                + "(for an app's first rule, they are aborted until the last node runs the new build), and status names the duplicates among them";
         }
     }
 

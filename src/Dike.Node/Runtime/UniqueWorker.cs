@@ -16,6 +16,9 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
     /// <summary>A claim keeps its keys locked, and leaves its caller time for more tries.</summary>
     private const int TriesOfCaller = 4;
 
+    /// <summary>More values are claimed side by side, because one after another they would outlast the timeout.</summary>
+    private const int MostInOrder = 8;
+
     /// <summary>It never throws: what goes wrong is an abort.</summary>
     public async Task<StoredResult> RunAsync(UniqueCall call)
     {
@@ -34,12 +37,25 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // What a client's error says of its outcome is true of that one call, and would mislead whoever reads it of the command.
-            string reason = error is DikeException { Outcome: not Outcome.NotApplied } failed
-                ? $"The ring '{UniqueContract.Name}' gave no answer ({failed.Code}); see 'dike status'"
-                : error.Message;
-            return UniqueResults.Pending(Slot.None, OutboxTable.Shorten(reason).TrimEnd('.'));
+            return UniqueResults.Pending(Slot.None, OutboxTable.Shorten(ReasonOf(error)).TrimEnd('.'));
         }
+    }
+
+    private string ReasonOf(Exception error)
+    {
+        if (error is DikeException && shell.Ring(UniqueContract.Name) is null)
+        {
+            return $"This node knows no ring '{UniqueContract.Name}' yet. After an app's first unique rule, it is created once every node "
+                + "runs that build, so finish the deploy";
+        }
+
+        // What a client's error says of its outcome and timeout is true of that one call, and would mislead whoever reads it of the command.
+        if (error is DikeException failed && (failed.Outcome != Outcome.NotApplied || failed is DikeTimeoutException))
+        {
+            return $"Its values could not be claimed in time ({failed.Code}); see 'dike status' for the ring '{UniqueContract.Name}'";
+        }
+
+        return error.Message;
     }
 
     private static StoredResult Done(string message = "") => StoredResult.Done(Slot.None, default) with { Message = message };
@@ -77,7 +93,7 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
         }
 
         return count == 0 ? Done() : Done(
-            FormattableString.Invariant($"Duplicates: several keys share {count} of the values of '{rule.Name}', such as the keys {example}. ")
+            FormattableString.Invariant($"Duplicates: at the last check, keys shared {count} of the values of '{rule.Name}', such as {example}. ")
             + $"DuplicatesOf{char.ToUpperInvariant(rule.Name[0])}{rule.Name[1..]}Async lists them. Give all but one key of each another value.");
     }
 
@@ -112,23 +128,42 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
             gains.AddRange(gained.Select(value => (ring, value)));
         }
 
-        // All transactions claim in one order, so none waits for one that waits for it.
-        foreach ((RingRoute ring, UniqueValue value) in gains.OrderBy(PlaceOf, StringComparer.Ordinal))
+        // All transactions claim in one order, so none waits for one that waits for it. Large ones could, until one of them times out.
+        gains = [.. gains.OrderBy(PlaceOf, StringComparer.Ordinal)];
+        if (gains.Count > MostInOrder)
         {
-            int registry = await shell.Readiness.WaitAsync(calls, ring, value.Rule, value.RuleId).ConfigureAwait(false);
-            if (!await ValueOf(calls, ring, value).TryClaimAsync(value.Key, call.Id.Stamp).ConfigureAwait(false))
-            {
-                return StoredResult.Rejected(Slot.None, UniqueContract.TakenCode, UniqueRefusal.Of(value));
-            }
+            List<StoredResult?> refusals = await calls
+                .ForEachAsync(gains, (each, gain) => ClaimValueAsync(each, gain.Ring, gain.Value, call.Id.Stamp)).ConfigureAwait(false);
+            return refusals.Find(one => one is not null) ?? Done();
+        }
 
-            if (shell.Ring(UniqueContract.Name)?.Partitions[0].Group != registry)
+        foreach ((RingRoute ring, UniqueValue value) in gains)
+        {
+            if (await ClaimValueAsync(calls, ring, value, call.Id.Stamp).ConfigureAwait(false) is { } refusal)
             {
-                return UniqueResults.Pending(Slot.None, $"the ring '{UniqueContract.Name}' was replaced");
+                return refusal;
             }
         }
 
         return Done();
 
         static string PlaceOf((RingRoute Ring, UniqueValue Value) gain) => $"{gain.Ring.Name} {gain.Value.Rule} {gain.Value.Hash}";
+    }
+
+    /// <returns>Null if the value is claimed.</returns>
+    private async Task<StoredResult?> ClaimValueAsync(UniqueCalls calls, RingRoute ring, UniqueValue value, string stamp)
+    {
+        int registry = await shell.Readiness.WaitAsync(calls, ring, value.Rule, value.RuleId).ConfigureAwait(false);
+        if (!await ValueOf(calls, ring, value).TryClaimAsync(value.Key, stamp).ConfigureAwait(false))
+        {
+            return StoredResult.Rejected(Slot.None, UniqueContract.TakenCode, UniqueRefusal.Of(value));
+        }
+
+        if (shell.Ring(UniqueContract.Name)?.Partitions[0].Group != registry)
+        {
+            return UniqueResults.Pending(Slot.None, $"the ring '{UniqueContract.Name}' was replaced");
+        }
+
+        return null;
     }
 }

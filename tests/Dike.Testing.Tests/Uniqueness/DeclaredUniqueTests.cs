@@ -150,6 +150,30 @@ public sealed class DeclaredUniqueTests
         Assert.Null(await dike.MemberPartitions().OwnerOfEmailAsync("3"));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(16)]
+    public async Task LargestTransaction_RotatesItsValues_AndRefusesToShareOne(int partitions)
+    {
+        await using DikeTestCluster cluster = await StartAsync(partitions, nodes: 3);
+        IDikeClient dike = cluster.Client;
+
+        await SetAsync(id => id);
+        await SetAsync(id => (id + 1) % 256);
+        await Assert.ThrowsAsync<CommandRejectedException>(() => SetAsync(id => id % 255));
+
+        Assert.Equal("255", await dike.MemberPartitions().OwnerOfEmailAsync("0@b"));
+        Assert.Equal("0", await dike.MemberPartitions().OwnerOfEmailAsync("1@b"));
+
+        Task SetAsync(Func<int, int> valueOf) => dike.TransactAsync(tx =>
+        {
+            foreach (int id in Enumerable.Range(0, 256))
+            {
+                tx.Member($"{id}").SetEmail($"{valueOf(id)}@b");
+            }
+        });
+    }
+
     [Fact]
     public async Task IdempotencyKey_RandomValue_AndLateReplies_WorkAsWithoutTheRule()
     {

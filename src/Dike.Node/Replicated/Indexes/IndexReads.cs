@@ -6,6 +6,9 @@ namespace Dike.Node.Replicated;
 /// <summary>Answers the scans of an index, in the bytes that <see cref="ScanKind"/> describes.</summary>
 internal static class IndexReads
 {
+    /// <summary>Each value costs a seek in each partition, and a shard serves nothing else meanwhile.</summary>
+    private const int MostValuesOnDisk = 2_000;
+
     /// <summary>Why this node cannot answer the scan with the builds that it knows, or null.</summary>
     public static string? FindMismatch(Scan scan, Applier applier)
     {
@@ -71,6 +74,12 @@ internal static class IndexReads
         }
 
         LocalIndex index = applier.States.Indexes!.Built(range);
+        if (index.Entries.IsOnDisk && range.Selection?.Choice is { Values.Length: > MostValuesOnDisk })
+        {
+            string advice = $"With keys on disk, a look-up may have at most {MostValuesOnDisk} values for a member. Split it into several.";
+            return StoredResult.Rejected(applier.Applied, "too-many-values", advice);
+        }
+
         if (index.FindUnreadable() is { } key)
         {
             var error = new InvalidOperationException($"The index {range.Name} cannot find its members in this state. Change or forget the key.");
