@@ -170,6 +170,19 @@ public sealed class IndexDeployTests
         Assert.Equal(format, only!.Disk.Records!.Find(GroupKeys.KeyOf(1, 0, []))![0]);
     }
 
+    [Fact]
+    public Task OnDisk_ALongListOfValues_IsRefused() => RunAsync(3, async run =>
+    {
+        UseDisk(run);
+        await run.RollAsync(machines => machines.Add(Indexed()).AddRing<Post>(), run.Nodes);
+        await run.Client.Post("a").SetAsync(new("7", 1, []));
+        string[] authors = [.. Enumerable.Range(0, 2_001).Select(number => $"{number}")];
+
+        Assert.Equal(1, await run.Client.PostPartitions().ByAuthor(authors[..^1]).CountAsync());
+        var refusal = await Assert.ThrowsAnyAsync<DikeException>(() => run.Client.PostPartitions().ByAuthor(authors).CountAsync());
+        Assert.Contains("at most 2000 values", refusal.Message, StringComparison.Ordinal);
+    });
+
     private static MachineType Indexed() => EditedBuild.Of<Wallet, IndexedWallet>();
 
     private static IIndexedWalletPartitions.IRange<int> All(DeployScript run) => run.Client.IndexedWalletPartitions().BySpent();
@@ -185,19 +198,6 @@ public sealed class IndexDeployTests
     private static async Task<string> FailureAsync<TError>(IDikeIndexKeys lookup)
         where TError : DikeException =>
         Assert.IsType<TError>((await Assert.ThrowsAsync<PartitionsFailedException>(() => lookup.CountAsync())).Errors.Values.Single()).Message;
-
-    [Fact]
-    public Task OnDisk_ALongListOfValues_IsRefused() => RunAsync(3, async run =>
-    {
-        UseDisk(run);
-        await run.RollAsync(machines => machines.Add(Indexed()).AddRing<Post>(), run.Nodes);
-        await run.Client.Post("a").SetAsync(new("7", 1, []));
-        string[] authors = [.. Enumerable.Range(0, 2_001).Select(number => $"{number}")];
-
-        Assert.Equal(1, await run.Client.PostPartitions().ByAuthor(authors[..^1]).CountAsync());
-        var refusal = await Assert.ThrowsAnyAsync<DikeException>(() => run.Client.PostPartitions().ByAuthor(authors).CountAsync());
-        Assert.Contains("at most 2000 values", refusal.Message, StringComparison.Ordinal);
-    });
 
     private static async Task FillAsync(DeployScript run, int keys, bool isOnDisk)
     {
