@@ -79,7 +79,7 @@ public sealed class WorkflowOutlineTests : IDisposable
 
     /// <summary>Histories store it, so another hash here would strand sleeping instances at their next harmless edit.</summary>
     [Fact]
-    public void Outline_IsTheReleasedOne() => Assert.Equal("OUTLINE", CodeStamp.Of(Original.Outline, []).Code);
+    public void Outline_IsTheReleasedOne() => Assert.Equal("588ac8e7f74d836d", CodeStamp.Of(Original.Outline, []).Code);
 
     [Theory]
     [InlineData("left", "rest", "spare", "extra", "part ", "piece ", "(part)", "(piece)", "one", "each", "context", "run")]
@@ -101,7 +101,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData("Place", "left > spare", "spare > left")]
     [InlineData("Place", "(long net, long tip", "(long tip, long net", "Gross(net) - Rebate(tip)", "Gross(tip) - Rebate(net)")]
     [InlineData("", "Gross(net) - Rebate(tip)", "Rebate(net) - Gross(tip)")]
-    [InlineData("Place", "/*1*/", "flow.Logger.Held(left++);")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", left++);")]
     [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{Id}\", flow.NewGuid());")]
     [InlineData("Place", "/*1*/", "if (flow.Random.Next(2) == 0) flow.Logger.Held(1);")]
     [InlineData("Place", "/*1*/", "if (flow.Patched(\"a\")) spare = 4; spare++;")]

@@ -186,6 +186,9 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
 
         history.ChangedAt = Now;
+
+        // A suspended run keeps this object, and must count as a replay of the stored bytes does.
+        history.KnownEvents = history.Events.Count;
         engine.Catalog.HistoryOf(machine) = Suspend() ?? HistoryCodec.Write(history);
         return Reply.Done;
     }
