@@ -1,4 +1,3 @@
-using Dike.Compatibility;
 using Dike.Workflows;
 
 namespace Dike.Cli.Contracts;
