@@ -61,7 +61,7 @@ public static class DikeDashboardExtensions
     /// </summary>
     /// <typeparam name="TBuilder">The builder's type.</typeparam>
     /// <param name="dashboard">The result of <see cref="MapDikeDashboard"/>.</param>
-    /// <param name="policyName">An authorization policy of the app. Its resource is a <see cref="Dike.AspNetCore.DikeWorkflowAction"/>.</param>
+    /// <param name="policyName">An authorization policy of the app. Its resource is a <see cref="DikeWorkflowAction"/>.</param>
     /// <returns>The same builder.</returns>
     public static TBuilder AllowDikeWorkflowActions<TBuilder>(this TBuilder dashboard, string policyName)
         where TBuilder : IEndpointConventionBuilder

@@ -1,4 +1,4 @@
-namespace Dike.AspNetCore;
+namespace Dike;
 
 /// <summary>What an operator wants to do in the dashboard. The policy of <c>AllowDikeWorkflowActions</c> gets it as its resource.</summary>
 /// <param name="Name"><c>retry</c>, <c>cancel</c> or <c>signal</c>.</param>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Claims;
-using Dike.AspNetCore;
 using Dike.Tests.Stuck;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;

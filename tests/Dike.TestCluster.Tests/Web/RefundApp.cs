@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
-using Dike.AspNetCore;
 using Dike.Testing;
 using Dike.Tests.Stuck;
 using Microsoft.AspNetCore.Builder;
