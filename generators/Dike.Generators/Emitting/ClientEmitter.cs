@@ -26,6 +26,11 @@ internal static class ClientEmitter
             }
 
             EmitDeclarations(writer, machine, kind);
+            if (kind.ListsKeys)
+            {
+                new UniqueEmitter(writer, machine).EmitDeclarations();
+            }
+
             if (!kind.HasKey && ChosenKeysEmitter.Applies(machine))
             {
                 new ChosenKeysEmitter(writer, machine).EmitDeclarations();
@@ -121,6 +126,7 @@ internal static class ClientEmitter
             writer.Line($"global::System.Collections.Generic.IAsyncEnumerable<string> global::Dike.IKeyListing.KeysAsync(string prefix, {TokenType} cancellationToken) =>");
             writer.Line("    this._channel.Ring.KeysAsync(prefix, cancellationToken);").Line();
             writer.Line($"{TaskType}<long> global::Dike.IKeyListing.CountAsync({TokenType} cancellationToken) =>").Line("    this._channel.Ring.CountAsync(cancellationToken);");
+            new UniqueEmitter(writer, machine).EmitProxy();
         }
 
         if (ChosenKeysEmitter.Applies(machine))

@@ -125,13 +125,14 @@ internal static class ContractEmitter
         }
 
         properties.AddRange(new MigrationEmitter(machine).Properties());
-        properties.AddRange(machine.Migration.Fault is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
+        properties.AddRange((machine.Migration.Fault ?? machine.UniqueFault) is { } fault ? ["Fault = " + Text(fault)] : FaultsOf(machine));
         return properties;
     }
 
     private static IEnumerable<SchemaNote> CallNotesOf(MachineModel machine) =>
     [
         .. machine.WebNotes,
+        .. machine.UniqueRules.Select(rule => new SchemaNote(SchemaNote.Unique, rule.Name, rule.Definition)),
         .. from handler in machine.Handlers
            where handler.Parameters.Any(parameter => parameter.IsParams)
            select new SchemaNote(SchemaNote.Params, "", handler.WireName),

@@ -74,7 +74,7 @@ internal static class NodeComposition
             Replies = replies,
             WriteLog = replies.Lines.Add,
             Effects = effects,
-            CallGroup = new GroupCaller(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines).Call,
+            CallGroup = MakeCaller(options, host, telemetry).Call,
             AddressOf = host.AddressOf,
             OnMembersDecided = host.Roster.Decided,
             OnStalled = host.OnStalled,
@@ -92,6 +92,9 @@ internal static class NodeComposition
         GroupOptions wired = setup.GroupOptions with { Routes = () => control.Routes, IsDeleting = group => control.Map?.IsDeleting(group) == true };
         return new Shard(setup with { GroupOptions = wired }, groups, control);
     }
+
+    private static GroupCaller MakeCaller(DikeNodeOptions options, MemberEnvironment host, NodeTelemetry telemetry) =>
+        new(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines, host.UniqueWorker);
 
     private static ReplyRunner MakeReplies(DikeNodeOptions options, MemberEnvironment host, ILogger logger, NodeTelemetry telemetry) =>
         new(host.Identity.Name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)

@@ -1,3 +1,4 @@
+using Dike.Uniqueness;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -55,6 +56,9 @@ internal static class AnswerJudge
     /// <summary>How often a command may start over under a new session before the caller is told.</summary>
     private const int MaxSessionRestarts = 3;
 
+    /// <summary>A node that has just started may look up by a new index before the leader has its handshake.</summary>
+    private const int RoundsForUnknownIndex = 4;
+
     private static readonly TimeSpan RetryMargin = TimeSpan.FromMilliseconds(500);
 
     public static Verdict Judge(PendingCall call, Frame answer, NodeLink link) => answer switch
@@ -66,6 +70,8 @@ internal static class AnswerJudge
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
         CallResult { Status: CallStatus.Overloaded, Message: not CallResult.NodeStops } when call.Request is ToolRequest { ReleasesIn: not null } =>
             new Verdict(VerdictKind.PauseHere),
+        CallResult { Status: CallStatus.ContractMismatch, Code: CallResult.UnknownIndexCode } unknown when call.Rounds < RoundsForUnknownIndex =>
+            new Verdict(VerdictKind.PauseHere) { Note = unknown.Message },
         CallResult result => JudgeStatus(call, link, result.Status, result.Outcome, result.Code, result.Message, result.Slot, result.Value),
         AccessDenied denied => new Verdict(VerdictKind.End) { Error = Fail.Denied(call, denied.Reason, link) },
         Routes routes when call.Request is RoutesRequest { Accepts: { } accepts } && !accepts(routes.Table) =>
@@ -78,11 +84,12 @@ internal static class AnswerJudge
     };
 
     /// <summary>
-    /// Whether a transaction that was aborted runs again under a new id. An abort with a code has a cause that lasts. The time left must suffice
-    /// for another try, because an abort tells the caller more than a timeout does.
+    /// Whether a transaction that was aborted runs again under a new id. An abort with a code has a cause that lasts, unless its
+    /// values could not be claimed. The time left must suffice for another try, because an abort tells the caller more than a timeout does.
     /// </summary>
-    public static bool RetriesAbort(PendingCall call, Frame answer, TimeSpan now) => answer is CallResult { Status: CallStatus.Aborted, Code: "" }
-        && call is { Session: not null, Request: KeyedRequest { Layout: not null } }
+    public static bool RetriesAbort(PendingCall call, Frame answer, TimeSpan now) => answer is CallResult { Status: CallStatus.Aborted } abort
+        && call is { Session: not null, Request: KeyedRequest request }
+        && (abort.Code == UniqueContract.PendingCode || (abort.Code.Length == 0 && request.Layout is not null))
         && call.Deadline - now > now - call.FirstSentAt + RetryMargin;
 
     private static Verdict Done(PendingCall call) => new(VerdictKind.End) { IsFromLeader = !IsStale(call) };
@@ -107,7 +114,7 @@ internal static class AnswerJudge
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"does not lead, says '{message}' does" },
             CallStatus.NotLeader when code == CallResult.HaltedCode => new Verdict(VerdictKind.TryElsewhere) { Note = "has halted the group" },
             CallStatus.NotLeader => new Verdict(VerdictKind.TryElsewhere) { Note = "does not lead and knows no leader" },
-            CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = $"cannot serve: {message}" },
+            CallStatus.NoQuorum => new Verdict(VerdictKind.TryElsewhere) { Note = message.Length > 0 ? message : "cannot serve" },
             CallStatus.UnknownGroup => new Verdict(VerdictKind.TryElsewhere) { Note = "does not hold the group", WantsRoutes = true },
             CallStatus.LeadershipLost when code == CallResult.CongestedCode =>
                 new Verdict(VerdictKind.PauseHere) { Note = "has the result, and waits until earlier answers are read", MayBeApplied = true },

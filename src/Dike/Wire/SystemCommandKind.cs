@@ -45,6 +45,9 @@ internal enum SystemCommandKind : byte
     /// <summary>Needs <see cref="FeatureLevels.SessionReleases"/>.</summary>
     ReleaseResults = 34,
 
+    /// <summary>Needs <see cref="FeatureLevels.UniqueRules"/>.</summary>
+    MarkClaimed = 35,
+
     // These need FeatureLevels.EffectControl.
     CountAttempt = 40,
     SaveHeartbeat = 41,

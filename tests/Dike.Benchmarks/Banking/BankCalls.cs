@@ -1,6 +1,5 @@
 using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Workflows;
-using Dike.Uniqueness;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -24,6 +23,8 @@ internal sealed class BankCalls(IDikeClient client, IReadOnlyList<string> keys)
             BankCall.Notice => client.Checking(first, options).NotifyAsync(other),
             BankCall.Page => RankedLoad.ReadPageAsync(client, workload.Accounts),
             BankCall.Lookup => RankedLoad.FindAsync(client, index),
+            BankCall.TagPage => BlogLoad.ReadTagAsync(client, workload.Accounts),
+            BankCall.Feed => BlogLoad.ReadFeedAsync(client, workload.Accounts),
             BankCall.SignUp => SignUpAsync(),
             BankCall.Workflow => RunWorkflowAsync(),
         };
@@ -45,7 +46,6 @@ internal sealed class BankCalls(IDikeClient client, IReadOnlyList<string> keys)
         string email = $"{member}@example.org";
         return client.TransactAsync(transaction =>
         {
-            transaction.Unique("email", email).Claim(member);
             transaction.Member(member).SignUp(email);
             transaction.Login(NewId()).Open(member);
         });

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using Dike.Benchmarks.Control;
 using Dike.Benchmarks.Indexes;
 using Dike.Benchmarks.Killing;
-using Dike.Uniqueness;
 
 namespace Dike.Benchmarks.Banking;
 
@@ -20,6 +19,7 @@ internal sealed class BankClientRole
     private readonly List<string> _keys = [BusyKey];
     private DikeClient? _client;
     private bool _hasRanked;
+    private bool _hasArticles;
 
     /// <summary>A key in the middle partition, because the order of a transaction's groups decides which one coordinates.</summary>
     private static string BusyKey =>
@@ -41,7 +41,7 @@ internal sealed class BankClientRole
     {
         _client = await DikeClient.ConnectAsync(nodes, new DikeClientOptions { Timeout = CallTimeout });
         await Client.Checking(_keys[0]).AddAsync(1);
-        await Client.Unique("email", "nobody").OwnerAsync();
+        await Client.MemberPartitions().OwnerOfEmailAsync("nobody");
         if (layout.SpreadsLeaders)
         {
             await Client.Admin.Cluster.WaitAsync(status => status.IsBalanced);
@@ -90,6 +90,12 @@ internal sealed class BankClientRole
             // A ring of its own, so that the other workloads keep no index.
             _hasRanked = true;
             await RankedLoad.OpenAsync(Client, 0, workload.Accounts, RankedLoad.Open);
+        }
+
+        if (workload.IsBlog && !_hasArticles)
+        {
+            _hasArticles = true;
+            await RankedLoad.OpenAsync(Client, 0, workload.Accounts, BlogLoad.Post);
         }
 
         var calls = new BankCalls(Client, _keys);

@@ -74,9 +74,9 @@ public sealed class BuildDiffTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "\"_a\"", "index: M: index By(_a) is new")]
-    [InlineData("\"_a\"", "", "index: M: index By(_a) is removed")]
-    [InlineData("\"_a\"", "\"_a\", \"_n\"", "index: M: index By(_a) changes to By(_a, _n)")]
+    [InlineData("", "\"_a\"", "index: M: index By(_a) is new; all nodes build it")]
+    [InlineData("\"_a\"", "", "index: M: index By(_a) is removed; nodes answer the look-ups of both builds")]
+    [InlineData("\"_a\"", "\"_a\", \"_n\"", "index: M: index By(_a) changes to By(_a, _n); nodes answer")]
     public void Indexes_are_named(string before, string after, string line)
     {
         (int code, string output) = Diff(Build(Indexed(before)), Build(Indexed(after)), judgesDeploy: true);
@@ -85,6 +85,19 @@ public sealed class BuildDiffTests : IDisposable
         Assert.Equal(0, code);
 
         static string Indexed(string members) => (members.Length > 0 ? $"[StateIndex(\"By\", {members})]" : "") + Source();
+    }
+
+    [Theory]
+    [InlineData("", "\"_a\"", "unique: M: unique rule One(_a) is new; commands that take a value wait")]
+    [InlineData("\"_a\"", "", "unique: M: unique rule One(_a) is removed; its values may repeat")]
+    [InlineData("\"_a\"", "\"_a\", \"_n\"", "unique: M: unique rule One(_a and _n) has changed;")]
+    public void Unique_rules_are_named(string before, string after, string line)
+    {
+        (int code, string output) = Diff(Build(Ruled(before)), Build(Ruled(after)), judgesDeploy: true);
+        Assert.Contains(line, output, StringComparison.Ordinal);
+        Assert.Equal(0, code);
+
+        static string Ruled(string members) => (members.Length > 0 ? $"[DikeUnique(\"One\", {members})]" : "") + Source();
     }
 
     [Theory]
@@ -111,6 +124,21 @@ public sealed class BuildDiffTests : IDisposable
         (int code, string output) = Diff(Build(older), Build(Source()), judgesDeploy: true);
         Assert.Matches("(?s)warn: _a has lost \\[RenamedFrom\\(\"_s\"\\)].*warn: Removed no longer lists _x", output);
         Assert.Equal(0, code);
+    }
+
+    [Fact]
+    public void What_Removed_deletes_is_named_only_in_the_deploy_that_deletes_it()
+    {
+        const string Gone = "int _a; R? _r; public record R(int A, int B); [Command] public void Remind() { } public record Rung(int N);";
+        Compilation older = Build("[Publishes<M.Rung>]" + Source(Gone));
+        Compilation newer = Build(Source("R? _r; public record R(int A);")
+            .Replace("Version = 1", """Removed = ["_a", "R.B", "method:Remind", "event:Rung"]""", StringComparison.Ordinal));
+
+        (int code, string output) = Diff(older, newer, judgesDeploy: true);
+
+        Assert.Matches("(?s)warn: The deploy deletes the data of R.B.*data of _a.*pending calls of Remind.*events of event:Rung", output);
+        Assert.Equal(0, code);
+        Assert.DoesNotContain("deletes", Diff(newer, newer, judgesDeploy: true).Output, StringComparison.Ordinal);
     }
 
     [Fact]

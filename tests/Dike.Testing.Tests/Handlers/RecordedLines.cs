@@ -3,14 +3,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Dike.Testing.Tests.Handlers;
 
-/// <summary>Keeps the lines of one machine from all nodes, and the nodes' event ids.</summary>
-internal sealed class RecordedLines : ILoggerFactory, ILogger
+/// <summary>Keeps the lines of one machine from all nodes.</summary>
+internal sealed class RecordedLines(string machine = nameof(Stall)) : ILoggerFactory, ILogger
 {
     private readonly Stack<object> _scopes = new();
 
     public ConcurrentQueue<(string Text, Dictionary<string, object?> Properties, string Scopes)> All { get; } = [];
 
-    public string Category { get; init; } = nameof(Stall);
+    public string Category { get; init; } = machine;
 
     public bool Throws { get; set; }
 

@@ -1,3 +1,6 @@
+using Dike.Client;
+using Dike.Compatibility;
+using Dike.Inspection;
 using Dike.Workflows;
 
 namespace Dike.Testing.Tests.Workflows;
@@ -80,6 +83,20 @@ public sealed class StepControlTests
 
         Assert.Matches("need feature level 7", (await cluster.Client.CardPayment("key").StatusAsync()).Error);
         Assert.Empty(bank.Calls);
+    }
+
+    [Fact]
+    public async Task IndexOfWorkflows_GivesOutNoHistory()
+    {
+        await using DikeTestCluster cluster = await StartAsync(new ScriptedBank());
+        await cluster.Client.CardPayment("key").StartPayAsync();
+        ContractSheet sheet = ToolChannel.Of(cluster.Client.Admin).Contract(nameof(CardPayment))!.Sheet;
+        var listing = new WorkflowListing(PublishedCalls.Open(cluster.Client, sheet, "*", new()), sheet, default);
+
+        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => listing.In(WorkflowPhase.Running).ReadDistinctAsync(10, null));
+
+        Assert.Equal(1, (await listing.CountAsync()).Values.Sum());
+        Assert.Matches("answers only plain ranges", refusal.ToString());
     }
 
     private static Task<DikeTestCluster> StartAsync(ScriptedBank bank, int? level = null) => DikeTestCluster.StartAsync(

@@ -222,10 +222,12 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private CallResult? Refuse(CallTicket ticket, Scan lookup)
     {
-        if (IndexReads.FindMismatch(lookup, applier.Contract) is { } mismatch)
+        if (IndexReads.FindMismatch(lookup, applier) is { } mismatch)
         {
             // The leader may run another build.
-            return leadership.CanServe ? Answer.ContractMismatch(ticket, mismatch) : leadership.Elsewhere(ticket);
+            return leadership.CanServe
+                ? Answer.ContractMismatch(ticket, mismatch) with { Code = CallResult.UnknownIndexCode }
+                : leadership.Elsewhere(ticket);
         }
 
         return IndexReads.FindDelay(lookup, applier) is { } delay ? Answer.NoQuorum(ticket, delay) : null;
@@ -253,6 +255,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         { Scan.Kind: ScanKind.InspectWork } => StoredResult.Done(applier.Applied, Payloads.Encode(WorkOf(call.Key, utcTicks).Write)),
         { Scan.Kind: ScanKind.InspectAttempts } =>
             StoredResult.Done(applier.Applied, Payloads.Encode(writer => AttemptReport.WriteAll(writer, [.. AttemptsOf(call.Key)]))),
+        { Scan: { IsAboutUnique: true } unique } =>
+            UniqueReads.Run(UniqueQuestion.TryRead(call.Arguments.Span, unique.Kind)!, call.Key, applier, utcTicks),
         { Scan: { Index: not null } lookup } => IndexReads.Run(call, lookup, applier, utcTicks),
         { Scan: { } scan } => Scans.Run(call, scan, applier, utcTicks),
         { Purpose: CallPurpose.GroupQuestion } => StoredResult.Done(

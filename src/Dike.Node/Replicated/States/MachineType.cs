@@ -22,6 +22,7 @@ internal abstract class MachineType
 
     private FrozenDictionary<uint, UndoKind>? _commands;
     private StrongBox<uint>? _layout;
+    private volatile IndexReader[] _peerIndexes = [];
 
     public abstract MachineContract Contract { get; }
 
@@ -59,6 +60,12 @@ internal abstract class MachineType
     public IndexReader[] Indexes => field ??=
         Array.ConvertAll(Contract.Indexes, index => new IndexReader(index, Schema) { Workflows = WorkflowEntries.For(index, Schema) });
 
+    /// <summary>The indexes that only the builds of its peers declare. Set by the node that runs it, from any thread.</summary>
+    public IndexReader[] PeerIndexes { get => _peerIndexes; set => _peerIndexes = value; }
+
+    /// <summary>How much a look-up may walk for one answer, in steps over entries in memory. The simulator makes it tiny.</summary>
+    public int IndexAnswerWork { get; set; } = 64 << 10;
+
     /// <summary>How many keys an index's build reads in one turn. The simulator makes it tiny.</summary>
     public int IndexSliceKeys { get; set; } = 512;
 
@@ -72,6 +79,8 @@ internal abstract class MachineType
     public virtual MigrationStep[] MigrationSteps => [];
 
     public virtual bool HasWorkflow => false;
+
+    public bool HasUniqueRules => Contract.UniqueRules.Length > 0;
 
     /// <summary>Whether Dike 0.4 has compiled its workflow, which then lacks what a cancel needs from level 7 on.</summary>
     public virtual bool HasOldWorkflow => false;
@@ -110,6 +119,9 @@ internal abstract class MachineType
 
     /// <summary>The feature level that a state from a backup needs, in this build's layout. Only a workflow's history needs one.</summary>
     public virtual int LevelOf(ReadOnlySpan<byte> state) => FeatureLevels.Initial;
+
+    /// <summary>See <see cref="IStateMachine{TSelf}.ReadUniqueMembers"/>. Null for a key without a machine.</summary>
+    public virtual object?[]? ReadUniqueMembers(object? machine) => null;
 
     public abstract object Create();
 
@@ -255,6 +267,8 @@ internal sealed class MachineType<T> : MachineType
 
         return FeatureLevels.Initial;
     }
+
+    public override object?[]? ReadUniqueMembers(object? machine) => machine is null ? null : T.ReadUniqueMembers((T)machine);
 
     public override object Create() => T.Create();
 

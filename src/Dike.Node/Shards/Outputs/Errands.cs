@@ -93,6 +93,11 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
             DeployLog.Switches(setup.Logger, node, group.Ring, group.Partition, change.To.Id);
         }
 
+        if (host.Outputs.DroppedCalls > 0)
+        {
+            DeployLog.DropsCalls(setup.Logger, node, group.Ring, group.Partition, host.Outputs.DroppedCalls);
+        }
+
         if (host.Core.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
         {
             DeployLog.Refused(setup.Logger, node, group.Ring, group.Partition, refusal.Text);
