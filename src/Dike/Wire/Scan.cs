@@ -105,9 +105,9 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public bool IsForKey => Kind is ScanKind.Replica or ScanKind.KeyEvents or ScanKind.ValueInFeed or ScanKind.InspectState or ScanKind.UniqueOfKey
         || InspectsOutbox;
 
-    public bool IsAboutUnique => Kind is ScanKind.UniqueOfKey or ScanKind.UniqueOfPartition;
-
     public bool InspectsOutbox => Kind is ScanKind.InspectWork or ScanKind.InspectAttempts;
+
+    public bool IsAboutUnique => Kind is ScanKind.UniqueOfKey or ScanKind.UniqueOfPartition;
 
     public bool Inspects => Kind is ScanKind.InspectKeys or ScanKind.InspectState or ScanKind.InspectIndex || InspectsOutbox
         || Index is { Selection.Inspects: true };

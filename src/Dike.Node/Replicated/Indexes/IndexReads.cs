@@ -31,6 +31,9 @@ internal static class IndexReads
         {
             // A tool of release 0.4 sends a node's own definition back, but would not fold a value, and would list a key for each item.
             null when found.NeedsSelection => $"its index {found} needs a caller with Dike 0.5 or later",
+
+            // Distinct values are read from the members of a state, and here that would be an instance's whole history.
+            not null when found == WorkflowIndex.Definition => $"its index {found.Name} answers only plain ranges",
             { } selection when scan.Kind == ScanKind.SelectDistinct && selection.Members >= found.Members.Length =>
                 $"its index {found} has no member after the caller's values",
             _ => null,
