@@ -55,7 +55,8 @@ public sealed class DescriptorTests
         }
 
         if (id is DIKE0100_WorkflowInvalid.Id or DIKE0101_ForeignAwait.Id or DIKE0103_CompensationSkipped.Id
-            or DIKE0104_RaceLoserGoesOn.Id or DIKE0105_BlockIsUnclear.Id)
+            or DIKE0104_RaceLoserGoesOn.Id or DIKE0105_BlockIsUnclear.Id
+            or DIKE0134_WorkflowStateWritten.Id or DIKE0135_ValidatorWrites.Id)
         {
             await Task.WhenAll(page.Split("```csharp").Skip(1).Select(block => MarkedLines.AssertAsync(Verify.WithUsings(block.Split("```")[0]))));
             return;

@@ -53,17 +53,23 @@ public sealed class SharedHelperTests
     }
 
     [Theory]
-    [InlineData("100", "101", "RunOne RunTwo")]
-    [InlineData("200", "201", "")]
-    [InlineData("+ 7", "+ 8", "RunTwo")]
-    public void EditOfAHelper_ChangesThePinsOfItsUsers(string before, string after, string changed)
+    [InlineData("Far.Shared.Take(flow)", "100", true)]
+    [InlineData("new Far.Holder<M>(flow).Go()", "100", true)]
+    [InlineData("Far.Shared.Take(flow)", "200", false)]
+    public void EditOfAHelper_ChangesThePin_IfTheWorkflowReachesIt(string call, string edited, bool changesPin)
     {
-        string[] edited = PinsOf(Machines.Replace(before, after, StringComparison.Ordinal), Helpers.Replace(before, after, StringComparison.Ordinal));
+        string machine = $$"""
+            using Dike.Workflows;
+            [StateMachine] public partial class M
+            {
+                [DikeWorkflowState] private int _left;
+                [Workflow] static async WorkflowTask Run(WorkflowContext<M> flow) => flow.State = await {{call}};
+            }
+            """;
 
-        IEnumerable<string> names = edited.Except(PinsOf(Machines, Helpers)).Select(line => line.Split(' ', '\t')[1]);
-        Assert.Equal(changed, string.Join(' ', names.Distinct().Order(StringComparer.Ordinal)));
+        Assert.Equal(changesPin, PinWith(Helpers) != PinWith(Helpers.Replace(edited, "999", StringComparison.Ordinal)));
+
+        string PinWith(string helpers) => BuiltCode.Of(Consumer.Compile(machine, Machines, helpers)).Split('\n')
+            .Single(line => line.StartsWith("workflow Run ", StringComparison.Ordinal));
     }
-
-    private static string[] PinsOf(params string[] sources) =>
-        [.. BuiltCode.Of(Consumer.Compile(sources)).Split('\n').Where(line => line.StartsWith("workflow Run", StringComparison.Ordinal))];
 }
