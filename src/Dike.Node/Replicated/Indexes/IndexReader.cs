@@ -20,6 +20,9 @@ internal sealed class IndexReader
         Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{definition.Name}\n{plan}"));
     }
 
+    /// <summary>Null unless it is the index of workflows, whose values are no members.</summary>
+    public WorkflowEntries? Workflows { get; init; }
+
     public IndexDefinition Definition { get; }
 
     /// <summary>Builds with the same id make the same entry of the same bytes, so one can use the index that another has saved.</summary>
@@ -32,6 +35,11 @@ internal sealed class IndexReader
         if (state.IsEmpty)
         {
             return [];
+        }
+
+        if (Workflows is not null)
+        {
+            return Workflows.EntryOf(key, state, output);
         }
 
         try
