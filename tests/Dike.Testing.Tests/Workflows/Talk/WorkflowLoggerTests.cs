@@ -7,7 +7,7 @@ namespace Dike.Testing.Tests.Workflows.Talk;
 
 public sealed class WorkflowLoggerTests : IDisposable
 {
-    private readonly RecordedLines _lines = new() { Category = nameof(Chatter) };
+    private readonly RecordedLines _lines = new(nameof(Chatter));
 
     public void Dispose() => _lines.Dispose();
 
