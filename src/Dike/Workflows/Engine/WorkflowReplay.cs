@@ -78,6 +78,9 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     public WorkflowTask Root { get; private set; } = null!;
 
+    /// <summary>Whether the method has used what needs <see cref="Wire.FeatureLevels.EffectControl"/>.</summary>
+    public bool HasControlledStep { get; set; }
+
     /// <summary>The value of <c>flow.State</c>; null until the method has used that.</summary>
     public StrongBox<object?>? State { get; set; }
 
