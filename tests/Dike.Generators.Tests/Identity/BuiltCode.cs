@@ -15,7 +15,7 @@ internal static class BuiltCode
 
     public static Compilation Generate(CSharpCompilation project)
     {
-        Consumer.Driver().AddGenerators([new IdentityGenerator().AsSourceGenerator()])
+        Consumer.Driver().AddGenerators([new IdentityGenerator().AsSourceGenerator(), new BlockGenerator().AsSourceGenerator()])
             .RunGeneratorsAndUpdateCompilation(project, out Compilation output, out var problems, TestContext.Current.CancellationToken);
         Assert.Empty(problems);
         return output;
