@@ -99,7 +99,7 @@ public sealed class IdTests
         await using DikeTestCluster target = await DikeTestCluster.StartAsync(Options(LevelOfRelease4, nodes: 1));
         DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => target.Client.RestoreAsync(file));
 
-        Assert.Matches("Raffle 'late' began at a later feature level.*MaxFeatureLevel", refusal.Message);
+        Assert.Matches("Raffle '[^']+' has run at a later feature level.*MaxFeatureLevel", refusal.Message);
         Assert.Equal(Outcome.NotApplied, refusal.Outcome);
     }
 

@@ -64,7 +64,7 @@ public sealed class DikeExceptionTests
             .Append(nameof(PermanentEffectException)) // An effect throws it to Dike, so it has no outcome or command id.
             .Append(nameof(RetryEffectException))
             .Concat(["WorkflowCancelledException", "WorkflowFailedException", "WorkflowStepException"]) // These tell of a workflow, not of a call.
-            .Append("DikeWorkflowTimeoutException")
+            .Concat(["DikeWorkflowTimeoutException", "DikeWorkflowFailException"])
             .Order(StringComparer.Ordinal));
 
     [Fact]

@@ -133,7 +133,7 @@ internal sealed class BackupConverter(StateMachineCollection machines, FeatureGa
     {
         if (features.Active < FeatureLevels.Newest && features.Refuse(type.LevelOf(state)) is { } reason)
         {
-            throw new MigrationException($"The workflow {type.Contract.Name} '{PlainText.Escape(key)}' began at a later feature level. {reason}");
+            throw new MigrationException($"The workflow {type.Contract.Name} '{PlainText.Escape(key)}' has run at a later feature level. {reason}");
         }
     }
 

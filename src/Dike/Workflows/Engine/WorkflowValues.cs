@@ -21,7 +21,7 @@ public abstract class WorkflowValues
     internal abstract bool TryGet(object machine, int index, out object? value);
 
     /// <summary>Moves the later values up. Nothing happens if there is no such value.</summary>
-    internal abstract void RemoveAt(object machine, int index);
+    internal virtual void RemoveAt(object machine, int index) => throw new NotSupportedException("Make the values with WorkflowValues.Of.");
 
     internal abstract void Clear(object machine);
 
