@@ -226,7 +226,7 @@ internal sealed partial class Sale
     }
 
     [Effect]
-    private static Task Charge(Bill bill) => Task.FromResult(bill);
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
 
     [Effect]
     private static Task Refund() => throw new PermanentEffectException("closed");
@@ -255,7 +255,7 @@ internal sealed partial class NotedSale
     }
 
     [Effect]
-    private static Task Charge(Bill bill) => Task.FromResult(bill);
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
 
     [Effect]
     private static Task Refund() => throw new PermanentEffectException("closed");
@@ -284,7 +284,7 @@ internal sealed partial class TaxedSale
     }
 
     [Effect]
-    private static Task Charge(Bill bill) => Task.FromResult(bill);
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
 
     [Effect]
     private static Task Refund() => throw new PermanentEffectException("closed");
@@ -314,7 +314,7 @@ internal sealed partial class DelayedSale
     }
 
     [Effect]
-    private static Task Charge(Bill bill) => Task.FromResult(bill);
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
 
     [Effect]
     private static Task Refund() => throw new PermanentEffectException("closed");
