@@ -51,7 +51,8 @@ internal static partial class NodeLog
     [LoggerMessage(2108, LogLevel.Error, "Node {Node} takes no part, because its data are damaged; it comes back by itself, once the others can do without what it has lost. {Damage}")]
     public static partial void JournalDamaged(ILogger logger, string node, string damage);
 
-    [LoggerMessage(2109, LogLevel.Warning, "Node {Node} has damaged data that the others cannot do without yet: {Reason}. Start any node that is down, or stop this one and put its files back as they were")]
+    [LoggerMessage(2109, LogLevel.Warning, "Node {Node} has damaged data that the others cannot do without yet: {Reason}. "
+        + "Start any node that is down, or stop this one and put its files back as they were")]
     public static partial void DamagedWaiting(ILogger logger, string node, string reason);
 
     [LoggerMessage(2110, LogLevel.Warning, "Node {Node} has set its damaged data aside in {Place}, comes back as incarnation {Incarnation:x16} and fetches everything from the others. Delete that directory when it is not needed any more")]
