@@ -100,6 +100,7 @@ internal sealed class SimulateCommand : ICliVerb
             SimulateWorkloadCommand.Unique(terminal),
             SimulateWorkloadCommand.Transactions(terminal),
             SimulateWorkloadCommand.Time(terminal),
+            SimulateWorkloadCommand.Growth(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);
         OptionNumbers.Require(_seeds, 1, int.MaxValue);

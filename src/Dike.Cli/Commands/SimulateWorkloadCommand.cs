@@ -48,6 +48,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Time(Terminal terminal) => new SimulateWorkloadCommand(terminal, "time", seed => new TimeWorkload(seed))
         .Create("Lets commands, messages and timers race with the expiry of keys, on whole nodes under virtual time and faults.");
 
+    public static Command Growth(Terminal terminal) => new SimulateWorkloadCommand(terminal, "growth", GrowthWorkload.Draw)
+        .Create("Splits a ring from 1 partition to 4 and 8 under every kind of call, on whole nodes under virtual time and faults.");
+
     private Command Create(string description)
     {
         var from = new Option<int>("--from") { HelpName = "N", Description = "The first seed.", DefaultValueFactory = _ => 1 };

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Replicated;
 using Dike.Wire;
@@ -15,6 +16,7 @@ internal sealed class ClusterMap
 
     private readonly Dictionary<int, GroupPlacement> _groups;
     private readonly bool _hasRecoveries;
+    private readonly SplitOrder? _splitOrder;
 
     /// <exception cref="InvalidFrameException">The bytes are no directory with a layout.</exception>
     public ClusterMap(byte[] bytes)
@@ -29,6 +31,11 @@ internal sealed class ClusterMap
         Nodes = new NodeTable([.. layout.Nodes.Select(node => new NodeEntry(node.Name, node.Incarnation, node.Place))], [.. layout.Retired]);
         HasDeletingRings = layout.Rings.Any(ring => ring.IsDeleting);
         _hasRecoveries = layout.Groups.Any(group => group.WasRecoveredSince(0));
+        if (copy.LastSplit is { } split && split.IsUnderWay())
+        {
+            Split = split;
+            _splitOrder = new SplitOrder(split.Id, split.Phase, split.ClosesAt, split.Index);
+        }
     }
 
     public byte[] Bytes { get; }
@@ -40,6 +47,9 @@ internal sealed class ClusterMap
     public NodeTable Nodes { get; }
 
     public bool HasDeletingRings { get; }
+
+    /// <summary>The split that is under way, or null.</summary>
+    public RingSplit? Split { get; }
 
     public long Version => Directory.Version;
 
@@ -58,7 +68,18 @@ internal sealed class ClusterMap
     public bool HasGivenUp(int group, string node, uint configuration) =>
         _hasRecoveries && Find(group) is { } placement && placement.WasRecoveredSince(configuration) && !placement.HasMember(node);
 
-    public bool IsDeleted(int group) => group <= Directory.LastGroup && Find(group) is null;
+    public bool IsDeleted(int group) => group <= Directory.LastGroup && Find(group) is null && Split?.HasChild(group) != true;
+
+    public SplitView SplitOf(int group)
+    {
+        if (Split?.HasParent(group) == true)
+        {
+            return new SplitView(Version, _splitOrder);
+        }
+
+        // Every command asks, and without any split no group is sealed.
+        return Directory.LastSplit is not null && _groups.ContainsKey(group) ? new SplitView(Version, null) : default;
+    }
 
     /// <summary>Why a node that runs at this place does not belong to the cluster any more, or null.</summary>
     public DikeConfigurationException? Dismissal(NodeIdentity self, int place) => Layout.FindNode(self.Name) switch
@@ -78,5 +99,6 @@ internal sealed class ClusterMap
         && layout.Rings.All(ring => ring is { Name: not null, Partitions: > 0 })
         && layout.Groups.All(group => group is { Members.IsDefaultOrEmpty: false, Desired.IsDefaultOrEmpty: false })
         && layout.Groups.DistinctBy(group => group.Group).Count() == layout.Groups.Length
+        && directory.LastSplit is null or { Ring: not null, Reason: not null, Parents: > 0, Children: > 0 }
         && layout.Groups is [{ Group: 0 }, ..];
 }

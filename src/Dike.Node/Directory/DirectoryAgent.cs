@@ -12,22 +12,37 @@ namespace Dike.Node.Directory;
 /// </summary>
 internal sealed class DirectoryAgent(ClusterMembership membership, NodeIdentity identity)
 {
-    private int _seenGroup;
+    // The first groups of the rings. A split's children may be older than a ring that was created while it ran.
+    private readonly HashSet<int> _seen = [];
+    private long _seenVersion;
     private int _firstRanked = int.MaxValue;
 
-    /// <summary>The rings that were created since the last call.</summary>
-    public IReadOnlyList<DirectoryRing> TakeNewRings(DirectoryMachine directory)
+    /// <summary>The rings that were created or split since the last call.</summary>
+    /// <param name="directory">The directory.</param>
+    /// <param name="heldGroup">The first group of a ring that is left for a later call, or 0.</param>
+    public IReadOnlyList<DirectoryRing> TakeNewRings(DirectoryMachine directory, int heldGroup = 0)
     {
         _firstRanked = directory.Layout?.FirstGroup ?? _firstRanked;
-        if (directory.LastGroup <= _seenGroup)
+        if (directory.Version <= _seenVersion)
         {
             return [];
         }
 
-        DirectoryRing[] added = [.. directory.Rings.Where(ring => ring.Groups[0].Number > _seenGroup)];
-        _seenGroup = directory.LastGroup;
+        DirectoryRing[] added = [.. directory.Rings.Where(ring => ring.Groups[0].Number != heldGroup && _seen.Add(ring.Groups[0].Number))];
+        if (heldGroup == 0)
+        {
+            _seenVersion = directory.Version;
+        }
+
         return added;
     }
+
+    /// <summary>The members of a group that was created under a layout, as its founders know them.</summary>
+    public static ImmutableArray<Member> FoundersOf(DirectoryGroup group) =>
+    [
+        .. group.Members.Select((node, rank) =>
+            new Member(new ReplicaId((uint)rank + 1), (ushort)(group.Members.Count - rank), node, group.Incarnations[rank])),
+    ];
 
     /// <summary>The groups of a ring that this node's incarnation has founded.</summary>
     public IEnumerable<GroupDescription> FoundedHere(DirectoryRing ring)

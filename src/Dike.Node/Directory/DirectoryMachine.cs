@@ -17,6 +17,7 @@ internal sealed partial class DirectoryMachine
     private long _version;
     private int _lastGroup;
     private ClusterLayout? _layout;
+    private RingSplits? _splits;
 
     /// <summary>Grows by one with every change.</summary>
     public long Version => _version;
@@ -28,10 +29,16 @@ internal sealed partial class DirectoryMachine
     /// <summary>Null at feature level 1, where the bootstrap membership is the cluster.</summary>
     public ClusterLayout? Layout => _layout;
 
+    /// <summary>The split that is under way, or else the last one. Null before the first.</summary>
+    public RingSplit? LastSplit => _splits?.Last;
+
+    /// <summary>The layouts that a ring had before its splits, oldest first.</summary>
+    public IEnumerable<EarlierLayout> EarlierLayouts(string ring) => _splits?.Earlier.Where(layout => layout.Ring == ring) ?? [];
+
     /// <summary>Creates a ring, or does nothing if it exists with the same numbers.</summary>
     /// <param name="name">The ring's name.</param>
     /// <param name="machine">The wire name of its machine.</param>
-    /// <param name="partitions">How many partitions, fixed for good.</param>
+    /// <param name="partitions">How many partitions. A ring that was split from this count is the same ring.</param>
     /// <param name="replicas">How many replicas each has.</param>
     /// <param name="nodes">The members of the cluster, in ordinal order.</param>
     /// <param name="incarnations">The incarnation of each of them; 0 if nobody has its place.</param>
@@ -47,7 +54,8 @@ internal sealed partial class DirectoryMachine
 
         if (known is not null)
         {
-            return RingRule.Contradiction(known, machine, partitions, replicas) is { } contradiction
+            bool wasSplit = EarlierLayouts(name).Any(layout => layout.Partitions == partitions);
+            return RingRule.Contradiction(known, machine, wasSplit ? known.Groups.Count : partitions, replicas) is { } contradiction
                 ? Reply.Reject("ring-exists", contradiction)
                 : Reply.Done;
         }
@@ -97,6 +105,7 @@ internal sealed partial class DirectoryMachine
             return Reply.Reject("stale");
         }
 
+        ClusterLayout? before = _layout;
         IEnumerable<GroupPlacement> known = _layout switch
         {
             null => _rings.SelectMany(ring => ring.Groups).Select(group => GroupPlacement.Of(group, configuration: 0)),
@@ -116,6 +125,37 @@ internal sealed partial class DirectoryMachine
         for (int index = 0; index < _rings.Count; index++)
         {
             _rings[index] = _rings[index] with { Replicas = change.FindRing(_rings[index].Name)!.Replicas };
+        }
+
+        if (_splits is not null)
+        {
+            _splits = SplitSteps.Follow(_splits, before!, _layout);
+        }
+
+        _version++;
+        return Reply.Done;
+    }
+
+    /// <summary>Compares and swaps the split. The phase <see cref="DikeSplitPhase.Done"/> replaces the ring's groups in the same step.</summary>
+    /// <param name="version">The version that the step was made from.</param>
+    /// <param name="split">A new split, or the one that is under way in a later phase.</param>
+    /// <returns>Nothing, or a rejection if the directory has changed since.</returns>
+    [Command]
+    public Reply Split(long version, RingSplit split)
+    {
+        if (version != _version || _layout is null || !SplitSteps.MayFollow(_splits?.Last, split, _version, _lastGroup))
+        {
+            return Reply.Reject("stale");
+        }
+
+        _splits = new RingSplits(split, _splits?.Earlier ?? []);
+        _lastGroup = Math.Max(_lastGroup, split.FirstChild + split.Children - 1);
+        if (split.Phase == DikeSplitPhase.Done)
+        {
+            int index = _rings.FindIndex(ring => ring.Name == split.Ring);
+            _rings[index] = _rings[index] with { Groups = SplitSteps.ChildrenOf(split, _layout) };
+            _layout = SplitSteps.Switch(split, _layout);
+            _splits = _splits with { Earlier = _splits.Earlier.Add(new EarlierLayout(split.Ring, split.FirstParent, split.Parents)) };
         }
 
         _version++;

@@ -12,6 +12,9 @@ internal sealed class MapStore(DataDirectory directory)
 
     private const byte Format = 1;
 
+    /// <summary>Written from a cluster's first split, which no earlier release can follow.</summary>
+    private const byte FormatWithSplits = 2;
+
     private readonly Lock _gate = new();
     private volatile ClusterMap? _current;
     private volatile bool _isLate;
@@ -29,7 +32,11 @@ internal sealed class MapStore(DataDirectory directory)
     {
         if (Documents.ReadUnlessLost(directory, DocumentName, onLost) is { } document)
         {
-            Documents.RequireFormat(document.FirstOrDefault(), Format, "cluster map");
+            if (document.FirstOrDefault() != Format)
+            {
+                Documents.RequireFormat(document.FirstOrDefault(), FormatWithSplits, "cluster map");
+            }
+
             _current = new ClusterMap(document[1..]);
         }
 
@@ -83,7 +90,7 @@ internal sealed class MapStore(DataDirectory directory)
         Invariant.Require(map.Version >= (Of(map.Layout.ClusterId)?.Version ?? 0), $"map {map.Version} would replace map {_current?.Version}");
         try
         {
-            directory.WriteDocument(DocumentName, [Format, .. map.Bytes]);
+            directory.WriteDocument(DocumentName, [map.Directory.LastSplit is null ? Format : FormatWithSplits, .. map.Bytes]);
             _isLate = false;
         }
         catch (DiskFullException)

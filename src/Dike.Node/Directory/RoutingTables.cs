@@ -29,7 +29,10 @@ internal static class RoutingTables
                 .Select(ring => new RingRoute(
                     ring.Name,
                     ring.Machine,
-                    [.. ring.Groups.Select(group => Route(group, leaderOf(group.Number), membersOf))])),
+                    [.. ring.Groups.Select(group => Route(group, leaderOf(group.Number), membersOf))])
+                {
+                    Earlier = [.. directory.EarlierLayouts(ring.Name).Select(layout => new RingLayout(layout.FirstGroup, layout.Partitions))],
+                }),
         ];
         // The version is the directory's own, so that tables of different nodes can be compared; leaders are hints and do not count.
         return new RoutingTable(isComplete ? directory.Version + 1 : RoutingTable.Empty.Version, nodes, rings);

@@ -28,6 +28,11 @@ internal static class HandshakeRule
             return null; // It asks who is there; what it makes of the answer is FoundingRule's business, on its side.
         }
 
+        if (hello.Role == ConnectionRole.Client && Protocols.Choose(hello) < Protocols.Splits && local.Exchanger?.Maps.Current?.Split is { } split)
+        {
+            return $"ring '{split.Ring}' is being split, and this client's release could miss keys meanwhile{Refused.AskLater}";
+        }
+
         return hello.ClusterName.Length > 0 && hello.ClusterName != local.ClusterName
             ? $"node '{self}' belongs to cluster '{local.ClusterName}', not to '{hello.ClusterName}'"
             : RefuseByMembership(hello, local, self) ?? RefuseContracts(hello, local)

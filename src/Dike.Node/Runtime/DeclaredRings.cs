@@ -140,7 +140,7 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
             {
                 throw Refusal.Configuration(
                     $"Dike:StateMachines:{ring.Name} does not fit the cluster. {error.RejectionMessage} Correct or remove Partitions and Replicas. "
-                    + "To get more partitions, restore a backup into a new cluster with 'dike backup restore --partitions'.");
+                    + "To get more partitions, run 'dike rings split' first.");
             }
             catch (CommandRejectedException error) when (error.RejectionCode == LostRings.Code)
             {

@@ -89,7 +89,12 @@ internal static class NodeComposition
     {
         var groups = new GroupTable();
         var control = new NodeControl(setup, groups);
-        GroupOptions wired = setup.GroupOptions with { Routes = () => control.Routes, IsDeleting = group => control.Map?.IsDeleting(group) == true };
+        GroupOptions wired = setup.GroupOptions with
+        {
+            Routes = () => control.Routes,
+            IsDeleting = group => control.Map?.IsDeleting(group) == true,
+            SplitOf = group => control.Map?.SplitOf(group) ?? default,
+        };
         return new Shard(setup with { GroupOptions = wired }, groups, control);
     }
 

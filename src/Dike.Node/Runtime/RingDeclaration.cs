@@ -24,6 +24,7 @@ internal sealed record RingDeclaration(string Name, int? Partitions, int? Replic
 
     public RingRoute? FindIn(RoutingTable table) => table.Rings.FirstOrDefault(ring => ring.Name == Name);
 
-    /// <summary>Whether the ring is as declared in all that can never change.</summary>
-    public bool IsMetBy(RingRoute ring) => ring.Machine == Name && (Partitions is null || Partitions == ring.Partitions.Length);
+    /// <summary>Whether the ring is as declared in all that no setting changes. A split ring still meets the counts that it had.</summary>
+    public bool IsMetBy(RingRoute ring) => ring.Machine == Name
+        && (Partitions is null || Partitions == ring.Partitions.Length || ring.Earlier.Any(layout => layout.Partitions == Partitions));
 }

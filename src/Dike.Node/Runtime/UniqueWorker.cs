@@ -159,7 +159,7 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
             return StoredResult.Rejected(Slot.None, UniqueContract.TakenCode, UniqueRefusal.Of(value));
         }
 
-        if (shell.Ring(UniqueContract.Name)?.Partitions[0].Group != registry)
+        if (shell.Ring(UniqueContract.Name)?.Origin != registry)
         {
             return UniqueResults.Pending(Slot.None, $"the ring '{UniqueContract.Name}' was replaced");
         }

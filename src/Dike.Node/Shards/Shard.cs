@@ -61,9 +61,7 @@ internal sealed class Shard
         _resting = new RestingSnapshots(setup, groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
         _memory = new MemoryGuard(setup, groups, control);
-        _cluster = setup.Scaling is null
-            ? null
-            : new ClusterSide(setup, groups, control, new ReplicaReaper(setup, groups, _opener, _journal), (call, now) => OnCall(call, now));
+        _cluster = setup.Scaling is null ? null : MakeClusterSide();
         _backups = new BackupServer(setup, _groups, _space, _memory, (call, now) => OnCall(call, now));
         _scheduler = new ShardScheduler(setup, groups, control, _space, (input, now) => Handle(input, now, now));
         _rules = new NodeAdmission(setup, groups, _node, _space, _memory, _backups.Fences);
@@ -149,6 +147,7 @@ internal sealed class Shard
             Tick(now, shared);
         }
 
+        _cluster?.AdvanceSplit(shared);
         if (_resting.IsStopping)
         {
             _resting.Advance(shared);
@@ -180,6 +179,14 @@ internal sealed class Shard
             NodeMetrics.Groups.Add(-1, NodeMetrics.Of(host.Records.Durability), NodeMetrics.Node(_setup.Identity.Name));
         }
     }
+
+    private ClusterSide MakeClusterSide() => new(
+        _setup,
+        _groups,
+        _control,
+        new ReplicaReaper(_setup, _groups, _opener, _journal),
+        new SplitDriver(_setup, _groups, _opener, _journal),
+        (call, now) => OnCall(call, now));
 
     private void Handle(ShardInput input, in Moment now, in Moment shared)
     {
@@ -284,6 +291,10 @@ internal sealed class Shard
         if (input is SnapshotAnswered { Answer: SnapshotsPurged purged })
         {
             _cluster!.Reaper.Purged(input.Group, purged);
+        }
+        else if (input is SnapshotAnswered { Answer: PartitionCopied copied })
+        {
+            _cluster!.Copied(input.Group, copied);
         }
         else if (input is SnapshotAnswered { Answer: LoadedSnapshot or SavedSnapshot } loaded)
         {

@@ -22,6 +22,9 @@ internal sealed record LogbookCall(int Entry, CallKind Kind, string[] Keys, int 
     /// <summary>A further ring that its transaction writes to.</summary>
     public string? OtherRing { get; init; }
 
+    /// <summary>Sends it in place of the run's client.</summary>
+    public IDikeClient? Client { get; init; }
+
     /// <summary>Takes the place out of a key's result.</summary>
     public Func<string, int, int> ToPlace { get; init; } = static (_, result) => result;
 

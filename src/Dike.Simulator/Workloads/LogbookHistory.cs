@@ -31,7 +31,7 @@ internal sealed class LogbookHistory
         (Outcome outcome, int[]? counts) = (Outcome.Applied, null);
         try
         {
-            counts = await (send?.Invoke() ?? call.SendAsync(run.Client)).ConfigureAwait(true);
+            counts = await (send?.Invoke() ?? call.SendAsync(call.Client ?? run.Client)).ConfigureAwait(true);
         }
         catch (DikeException error) when (send is null)
         {

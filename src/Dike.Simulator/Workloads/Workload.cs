@@ -29,6 +29,9 @@ internal abstract class Workload
     /// <summary>The kind of each fault.</summary>
     public List<string> Faults { get; } = [];
 
+    /// <summary>Whether its ring starts with one partition, and must have eight in the end.</summary>
+    public bool Grows { get; set; }
+
     public virtual int Acknowledged => History.Writes.Count(write => write.Outcome == Outcome.Applied);
 
     /// <summary>Whether the first calls meet a cluster that is held at an earlier release's feature level.</summary>
@@ -70,7 +73,15 @@ internal abstract class Workload
                 await PauseAsync(run, 100).ConfigureAwait(true);
             }
 
+            if (Grows && isLast)
+            {
+                // Faults may defeat a split. A healed cluster must not.
+                string? refusal = await new Splitter(run).InsistAsync(Machine, 8, attempts: 20).ConfigureAwait(true);
+                run.Require(refusal is null, $"A healed cluster cannot split its ring. {refusal}");
+            }
+
             await CheckAsync(run, isLast).ConfigureAwait(true);
+            new Splitter(run).CheckHomes();
             await RecordStores.CheckAsync(run).ConfigureAwait(true);
         }
     }
@@ -106,7 +117,10 @@ internal abstract class Workload
     /// <summary>Multiplies the partition count of the clusters that start from now on.</summary>
     protected int PartitionFactor { get; set; } = 1;
 
-    protected int Partitions => _partitions * PartitionFactor;
+    protected int Partitions => (Grows ? 1 : _partitions) * PartitionFactor;
+
+    /// <summary>Whether an operator doubles the partitions of some ring.</summary>
+    protected virtual bool Splits => Seed % 7 < 2;
 
     protected virtual DikeTestClusterOptions DrawOptions(int nodes)
     {
@@ -155,8 +169,29 @@ internal abstract class Workload
         }
 
         _isWorking = !_isCalm;
-        await CallUntilAsync(run, Task.WhenAll(Task.Delay(Length, run.Time), OperateAsync(run), UpgradeAsync(run))).ConfigureAwait(true);
+        Task operators = Task.WhenAll(Task.Delay(Length, run.Time), OperateAsync(run), UpgradeAsync(run), SplitAsync(run));
+        await CallUntilAsync(run, operators).ConfigureAwait(true);
         _isWorking = false;
+    }
+
+    private async Task SplitAsync(SimulationContext run)
+    {
+        if (!Grows && !Splits)
+        {
+            return;
+        }
+
+        await PauseAsync(run, 3000).ConfigureAwait(true);
+        var splitter = new Splitter(run);
+        if (!Grows)
+        {
+            await splitter.DoubleAnyAsync().ConfigureAwait(true);
+            return;
+        }
+
+        await splitter.InsistAsync(Machine, 4, attempts: 6).ConfigureAwait(true);
+        await splitter.InsistAsync(Machine, 8, attempts: 6).ConfigureAwait(true);
+        await splitter.DoubleAnyAsync().ConfigureAwait(true);
     }
 
     private async Task UpgradeAsync(SimulationContext run)

@@ -28,6 +28,9 @@ internal sealed class AgreementChecker(bool clocksKeepBound = true, bool waitsFo
     public string? Started(ObservedReplica replica, long boot, DurableVote vote, Slot applied) =>
         Judge($"{replica}, boot {boot}", Of(replica.Group).Votes.OnStarted(replica.Id, boot, vote) ?? Of(replica.Group).Decisions.OnStarted(replica.Id, applied));
 
+    /// <summary>A node has made the first snapshot of a split's child durable.</summary>
+    public string? Inherited(int group, Slot slot) => Judge($"group {group}", Of(group).Decisions.OnInherited(slot));
+
     /// <summary>A replica has given up its vote and its log with a damaged journal: its next start is held against an empty disk. What it has voted still counts.</summary>
     public void LostVote(ObservedReplica replica) => Of(replica.Group).Votes.OnLostVote(replica.Id);
 

@@ -30,7 +30,21 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
 
     public bool NeedsQuorum { get; set; } = waitsForSyncs;
 
-    private Slot LastDecided => _decided.Count == 0 ? Slot.None : _decided[^1].Last;
+    /// <summary>The slot from which the log of a split's child continues.</summary>
+    public Slot Inherited { get; private set; }
+
+    public Slot LastDecided => _decided.Count == 0 ? Inherited : _decided[^1].Last;
+
+    /// <summary>A replica has got its first snapshot from a split. All founders must get the same slot.</summary>
+    public string? OnInherited(Slot slot)
+    {
+        if (Inherited == Slot.None && _decided.Count == 0)
+        {
+            Inherited = slot;
+        }
+
+        return slot == Inherited ? null : $"it has inherited slot {slot}, and another founder slot {Inherited}";
+    }
 
     /// <summary>A replica begins to run with the state after <paramref name="applied"/>: none, or that of its snapshot.</summary>
     public string? OnStarted(ReplicaId replica, Slot applied)
@@ -133,6 +147,11 @@ internal sealed class DecisionRules(VoteRules votes, bool waitsForSyncs = true)
             // Recorded even if it should not have been decided: the next reports are then compared with what was really told.
             _decided.Add(batch);
             return !NeedsQuorum || votes.HasQuorum(batch.Last, EndedBefore(configuration, batch.First), configuration) ? null : $"it decided {batch}, which no quorum has synced in one ballot";
+        }
+
+        if (batch.First <= Inherited)
+        {
+            return $"it decided {batch}, although the group has inherited slot {Inherited}";
         }
 
         if (batch.First > LastDecided)

@@ -72,6 +72,15 @@ internal sealed class DiskView
         }
     }
 
+    /// <summary>The first record of a split's child: a member that has everything through its snapshot, and has not voted.</summary>
+    public void Inherit(RecoveredState state)
+    {
+        Configuration = state.Configuration;
+        HasSnapshot = true;
+        Last = state.Last;
+        Decided = state.Decided;
+    }
+
     /// <summary>A damaged journal was started anew with this state. Whatever votes in it must be all that the records said; the configuration must be theirs in any case.</summary>
     public void Salvage(RecoveredState state)
     {

@@ -35,7 +35,15 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
         foreach (LogRecord record in _writing.Records)
         {
             int group = record.Group.Value;
+            bool isFirst = !_disks.ContainsKey(group);
             DiskView disk = DiskOf(group);
+            if (isFirst && record.Write is CheckpointWrite { State: { Snapshot: { } inherited } child })
+            {
+                disk.Inherit(child);
+                Agreement.Inherited(group, inherited.Slot);
+                continue;
+            }
+
             if (record.Write is CheckpointWrite { IsReset: true } reset)
             {
                 _disks[group] = disk.Reset(reset.Configuration);

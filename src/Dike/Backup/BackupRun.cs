@@ -95,7 +95,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         PartitionSummary[] summaries = [.. captured.Select(answer => Payloads.Decode(answer.Value, PartitionSummary.ReadCaptured))];
         if (!GroupsOf(table).SequenceEqual(GroupsOf(after)) || !GroupsOf(table).SequenceEqual(summaries.Select(one => one.Group)))
         {
-            throw Interrupted("a ring was created or deleted");
+            throw Interrupted("a ring was created, split or deleted");
         }
 
         if (await cut.MayMissARingAsync().ConfigureAwait(false))

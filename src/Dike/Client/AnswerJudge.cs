@@ -66,6 +66,8 @@ internal static class AnswerJudge
         CallResult { Status: CallStatus.Done } => Done(call),
         CallResult { IsUnclaimed: true } => new Verdict(VerdictKind.End),
         CallResult { Outcome: Outcome.Refused } when call.Request is KeyedRequest { TakesRefusals: true } => new Verdict(VerdictKind.End),
+        CallResult { Code: CallResult.IdReusedCode or CallResult.SplitCode } when call.Request is KeyedRequest { SkipsOtherForms: true } =>
+            new Verdict(VerdictKind.End),
         CallResult { Status: CallStatus.ContractMismatch or CallStatus.Overloaded, Message: not CallResult.NodeStops }
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
         CallResult { Status: CallStatus.Overloaded, Message: not CallResult.NodeStops } when call.Request is ToolRequest { ReleasesIn: not null } =>
@@ -100,7 +102,7 @@ internal static class AnswerJudge
         {
             CallStatus.Rejected => Fail.Rejected(call, code, message, value),
             CallStatus.Failed => Fail.Failed(call, code, message, slot, value),
-            CallStatus.Aborted => Fail.Aborted(call, message),
+            CallStatus.Aborted => Fail.Aborted(call, message, code),
             CallStatus.ReplyFailed or CallStatus.AlreadyAnswered => Fail.ReplyLost(call, status, outcome, message),
             CallStatus.ContractMismatch => Fail.Mismatch(call, Claim(call, outcome), message, link, code),
             _ => null,

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using Dike.Migration;
 using Dike.Wire;
 
@@ -337,14 +338,21 @@ internal sealed class CallFlow(
         bool isUnderstood = links.All.Any(link => link.Protocol >= Protocols.AbandonedCalls);
         foreach ((int group, List<SessionRelease> releases) in due)
         {
-            if (isUnderstood && ReleaseRequests.Of(group, [.. releases], (ulong)++_lastRelease, routes.Table) is { } request)
+            if (isUnderstood)
             {
-                Start(new PendingCall(-_lastRelease, request, now + request.Timeout), now);
+                StartReleases(group, [.. releases], now);
             }
-            else
-            {
-                _releases.Ended(group);
-            }
+
+            _releases.Ended(group);
+        }
+    }
+
+    private void StartReleases(int group, ImmutableArray<SessionRelease> releases, TimeSpan now)
+    {
+        foreach (ToolRequest request in ReleaseRequests.Of(group, releases, (ulong)_lastRelease + 1, routes.Table))
+        {
+            _releases.Began(request.ReleasesIn!.Value);
+            Start(new PendingCall(-(++_lastRelease), request, now + request.Timeout), now);
         }
     }
 
@@ -428,6 +436,11 @@ internal sealed class CallFlow(
                     continue;
                 case PlacementKind.Fail:
                     End(call, null, placement.Error);
+                    if (call.Request is ToolRequest { ReleasesIn: int parent } release && placement.Error is DikeException { IsOfOldLayout: true })
+                    {
+                        StartReleases(parent, release.Releases, now);
+                    }
+
                     return;
                 case PlacementKind.WantRoutes:
                     refresh.Want(now, correlations);

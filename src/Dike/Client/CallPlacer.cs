@@ -133,10 +133,9 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             return new Placement(PlacementKind.Fail, Error: Fail.RingOfOtherMachine(ring, request.Machine, call.RetryId, call.OutcomeIfNotNow));
         }
 
-        if (request.Aim?.Partition >= ring.Partitions.Length || request.Aim?.Ring?.HasLayoutOf(ring) == false
-            || request.Layout?.Any(IsReplaced) == true)
+        if (IfPlanIsOld(call, request, ring) is { } outdated)
         {
-            return new Placement(PlacementKind.Fail, Error: Fail.RingReplaced(call));
+            return new Placement(PlacementKind.Fail, Error: outdated);
         }
 
         PartitionRoute partition = ring.Partitions[request.Aim?.Partition ?? KeyRing.PartitionOf(request.Key, ring.Partitions.Length)];
@@ -159,6 +158,32 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         return PlaceAtMember(call, partition.Group, candidates, now);
     }
 
+    private DikeUnavailableException? IfPlanIsOld(PendingCall call, KeyedRequest request, RingRoute ring)
+    {
+        if (request.Aim is { } aim)
+        {
+            // A key finds its partition in every layout, but a partition's number means other keys after a split.
+            bool fits = aim.Ring is null || aim.Ring.HasLayoutOf(ring) || (aim.Partition is null && ring.WasSplitFrom(aim.Ring));
+            if (!fits || aim.Partition >= ring.Partitions.Length)
+            {
+                return Fail.RingReplaced(call, mayPlanAgain: true);
+            }
+        }
+
+        if (request.Layout is not { } planned || !planned.Any(IsReplaced))
+        {
+            return null;
+        }
+
+        if (!planned.Where(IsReplaced).All(routes.Holds))
+        {
+            return Fail.RingReplaced(call, mayPlanAgain: false);
+        }
+
+        // A transaction that may have run keeps its form. The child of its coordinator has its result, or aborts a form that no longer fits.
+        return call.MayBeApplied && request.Aim is null ? null : Fail.RingReplaced(call, mayPlanAgain: true);
+    }
+
     private bool IsReplaced(RingRoute ring) => routes.Ring(ring.Name) is { } current && !ring.HasLayoutOf(current);
 
     private Placement PlaceAtPartition(PendingCall call, string name, int index, TimeSpan now)
@@ -166,6 +191,11 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         if (routes.Ring(name) is not RingRoute ring)
         {
             return Missing(call, name, name);
+        }
+
+        if (call.Request is ToolRequest { Layout: { } layout } && ring.WasSplitFrom(layout))
+        {
+            return new Placement(PlacementKind.Fail, Error: Fail.RingReplaced(call, mayPlanAgain: true));
         }
 
         if (index >= ring.Partitions.Length)

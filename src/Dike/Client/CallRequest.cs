@@ -72,6 +72,9 @@ internal sealed record KeyedRequest(
     /// <summary>Whether a refusal is an answer like any other, and no exception: one group hands on what another has said.</summary>
     public bool TakesRefusals { get; init; }
 
+    /// <summary>Whether it is one guess at a transaction's earlier form, so that the refusal of a wrong guess is an answer like any other.</summary>
+    public bool SkipsOtherForms { get => _details.SkipsOtherForms; init => _details = _details with { SkipsOtherForms = value }; }
+
     /// <summary>Whether its timeout comes from the client's, and not from the options of this call.</summary>
     public bool HasClientTimeout { get; init; }
 
@@ -83,6 +86,8 @@ internal sealed record KeyedRequest(
     private sealed record Details(CommandId? UserId, TransactionPlan? Plan = null, Aim? Aim = null, TimeSpan MaxStaleness = default)
     {
         public static Details None { get; } = new(UserId: null);
+
+        public bool SkipsOtherForms { get; init; }
     }
 }
 

@@ -53,6 +53,39 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
     public Task DeleteRingAsync(string ring, bool force = false, CancellationToken cancellationToken = default) =>
         OrderAsync(new(ClusterAction.DeleteRing) { Ring = Name(ring), IsForced = force }, cancellationToken);
 
+    public async Task SplitRingAsync(
+        string ring, int partitions, IProgress<DikeRingSplit>? progress = null, CancellationToken cancellationToken = default)
+    {
+        await OrderAsync(new(ClusterAction.Split) { Ring = Name(ring), Number = partitions }, cancellationToken).ConfigureAwait(false);
+        ClusterStatus end = await WaitAsync(status => SplitOutcome.HasEnded(status, ring, partitions, progress), null, cancellationToken)
+            .ConfigureAwait(false);
+        SplitOutcome.RequireDone(end, ring, partitions);
+    }
+
+    public async Task<TimeSpan> EstimateSplitPauseAsync(string ring, int partitions, CancellationToken cancellationToken = default)
+    {
+        ClusterStatus status = await GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        PartitionPlacement[] parents = [.. status.Partitions.Where(one => one.Ring == Name(ring))];
+        if (parents.Length == 0)
+        {
+            throw SplitOutcome.Refuse("unknown-ring", $"There is no ring '{ring}'. See 'dike rings list'.");
+        }
+
+        (string Node, int Group)[] replicas =
+        [
+            .. from parent in parents
+               from node in status.Nodes
+               where node.IsUp && parent.Members.Contains(node.Name)
+               select (node.Name, parent.Group),
+        ];
+        ReplicaPosition?[] sizes = await admin.Tools.ForEachAsync(replicas, one => InspectAsync(one.Node, one.Group, cancellationToken))
+            .ConfigureAwait(false);
+        return SplitPause.Estimate(sizes.OfType<ReplicaPosition>(), Math.Max(1, partitions / parents.Length));
+    }
+
+    public Task CancelSplitAsync(string ring, CancellationToken cancellationToken = default) =>
+        OrderAsync(new(ClusterAction.CancelSplit) { Ring = Name(ring) }, cancellationToken);
+
     public Task MoveReplicaAsync(string ring, int partition, string source, string target, CancellationToken cancellationToken = default) =>
         OrderAsync(new(ClusterAction.Move) { Ring = Name(ring), Number = partition, Node = Name(source), To = Name(target) }, cancellationToken);
 

@@ -142,11 +142,12 @@ internal static class Fail
         };
     }
 
-    public static DikeAbortedException Aborted(PendingCall call, string message) =>
+    public static DikeAbortedException Aborted(PendingCall call, string message, string code = "") =>
         new($"{Name(call)} was aborted{Detail(message)}. {Words(Outcome.Refused)} Send it again as a new call.", call.RetryId)
         {
             // Under the same id every retry gets this stored answer.
             IsTransient = call.Request.SuppliedId == CommandId.None,
+            IsOfOldLayout = code == CallResult.SplitCode && call.Request.SuppliedId == CommandId.None,
         };
 
     public static InvalidOperationException NoRoomInTransaction(KeyedRequest command, bool isClosed) => new(
@@ -209,10 +210,13 @@ internal static class Fail
         IsTransient = false,
     };
 
-    public static DikeUnavailableException RingReplaced(PendingCall call) => new(
-        $"{Name(call)} was planned for a ring that has since been created anew. {FateOf(call)} Call again.",
+    public static DikeUnavailableException RingReplaced(PendingCall call, bool mayPlanAgain) => new(
+        $"{Name(call)} was planned for a ring that has since been split or created anew. {FateOf(call)} Call again.",
         call.RetryId,
-        call.OutcomeIfNotNow);
+        call.OutcomeIfNotNow)
+    {
+        IsOfOldLayout = mayPlanAgain,
+    };
 
     /// <summary>A denial concerns the caller and not a partition, so it is thrown as it is.</summary>
     public static DikeException ScanFailed(RingRoute ring, SortedDictionary<int, DikeException> errors) =>

@@ -53,6 +53,34 @@ public interface IDikeClusterAdmin
     /// <returns>A task that ends when the order is committed.</returns>
     Task DeleteRingAsync(string ring, bool force = false, CancellationToken cancellationToken = default);
 
+    /// <summary>
+    /// Gives a ring more partitions while the cluster runs. Calls to that ring wait while its keys are copied; see
+    /// <see cref="EstimateSplitPauseAsync"/>. The new partitions then spread over the nodes. A split cannot be undone.
+    /// </summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="partitions">The new count: the current one times 2 to 64. With the current count, nothing happens.</param>
+    /// <param name="progress">Gets each status that is read.</param>
+    /// <param name="cancellationToken">Stops the waiting, but not the split. <see cref="CancelSplitAsync"/> does that.</param>
+    /// <returns>A task that ends when the new partitions serve the ring.</returns>
+    /// <exception cref="CommandRejectedException">The split was refused or cancelled, and the ring is as it was.</exception>
+    Task SplitRingAsync(string ring, int partitions, IProgress<DikeRingSplit>? progress = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SplitRingAsync)}.");
+
+    /// <summary>Estimates from a ring's size how long its calls would wait during <see cref="SplitRingAsync"/>. Changes nothing.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="partitions">The new count.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>The pause on slow cores. A call with a shorter timeout may fail.</returns>
+    Task<TimeSpan> EstimateSplitPauseAsync(string ring, int partitions, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(EstimateSplitPauseAsync)}.");
+
+    /// <summary>Cancels the split of a ring, unless the new partitions already serve it.</summary>
+    /// <param name="ring">The ring's name.</param>
+    /// <param name="cancellationToken">Stops the waiting.</param>
+    /// <returns>A task that ends when the order is committed.</returns>
+    Task CancelSplitAsync(string ring, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(CancelSplitAsync)}.");
+
     /// <summary>Moves one replica. It stays there until a node joins, is drained or is activated.</summary>
     /// <param name="ring">The ring's name.</param>
     /// <param name="partition">The partition, from 0.</param>

@@ -1,5 +1,5 @@
 using Dike.Wire;
-using Part = System.Collections.Generic.KeyValuePair<int, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
+using Part = System.Collections.Generic.KeyValuePair<long, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
 
 namespace Dike.Client;
 
@@ -10,8 +10,7 @@ namespace Dike.Client;
 /// </summary>
 internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilder builder, CallExtras extras, CancellationToken cancellationToken)
 {
-    /// <summary>Each form costs two reads to try.</summary>
-    private const int MaxForms = 1_024;
+    private const int MaxForms = TransactionBuilder.MaxForms;
 
     private readonly long _start = shell.Platform.Time.GetTimestamp();
     private readonly int _home = builder.First.Ring.PartitionOf(extras.IdempotencyKey!);
@@ -48,10 +47,9 @@ internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilde
 
     private static Part[] Join(IGrouping<string, Part>[] order) => [.. order.SelectMany(ring => ring)];
 
-    private bool IsHome(Part part) => builder.First.Ring.Partitions[_home].Group == part.Key;
+    private bool IsHome(Part part) => TransactionBuilder.PlaceOf(builder.First.Ring, _home) == part.Key;
 
-    private IEnumerable<Part[]> FormsOf(IGrouping<string, Part>[] order) => order.Select(ring => builder.DivisionsOf(ring.Key))
-        .Aggregate<Part[][], IEnumerable<Part[]>>([[]], (forms, ring) => forms.SelectMany(_ => ring, (before, next) => (Part[])[.. before, .. next]));
+    private IEnumerable<Part[]> FormsOf(IGrouping<string, Part>[] order) => builder.FormsOf(order.Select(ring => ring.Key));
 
     /// <summary>A split partition has left its records to all its children. An earlier form must never run, so it is only looked up.</summary>
     private async Task<(Frame Answer, Part[] Sent)?> FindEarlierAsync((Part[] Then, Part[] Now)[] forms)

@@ -27,5 +27,6 @@ internal sealed class LinkRoutes
         }
     }
 
-    public bool Confirms(RingRoute ring) => ring.HasLayoutOf(_rings.GetValueOrDefault(ring.Name));
+    public bool Confirms(RingRoute ring) =>
+        _rings.TryGetValue(ring.Name, out RingRoute? named) && (ring.HasLayoutOf(named) || named.WasSplitFrom(ring));
 }

@@ -37,7 +37,7 @@ internal static class LongPoll
 
             // The node hashes its own layout, so a deploy changes the hash of an equal value.
             bool isNew = last is null || !next.Value.Span.SequenceEqual(last.Value.Span);
-            if (isNew && last is not null && LogHistory.GoesBack(last, next))
+            if (isNew && last is not null && LogHistory.GoesBack(last, next, shell.Ring(request.Ring)))
             {
                 throw new DikeCursorException(
                     DikeCursorProblem.Replaced,

@@ -28,7 +28,24 @@ internal class PartitionCalls(ClientShell shell)
             }
         }
 
-        return await read(await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false)).ConfigureAwait(false);
+        return await ReadCurrentRingAsync(request, read, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Reads by a node's routes, and again if the ring is split meanwhile.</summary>
+    public async Task<T> ReadCurrentRingAsync<T>(KeyedRequest request, Func<RingRoute, Task<T>> read, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            RingRoute ring = await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return await read(ring).ConfigureAwait(false);
+            }
+            catch (PartitionsFailedException) when (shell.Ring(ring.Name)?.WasSplitFrom(ring) == true)
+            {
+                // Nothing of this attempt has reached the caller.
+            }
+        }
     }
 
     /// <summary>Asks all partitions, the leaders or as few nodes as will do, and gives their answers in order.</summary>

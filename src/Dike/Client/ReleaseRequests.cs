@@ -12,19 +12,16 @@ internal static class ReleaseRequests
     /// <summary>Outlasts a restart of the cluster.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>One request for the group, or for each of its children after a split, which all have its sessions. None if its ring is gone.</summary>
     /// <param name="group">The group.</param>
     /// <param name="releases">One or more.</param>
     /// <param name="number">Tells it apart from the client's other releases; 1 or more.</param>
     /// <param name="table">The routes.</param>
-    /// <returns>Null if the group's ring is gone.</returns>
-    public static ToolRequest? Of(int group, ImmutableArray<SessionRelease> releases, ulong number, RoutingTable table)
-    {
-        // The groups of a ring have consecutive numbers.
-        if (table.Rings.FirstOrDefault(one => group >= one.Partitions[0].Group && group <= one.Partitions[^1].Group) is not { } ring)
-        {
-            return null;
-        }
+    public static ToolRequest[] Of(int group, ImmutableArray<SessionRelease> releases, ulong number, RoutingTable table) =>
+        [.. table.Rings.SelectMany(ring => ring.PartitionsOf(group), (ring, partition) => Of(ring, partition, releases, number))];
 
+    private static ToolRequest Of(RingRoute ring, int partition, ImmutableArray<SessionRelease> releases, ulong number)
+    {
         var id = new CommandId(SessionStart: 0, releases[0].SessionNonce, number);
         ReadOnlyMemory<byte> arguments = Payloads.Encode(writer =>
         {
@@ -36,8 +33,10 @@ internal static class ReleaseRequests
             Timeout = Timeout,
             LeastProtocol = Protocols.AbandonedCalls,
             Ring = ring.Name,
-            Partition = group - ring.Partitions[0].Group,
-            ReleasesIn = group,
+            Partition = partition,
+            Layout = ring,
+            ReleasesIn = ring.Partitions[partition].Group,
+            Releases = releases,
         };
 
         Frame Make(long correlation, int to, int timeoutMs) => new Call(

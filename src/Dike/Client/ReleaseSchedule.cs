@@ -27,7 +27,8 @@ internal sealed class ReleaseSchedule(Alarm alarm)
     private static readonly TimeSpan UrgentInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly List<Entry> _entries = [];
-    private readonly HashSet<int> _underWay = [];
+    // After a split, the releases of a parent's sessions go to its children beside their own.
+    private readonly List<int> _underWay = [];
     private TimeSpan _lookedAt;
 
     public TimeSpan Due { get; private set; } = TimeSpan.MaxValue;
@@ -76,6 +77,9 @@ internal sealed class ReleaseSchedule(Alarm alarm)
     public SortedDictionary<int, List<SessionRelease>> TakeAll(IEnumerable<Session> inUse) =>
         Take(_entries.Select(entry => entry.Session).Concat(inUse), DisposedBytes);
 
+    /// <summary>A release is under way to a group, until <see cref="Ended"/>.</summary>
+    public void Began(int group) => _underWay.Add(group);
+
     /// <summary>A release has ended. If it has failed, its results stay until their sessions expire.</summary>
     public void Ended(int group)
     {
@@ -123,7 +127,7 @@ internal sealed class ReleaseSchedule(Alarm alarm)
             taken[session.Group].Add(release);
         }
 
-        _underWay.UnionWith(taken.Keys);
+        _underWay.AddRange(taken.Keys);
         return taken;
     }
 

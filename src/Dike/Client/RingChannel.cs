@@ -103,7 +103,11 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
     public async Task<long> CountAsync(CancellationToken cancellationToken = default)
     {
         KeyedRequest request = ListingRequest();
-        RingRoute ring = await RingAsync(Shell, request, cancellationToken).ConfigureAwait(false);
+        return await ReadCurrentRingAsync(request, ring => CountAsync(request, ring, cancellationToken), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<long> CountAsync(KeyedRequest request, RingRoute ring, CancellationToken cancellationToken)
+    {
         var errors = new SortedDictionary<int, DikeException>();
         long count = 0;
         await foreach (PartitionResult<long> one in AskAllAsync(request, ring, new Scan(ScanKind.Count), value => new WireReader(value.Span).Int64(), cancellationToken).ConfigureAwait(false))
@@ -187,20 +191,12 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
         var errors = new SortedDictionary<int, DikeException>();
         await foreach (PartitionResult<ScanPage<T>> first in AskAllAsync(request, ring, scan, ReadPage, cancellationToken).ConfigureAwait(false))
         {
-            for (PartitionResult<ScanPage<T>> page = first; HasValue(page, errors);)
+            await foreach (ScanPage<T> page in ContinueAsync(ring, first, scan).ConfigureAwait(false))
             {
-                foreach ((_, T item) in page.Value.Items)
+                foreach ((_, T item) in page.Items)
                 {
                     yield return item;
                 }
-
-                if (page.Value.GoesOnAfter is not string last)
-                {
-                    break;
-                }
-
-                var aim = new Aim(scan with { After = last }, page.Partition, null) { Ring = ring };
-                page = await AskPartitionAsync(request, aim, ReadPage, cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -210,5 +206,39 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
         }
 
         ScanPage<T> ReadPage(ReadOnlyMemory<byte> bytes) => new(bytes.Span, scan.Kind, itemOf);
+
+        // The pages of one partition. If it is split meanwhile, each of its children continues after the last key.
+        async IAsyncEnumerable<ScanPage<T>> ContinueAsync(RingRoute layout, PartitionResult<ScanPage<T>> page, Scan asked)
+        {
+            while (page.Error is null)
+            {
+                yield return page.Value;
+                if (page.Value.GoesOnAfter is not string last)
+                {
+                    yield break;
+                }
+
+                asked = asked with { After = last };
+                page = await AskAsync(layout, page.Partition, asked).ConfigureAwait(false);
+            }
+
+            if (!page.Error.IsOfOldLayout || Shell.Ring(layout.Name) is not { } now || !now.WasSplitFrom(layout))
+            {
+                errors.TryAdd(page.Partition / (layout.Partitions.Length / ring.Partitions.Length), page.Error);
+                yield break;
+            }
+
+            foreach (int child in now.PartitionsOf(layout.Partitions[page.Partition].Group))
+            {
+                PartitionResult<ScanPage<T>> resumed = await AskAsync(now, child, asked).ConfigureAwait(false);
+                await foreach (ScanPage<T> next in ContinueAsync(now, resumed, asked).ConfigureAwait(false))
+                {
+                    yield return next;
+                }
+            }
+        }
+
+        Task<PartitionResult<ScanPage<T>>> AskAsync(RingRoute layout, int partition, Scan asked) =>
+            AskPartitionAsync(request, new Aim(asked, partition, null) { Ring = layout }, ReadPage, cancellationToken);
     }
 }

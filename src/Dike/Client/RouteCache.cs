@@ -42,7 +42,8 @@ internal sealed class RouteCache
 
     public RingRoute? Ring(string name) => _rings.TryGetValue(name, out RingRoute? ring) ? ring : null;
 
-    public bool Holds(RingRoute ring) => ring.HasLayoutOf(Ring(ring.Name));
+    /// <summary>Whether the table has this ring, perhaps with more partitions.</summary>
+    public bool Holds(RingRoute ring) => Ring(ring.Name) is { } known && (ring.HasLayoutOf(known) || known.WasSplitFrom(ring));
 
     public string? AddressOf(string node) => _addresses.GetValueOrDefault(node);
 

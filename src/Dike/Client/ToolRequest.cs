@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -18,6 +19,9 @@ internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
 
     public int Partition { get; init; }
 
+    /// <summary>The layout in which <see cref="Partition"/> counts, if the request must fail once that is split.</summary>
+    public RingRoute? Layout { get; init; }
+
     public string? Node { get; init; }
 
     /// <summary>Whether an attempt without an answer may have changed data.</summary>
@@ -25,6 +29,9 @@ internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
 
     /// <summary>The group whose results it releases, or null. The client sends such a request by itself, so no caller waits for it.</summary>
     public int? ReleasesIn { get; init; }
+
+    /// <summary>What it releases.</summary>
+    public ImmutableArray<SessionRelease> Releases { get; init; } = [];
 
     public DikeConfigurationException TooOld(NodeLink link) =>
         new($"{Name} needs a newer release of Dike on node '{link.NodeName}'. Upgrade all nodes first.", CommandId.None);

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Dike.Uniqueness;
 using Dike.Wire;
-using Part = System.Collections.Generic.KeyValuePair<int, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
+using Part = System.Collections.Generic.KeyValuePair<long, System.Collections.Generic.List<Dike.Client.KeyedRequest>>;
 
 namespace Dike.Client;
 
@@ -10,6 +10,9 @@ namespace Dike.Client;
 /// </summary>
 internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? options) : IDikeTransaction
 {
+    /// <summary>Each form costs up to two calls to try.</summary>
+    public const int MaxForms = 1_024;
+
     private const int UsualCommandBytes = 80;
 
     private readonly List<KeyedRequest> _commands = [];
@@ -17,6 +20,9 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     private Dictionary<KeyedRequest, Action<byte[]>>? _results;
     private HashSet<string>? _keylessMachines;
     private bool _isClosed;
+
+    // The time that earlier plans have taken.
+    private TimeSpan _spent;
 
     /// <summary>Whether a command was begun after the delegate had returned.</summary>
     public bool HasLateCommand { get; private set; }
@@ -94,40 +100,128 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             .SendAsync(claims, hasOneTry, () => SendAsync(cancellationToken)).ConfigureAwait(false);
     }
 
-    /// <summary>Sends the commands that were added.</summary>
+    /// <summary>
+    /// A partition's place in the order in which all transactions take their groups, so that none waits for one that waits for it. A split
+    /// keeps that order, so a transaction's coordinator afterwards is a child of the one before, and has its result.
+    /// </summary>
+    public static long PlaceOf(RingRoute ring, int partition) => ((long)ring.Origin * FrameLimits.MaxPartitions) + partition;
+
+    /// <summary>Sends the commands that were added. If one of their rings is split meanwhile, it divides them again.</summary>
     public async Task SendAsync(CancellationToken cancellationToken)
     {
-        _layout.Clear();
-
-        // All transactions take the groups in the order of their numbers, so none can wait for one that waits for it.
-        List<Part> byGroup = new(2);
-        foreach (KeyedRequest command in _commands)
-        {
-            RingRoute ring = shell.Ring(command.Ring) is { } known && known.Machine == command.Machine
-                ? known
-                : await RingChannel.RingAsync(shell, command, cancellationToken).ConfigureAwait(false);
-            _layout.Add(ring);
-            AddInOrder(byGroup, ring.Partitions[ring.PartitionOf(command.Key)].Group, command);
-        }
-
-        if (byGroup.Count == 0)
+        if (_commands.Count == 0)
         {
             return;
         }
 
-        (Frame answer, Part[] sent) = _commands[0].Extras is { } extras
-            ? await new IdempotentTransaction(shell, this, extras, cancellationToken).SendAsync([.. byGroup]).ConfigureAwait(false)
-            : (await shell.CallAsync(RequestOf([.. byGroup]), cancellationToken).ConfigureAwait(false), [.. byGroup]);
-        if (_results is not null)
+        long start = shell.Platform.Time.GetTimestamp();
+        _spent = TimeSpan.Zero;
+
+        // An abort for an old plan would be final under an id that the caller has chosen.
+        bool needsRoutes = options is { IdempotencyKey: null, CommandId: not null };
+        while (true)
         {
-            SetResults(sent.SelectMany(part => part.Value), ((CallResult)answer).Value.Span);
+            try
+            {
+                await SendAsync(await PlanAsync(needsRoutes, cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (DikeException error) when (error.IsOfOldLayout && shell.Platform.Time.GetElapsedTime(start) < _commands[0].Timeout)
+            {
+                _spent = shell.Platform.Time.GetElapsedTime(start);
+                needsRoutes = error is DikeAbortedException;
+            }
         }
     }
 
-    /// <summary>The distinct ways in which a ring's commands are divided by its partition count, and by each earlier one.</summary>
-    public Part[][] DivisionsOf(string ring)
+    /// <summary>The ways in which the commands of these rings, in this order, are divided now and were divided before.</summary>
+    public IEnumerable<Part[]> FormsOf(IEnumerable<string> rings) => rings.Select(DivisionsOf)
+        .Aggregate<Part[][], IEnumerable<Part[]>>([[]], (forms, ring) => forms.SelectMany(_ => ring, (before, next) => (Part[])[.. before, .. next]));
+
+    private async ValueTask<Part[]> PlanAsync(bool needsRoutes, CancellationToken cancellationToken)
     {
-        int count = _layout.Find(route => route.Name == ring)!.Partitions.Length;
+        _layout.Clear();
+        List<Part> byGroup = new(2);
+        foreach (KeyedRequest command in _commands)
+        {
+            // All commands of a ring must be divided by one layout, even if a new table arrives meanwhile.
+            RingRoute? ring = FindPlanned(command.Ring) ?? (needsRoutes && _layout.Count == 0 ? null : shell.Ring(command.Ring));
+            if (ring is null || ring.Machine != command.Machine)
+            {
+                ring = await RingChannel.RingAsync(shell, command, cancellationToken).ConfigureAwait(false);
+            }
+
+            _layout.Add(ring);
+            AddInOrder(byGroup, PlaceOf(ring, ring.PartitionOf(command.Key)), command);
+        }
+
+        return [.. byGroup];
+    }
+
+    private RingRoute? FindPlanned(string name)
+    {
+        foreach (RingRoute ring in _layout)
+        {
+            if (ring.Name == name)
+            {
+                return ring;
+            }
+        }
+
+        return null;
+    }
+
+    private async ValueTask SendAsync(Part[] parts, CancellationToken cancellationToken)
+    {
+        Frame answer;
+        try
+        {
+            (answer, parts) = _commands[0].Extras is { } extras
+                ? await new IdempotentTransaction(shell, this, extras, cancellationToken).SendAsync(parts).ConfigureAwait(false)
+                : (await shell.CallAsync(RequestOf(parts), cancellationToken).ConfigureAwait(false), parts);
+        }
+        catch (CommandRejectedException error) when (error.RejectionCode == CallResult.IdReusedCode && _layout.Exists(ring => !ring.Earlier.IsEmpty))
+        {
+            if (await FindEarlierAsync(parts, cancellationToken).ConfigureAwait(false) is not { } earlier)
+            {
+                throw;
+            }
+
+            (answer, parts) = earlier;
+        }
+
+        if (_results is not null)
+        {
+            SetResults(parts.SelectMany(part => part.Value), ((CallResult)answer).Value.Span);
+        }
+    }
+
+    /// <summary>
+    /// Looks for the result of a first call under the same id from before a split. Such a form cannot run now, because one of its parts
+    /// has keys of several partitions.
+    /// </summary>
+    private async Task<(Frame Answer, Part[] Sent)?> FindEarlierAsync(Part[] parts, CancellationToken cancellationToken)
+    {
+        foreach (Part[] then in FormsOf(parts.Select(part => part.Value[0].Ring).Distinct()).Skip(1).Take(MaxForms).Where(WasPossible))
+        {
+            var answer = (CallResult)await shell.CallAsync(RequestOf(then) with { SkipsOtherForms = true }, cancellationToken).ConfigureAwait(false);
+            if (answer.Status == CallStatus.Done)
+            {
+                return (answer, then);
+            }
+        }
+
+        return null;
+
+        // Only the child of a split aborts foreign keys.
+        bool WasPossible(Part[] form) => form.GroupBy(part => part.Value[0].Ring)
+            .All(ring => !FindPlanned(ring.Key)!.Earlier.IsEmpty || ring.Count() == parts.Count(part => part.Value[0].Ring == ring.Key));
+    }
+
+    /// <summary>The distinct ways in which a ring's commands are divided by its partition count, and by each earlier one.</summary>
+    private Part[][] DivisionsOf(string ring)
+    {
+        int count = FindPlanned(ring)!.Partitions.Length;
         return
         [
             .. Enumerable.Range(1, count).Reverse().Where(earlier => count % earlier == 0).Select(Divide)
@@ -153,7 +247,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         ReadOnlyMemory<byte> message = Encode(parts, command => command.ToStep());
         return new KeyedRequest(first.Ring, first.Machine, TransactionPart.Command, Consistency.Linearizable, first.Key, message, id)
         {
-            Timeout = _commands[0].Timeout,
+            Timeout = _commands[0].Timeout - _spent,
             HasClientTimeout = _commands[0].HasClientTimeout,
             Extras = _commands[0].Extras,
             Plan = new TransactionPlan([.. parts.SelectMany(part => part.Value)], _layout, stepOf => Encode(parts, stepOf)),
@@ -179,7 +273,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
         }
     }
 
-    private static void AddInOrder(List<Part> parts, int group, KeyedRequest command)
+    private static void AddInOrder(List<Part> parts, long group, KeyedRequest command)
     {
         int index = 0;
         while (index < parts.Count && parts[index].Key < group)

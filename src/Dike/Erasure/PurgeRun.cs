@@ -97,7 +97,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
     private async Task<ImmutableArray<(int, long)>> PurgeGroupsAsync(ClusterStatus status, IEnumerable<(ulong Ring, ulong Deletion)> deleted)
     {
         RoutingTable routes = await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false);
-        Dictionary<string, string> machines = routes.Rings.ToDictionary(ring => ring.Name, ring => ring.Machine);
+        Dictionary<string, RingRoute> rings = routes.Rings.ToDictionary(ring => ring.Name);
         int[] all = [.. Enumerable.Range(0, status.Partitions.Length)];
         var none = new PurgeOrder(PurgeAction.Mark, 0, 0, []);
 
@@ -125,7 +125,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         return [(0, 0), .. all.Select(at => (status.Partitions[at].Group, released[at].Slot))];
 
         Task<PurgeOrder[]> StepAllAsync(Func<int, PurgeOrder> order) =>
-            _tools.ForEachAsync(all, at => StepAsync(status.Partitions[at], machines, order(at)));
+            _tools.ForEachAsync(all, at => StepAsync(status.Partitions[at], rings, order(at)));
 
         async Task<PurgeOrder> ListAsync(int at)
         {
@@ -133,7 +133,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
             while (true)
             {
                 PurgeOrder next = settled[at] with { Action = PurgeAction.List, Tags = [.. tags.TakeLast(1)] };
-                PurgeOrder page = await StepAsync(status.Partitions[at], machines, next).ConfigureAwait(false);
+                PurgeOrder page = await StepAsync(status.Partitions[at], rings, next).ConfigureAwait(false);
                 tags.AddRange(page.Tags);
                 if (page.Tags.Length < PurgeOrder.MaxTags)
                 {
@@ -143,14 +143,18 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         }
     }
 
-    private async Task<PurgeOrder> StepAsync(PartitionPlacement at, Dictionary<string, string> machines, PurgeOrder order)
+    private async Task<PurgeOrder> StepAsync(PartitionPlacement at, Dictionary<string, RingRoute> rings, PurgeOrder order)
     {
         string subject = $"In {new RingPartition(at.Ring, at.Partition)}:";
-        string machine = machines.GetValueOrDefault(at.Ring) ?? throw Unavailable($"Ring '{at.Ring}' is being created or deleted. Purge again.");
-        byte[] arguments = [(byte)SystemCommandKind.Purge, .. Payloads.Encode(order.Write).Span];
-        var request = new KeyedRequest(at.Ring, machine, OutboxOrder.Command, Consistency.Linearizable, "purge", arguments, null)
+        if (!rings.TryGetValue(at.Ring, out RingRoute? ring) || ring.Partitions[0].Group != at.Group - at.Partition)
         {
-            Aim = new Aim(null, at.Partition, null),
+            throw Unavailable($"Ring '{at.Ring}' is being created, split or deleted. Purge again.");
+        }
+
+        byte[] arguments = [(byte)SystemCommandKind.Purge, .. Payloads.Encode(order.Write).Span];
+        var request = new KeyedRequest(at.Ring, ring.Machine, OutboxOrder.Command, Consistency.Linearizable, "purge", arguments, null)
+        {
+            Aim = new Aim(null, at.Partition, null) { Ring = ring },
             Timeout = _tools.Settings.Timeout,
             TakesRefusals = true,
         };

@@ -22,6 +22,9 @@ public abstract class DikeException : Exception
     /// <summary>Whether the same call may succeed later without anybody changing anything.</summary>
     public bool IsTransient { get; internal init; }
 
+    /// <summary>Whether the call was planned for partitions that its ring no longer has, and may be planned again.</summary>
+    internal bool IsOfOldLayout { get; init; }
+
     /// <summary>The id of the command, or <see cref="CommandId.None"/> if the error belongs to none.</summary>
     public CommandId CommandId { get; }
 }

@@ -16,7 +16,7 @@ internal sealed class ImportHistory(ImportTarget target, RingRoute ring, int[] p
     /// <summary>In place of a slot: the loss was noticed, and every later run reports it too.</summary>
     private const string Lost = "lost";
 
-    private readonly SortedDictionary<int, (string Slot, string Code)> _marks = Read(path);
+    private readonly SortedDictionary<int, (string Slot, string Code)> _marks = Read(path, ring);
 
     public HashSet<int> LostPartitions => [.. _marks.Where(mark => mark.Value.Slot == Lost).Select(mark => mark.Key)];
 
@@ -30,7 +30,7 @@ internal sealed class ImportHistory(ImportTarget target, RingRoute ring, int[] p
             (string slot, string code) = _marks.GetValueOrDefault(partition, (Open, ""));
             if (slot == Lost || (answer is not null && GoesBack(slot, code, answer)))
             {
-                _marks[partition] = (Lost, "");
+                _marks[partition] = (Lost, answer?.Code ?? code);
             }
             else if (answer is not null)
             {
@@ -45,27 +45,43 @@ internal sealed class ImportHistory(ImportTarget target, RingRoute ring, int[] p
         Save();
     }
 
-    private static SortedDictionary<int, (string Slot, string Code)> Read(string path)
+    private static SortedDictionary<int, (string Slot, string Code)> Read(string path, RingRoute ring)
     {
         SortedDictionary<int, (string, string)> marks = [];
         foreach (string line in File.Exists(path) ? File.ReadAllLines(path) : [])
         {
             if (line.Split(' ') is [var number, var slot, var code] && int.TryParse(number, CultureInfo.InvariantCulture, out int partition))
             {
-                marks[partition] = (slot, code);
+                foreach (int now in PartitionsOf(code, ring).DefaultIfEmpty(partition))
+                {
+                    marks[now] = (slot, code);
+                }
             }
         }
 
         return marks;
     }
 
-    private static bool GoesBack(string slot, string code, CallResult answer)
+    /// <summary>The partitions that have the keys of a mark's group, which a split may have made several.</summary>
+    private static IEnumerable<int> PartitionsOf(string code, RingRoute ring)
+    {
+        try
+        {
+            return ring.Earlier.IsEmpty || code.Length == 0 ? [] : ring.PartitionsOf(LogHistory.GroupOf(code));
+        }
+        catch (Exception error) when (error is FormatException or InvalidFrameException)
+        {
+            return [];
+        }
+    }
+
+    private bool GoesBack(string slot, string code, CallResult answer)
     {
         // The rows after an open mark may be at any slot up to the answer's.
         long seen = long.TryParse(slot, CultureInfo.InvariantCulture, out long known) ? known : answer.Slot;
         try
         {
-            return LogHistory.GoesBack(answer with { Slot = seen, Code = code }, answer);
+            return LogHistory.GoesBack(answer with { Slot = seen, Code = code }, answer, ring);
         }
         catch (Exception error) when (error is FormatException or InvalidFrameException)
         {
@@ -86,7 +102,7 @@ internal sealed class ImportHistory(ImportTarget target, RingRoute ring, int[] p
         var method = new MethodContract(0, "Count", IsQuery: true, Consistency.Linearizable, "");
         var request = new KeyedRequest(ring.Name, ring.Machine, method, method.Consistency, "*", default, null)
         {
-            Aim = new Aim(new Scan(ScanKind.Count, Prefix: "*"), partition, null),
+            Aim = new Aim(new Scan(ScanKind.Count, Prefix: "*"), partition, null) { Ring = ring },
             Extras = new CallExtras { Poll = new Poll("", 0) },
             Timeout = target.Request.Timeout,
         };

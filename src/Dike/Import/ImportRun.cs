@@ -110,7 +110,7 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
             _rowsByPartition[ring.PartitionOf(row.Key)]++;
         }
 
-        ulong place = ImportRow.HashOf($"{target.Tools.Shell.Cluster().Id}", (ulong)ring.Partitions[0].Group);
+        ulong place = ImportRow.HashOf($"{target.Tools.Shell.Cluster().Id}", (ulong)ring.Origin);
         return (read, new ImportIdentity(place, values.GetCurrentHashAsUInt128(), bytes.GetCurrentHashAsUInt128()));
     }
 

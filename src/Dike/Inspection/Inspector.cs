@@ -54,7 +54,7 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         async Task<ScanPage<string>> ReadAsync(int partition, string after, int limit)
         {
             Scan scan = new Scan(ScanKind.InspectKeys, range.Prefix, after).Limited(limit, skipsRejected: false);
-            CallResult answer = await AskAsync(ring, Keys, "*", new Aim(scan, partition, null)).ConfigureAwait(false);
+            CallResult answer = await AskAsync(ring, Keys, "*", new Aim(scan, partition, null) { Ring = ring }).ConfigureAwait(false);
             return new ScanPage<string>(answer.Value.Span, scan.Kind, static (key, _) => key);
         }
     }

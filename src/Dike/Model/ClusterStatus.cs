@@ -23,6 +23,9 @@ public sealed record ClusterStatus
     /// <summary>The number of groups whose members have yet to change.</summary>
     public int MovesLeft { get; init; }
 
+    /// <summary>The split that is under way, or else the last one. Null if no ring was ever ordered to split.</summary>
+    public DikeRingSplit? Split { get; init; }
+
     /// <summary>One reason why the cluster is not balanced, or null.</summary>
     public string? WaitsFor { get; init; }
 

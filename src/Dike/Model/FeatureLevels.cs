@@ -86,5 +86,8 @@ internal static class FeatureLevels
     /// <summary>A heartbeat may say that its sender waits for a handler or effect, as for a breakpoint.</summary>
     public const int Pauses = 7;
 
+    /// <summary>The directory may split a ring. Logs and snapshots may hold a seal, and snapshots a partition's lineage.</summary>
+    public const int Splits = 7;
+
     public const int Newest = KeyedIds;
 }

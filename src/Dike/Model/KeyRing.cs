@@ -24,6 +24,9 @@ internal static class KeyRing
         return (int)Math.BigMul(Hash(key, seed: 0), (ulong)partitions, out _);
     }
 
+    /// <summary>The partition of a stored key, which is known to be legal.</summary>
+    public static int PartitionOf(ReadOnlySpan<byte> utf8, int partitions) => (int)Math.BigMul(XxHash3.HashToUInt64(utf8), (ulong)partitions, out _);
+
     /// <summary>XxHash3-64 of the UTF-8 of a legal key.</summary>
     public static ulong Hash(string key, long seed)
     {

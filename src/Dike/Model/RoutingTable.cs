@@ -23,6 +23,12 @@ public sealed record NodeRoute(string Name, string Address);
 /// <param name="Partitions">The partitions, from 0.</param>
 public sealed record RingRoute(string Name, string Machine, ImmutableArray<PartitionRoute> Partitions)
 {
+    /// <summary>The layouts from which it was split, oldest first.</summary>
+    internal ImmutableArray<RingLayout> Earlier { get; init; } = [];
+
+    /// <summary>The first group of its first layout. It names the ring until that is deleted, whatever splits follow.</summary>
+    internal int Origin => Earlier.IsEmpty ? Partitions[0].Group : Earlier[0].FirstGroup;
+
     /// <summary>Which partition holds a key.</summary>
     /// <param name="key">The key: 1 to 512 bytes of UTF-8, no lone surrogates.</param>
     /// <returns>The partition, from 0.</returns>
@@ -32,6 +38,25 @@ public sealed record RingRoute(string Name, string Machine, ImmutableArray<Parti
     /// <summary>Whether both send every key to the same group. The groups of a ring have consecutive numbers.</summary>
     internal bool HasLayoutOf(RingRoute? other) =>
         other?.Machine == Machine && other.Partitions.Length == Partitions.Length && other.Partitions[0].Group == Partitions[0].Group;
+
+    /// <summary>Whether this is the same ring after one or more splits.</summary>
+    internal bool WasSplitFrom(RingRoute earlier) =>
+        earlier.Machine == Machine && Earlier.Contains(new RingLayout(earlier.Partitions[0].Group, earlier.Partitions.Length));
+
+    /// <summary>The partitions that hold the keys of a group of this layout or of an earlier one. None for any other group.</summary>
+    internal IEnumerable<int> PartitionsOf(int group)
+    {
+        foreach (RingLayout layout in Earlier.Add(new RingLayout(Partitions[0].Group, Partitions.Length)))
+        {
+            if (group >= layout.FirstGroup && group - layout.FirstGroup < layout.Partitions)
+            {
+                int children = Partitions.Length / layout.Partitions;
+                return Enumerable.Range((group - layout.FirstGroup) * children, children);
+            }
+        }
+
+        return [];
+    }
 }
 
 /// <summary>A partition of a ring.</summary>

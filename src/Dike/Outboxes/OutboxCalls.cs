@@ -68,7 +68,9 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
             try
             {
                 await visit(at, rings[at.Ring].Machine).ConfigureAwait(false);
-                return null;
+                return _tools.Shell.Ring(at.Ring)?.WasSplitFrom(rings[at.Ring]) == true
+                    ? "Its ring was split meanwhile, so some of the new partitions were left out. Run it again."
+                    : null;
             }
             catch (Exception error) when (error is InvalidFrameException or (DikeException and not DikeAccessDeniedException))
             {

@@ -79,6 +79,12 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the node knows no build with the caller's index.</summary>
     public const string UnknownIndexCode = "unknown-index";
 
+    /// <summary>The code of an aborted transaction whose parts were planned before one of its rings was split.</summary>
+    public const string SplitCode = "ring-split";
+
+    /// <summary>The code of a rejected call whose command id belongs to another call.</summary>
+    public const string IdReusedCode = "command-id-reused";
+
     /// <summary>The answer if a look-up finds no match, or a coordinator leaves the claim of an idempotency key to the client.</summary>
     public static CallResult Unclaimed { get; } = new(0, CallStatus.Aborted, Outcome.Refused, 0, "unclaimed", "", default);
 

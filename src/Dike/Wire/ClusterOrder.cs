@@ -20,6 +20,8 @@ internal enum ClusterAction : byte
     Inspect = 13,
     Recover = 14,
     Purge = 15,
+    Split = 16,
+    CancelSplit = 17,
 }
 
 /// <summary>
@@ -40,7 +42,7 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
 
     public string Ring { get; init; } = "";
 
-    /// <summary>A partition, a replica count, or for an order to one replica the group.</summary>
+    /// <summary>A partition, a count of replicas or partitions, or for an order to one replica the group.</summary>
     public int Number { get; init; }
 
     /// <summary>The slot that a snapshot must reach, or the configuration for which a recovery was assessed.</summary>
@@ -49,8 +51,15 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
     /// <summary>Whether the named node answers it, and not the directory's leader.</summary>
     public bool IsForReplica => Action is ClusterAction.Snapshot or ClusterAction.Inspect or ClusterAction.Purge;
 
-    public ushort LeastProtocol =>
-        Action == ClusterAction.Purge ? Protocols.Background : Action >= ClusterAction.Inspect ? Protocols.Findings : Protocols.Layout;
+    public bool IsAboutSplit => Action is ClusterAction.Split or ClusterAction.CancelSplit;
+
+    public ushort LeastProtocol => Action switch
+    {
+        ClusterAction.Split or ClusterAction.CancelSplit => Protocols.Splits,
+        ClusterAction.Purge => Protocols.Background,
+        >= ClusterAction.Inspect => Protocols.Findings,
+        _ => Protocols.Layout,
+    };
 
     /// <summary>
     /// For a purge: the slot before which the node must keep nothing of each group. <see cref="Slot"/> names the attempt, and
@@ -99,7 +108,7 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
 
     public override string ToString()
     {
-        string number = Action is ClusterAction.SetReplicas or >= ClusterAction.Move ? $"{Number}" : "";
+        string number = Action is ClusterAction.SetReplicas or (>= ClusterAction.Move and <= ClusterAction.Split) ? $"{Number}" : "";
         string[] words = [$"{Action}", Ring, number, Node, To, IsForced ? "by force" : ""];
         return string.Join(' ', words.Where(word => word.Length > 0));
     }

@@ -21,7 +21,7 @@ internal sealed record LogHistory(int Group, uint Configuration, ImmutableArray<
     public static uint RecoveriesIn(uint configuration) => configuration / RecoveryGap;
 
     /// <summary>Whether the log behind an answer may lack entries that an earlier answer reflected.</summary>
-    public static bool GoesBack(CallResult seen, CallResult next)
+    public static bool GoesBack(CallResult seen, CallResult next, RingRoute? ring = null)
     {
         if (next.Slot < seen.Slot)
         {
@@ -33,8 +33,20 @@ internal sealed record LogHistory(int Group, uint Configuration, ImmutableArray<
             return false;
         }
 
-        return !Parse(next.Code).Continues(Parse(seen.Code), seen.Slot);
+        LogHistory before = Parse(seen.Code);
+        LogHistory after = Parse(next.Code);
+        if (before.Group < after.Group && ring is not null && ring.PartitionsOf(before.Group).Intersect(ring.PartitionsOf(after.Group)).Any())
+        {
+            // The log of a split's child continues its parent's, and counts its configurations anew.
+            before = new LogHistory(after.Group, 0, []);
+        }
+
+        return !after.Continues(before, seen.Slot);
     }
+
+    /// <exception cref="FormatException">The code is damaged.</exception>
+    /// <exception cref="InvalidFrameException">Likewise.</exception>
+    public static int GroupOf(string code) => Parse(code).Group;
 
     public string ToCode() => Base64Url.EncodeToString(Payloads.Encode(Write).Span);
 

@@ -65,6 +65,9 @@ internal static class Protocols
     /// <summary>Nodes take <see cref="ScanKind.InspectAttempts"/>.</summary>
     public const ushort Attempts = 6;
 
+    /// <summary>Nodes take the orders about a split, and <see cref="Routes"/> may end with the rings' earlier layouts.</summary>
+    public const ushort Splits = 6;
+
     public const ushort Newest = AbandonedCalls;
 
     /// <summary>The version for the connection that sent <paramref name="hello"/>, or null if the ranges do not overlap.</summary>

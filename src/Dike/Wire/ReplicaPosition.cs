@@ -31,4 +31,13 @@ internal sealed record ReplicaPosition
     public long Decided { get; init; }
 
     public long Last { get; init; }
+
+    /// <summary>By this and the following sizes a client estimates the pause of a split. Earlier releases leave them out.</summary>
+    public long Keys { get; init; }
+
+    public long IdempotencyKeys { get; init; }
+
+    public long Bytes { get; init; }
+
+    public bool IsOnDisk { get; init; }
 }

@@ -37,8 +37,18 @@ internal sealed record Routes(long Correlation, RoutingTable Table) : Frame
             rings.Add(ReadRing(ref reader));
         }
 
+        bool hasSplits = reader.Remaining > 0;
+        for (int index = 0; hasSplits && index < rings.Count; index++)
+        {
+            rings[index] = rings[index] with { Earlier = reader.List(static (ref one) => new RingLayout(one.Int32(), one.Int32())) };
+        }
+
         return new Routes(correlation, new RoutingTable(version, nodes.MoveToImmutable(), rings.MoveToImmutable()));
     }
+
+    public override Frame ForProtocol(ushort protocol) => protocol >= Protocols.Splits
+        ? this
+        : this with { Table = Table with { Rings = [.. Table.Rings.Select(ring => ring with { Earlier = [] })] } };
 
     public override void Write(WireWriter writer)
     {
@@ -60,6 +70,18 @@ internal sealed record Routes(long Correlation, RoutingTable Table) : Frame
             foreach (PartitionRoute partition in ring.Partitions)
             {
                 WritePartition(writer, partition);
+            }
+        }
+
+        if (Table.Rings.Any(ring => !ring.Earlier.IsEmpty))
+        {
+            foreach (RingRoute ring in Table.Rings)
+            {
+                writer.List(ring.Earlier, layout =>
+                {
+                    writer.Int32(layout.FirstGroup);
+                    writer.Int32(layout.Partitions);
+                });
             }
         }
     }
@@ -87,6 +109,11 @@ internal sealed record Routes(long Correlation, RoutingTable Table) : Frame
             string? wrong = FrameLimits.InvalidName(ring.Name, "ring name") ?? FrameLimits.InvalidName(ring.Machine, "machine name");
             wrong ??= rings.Add(ring.Name) ? null : $"the ring {ring.Name} comes twice";
             wrong ??= ring.Partitions.IsEmpty ? $"the ring {ring.Name} has no partitions" : null;
+            if (ring.Earlier.Any(layout => layout.Partitions < 1 || ring.Partitions.Length % layout.Partitions != 0))
+            {
+                wrong ??= $"the ring {ring.Name} is no multiple of an earlier layout";
+            }
+
             foreach (PartitionRoute partition in ring.Partitions)
             {
                 wrong ??= InvalidPartition(partition);

@@ -51,4 +51,8 @@ internal enum SystemCommandKind : byte
     // These need FeatureLevels.EffectControl.
     CountAttempt = 40,
     SaveHeartbeat = 41,
+
+    // These need FeatureLevels.Splits.
+    Seal = 42,
+    Unseal = 43,
 }

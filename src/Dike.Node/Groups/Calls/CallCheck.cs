@@ -63,6 +63,24 @@ internal static class CallCheck
         return null;
     }
 
+    /// <summary>Why a command or query that <see cref="Mismatch"/> has passed is not for this partition, or null.</summary>
+    public static string? ForeignKey(Call call, Applier applier)
+    {
+        GroupDescription group = applier.Description;
+
+        // A query to all partitions names one placeholder key in each.
+        bool hasOwnKey = call is { Purpose: CallPurpose.Application, Scan: null } and not { IsQuery: true, Key: "*" };
+        if (group.Partitions == 1 || !hasOwnKey || applier.Contract.Scope != StateScope.Key)
+        {
+            return null;
+        }
+
+        int partition = KeyRing.PartitionOf(call.Key, group.Partitions);
+        return partition == group.Partition
+            ? null
+            : $"The key '{ErrorText.ShortKey(call.Key)}' belongs to partition {partition} of ring '{group.Ring}', not to partition {group.Partition}.";
+    }
+
     /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>
     public static IEnumerable<Call> CommandsOf(Call call, SystemCommand? decoded) => decoded is null
         ? [call]

@@ -160,7 +160,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
         if (!leadership.CanServe || applier.IsClosed)
         {
-            Watches.ReferAll(leadership.CanServe ? Answer.NoQuorum(default, RestoreTable.ClosedReason) : leadership.Elsewhere(default), outputs);
+            Watches.ReferAll(leadership.CanServe ? Answer.NoQuorum(default, applier.ClosedReason) : leadership.Elsewhere(default), outputs);
             return;
         }
 
@@ -201,7 +201,7 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
     {
         if (applier.IsClosed && call.Purpose != CallPurpose.GroupQuestion)
         {
-            outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, RestoreTable.ClosedReason)));
+            outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, applier.ClosedReason)));
             return;
         }
 

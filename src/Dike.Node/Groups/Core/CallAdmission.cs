@@ -25,7 +25,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
 
         static (group, ref call) => group.RedirectToLeader(call),
         static (_, ref call) => call.Call.TimeoutMs <= 0 ? Answer.Expired(call.Ticket) : null,
-        static (_, ref call) => call.Applier.IsClosed ? call.RetryLater(RestoreTable.ClosedReason) : null,
+        static (_, ref call) => call.Applier.IsClosed ? call.RetryLater(call.Applier.ClosedReason) : null,
+        static (group, ref call) => group.Split.Refuse(call),
         static (group, ref call) => group.Deploy.IsPaused ? call.RetryLater("the group is handing its state over to another build") : null,
         static (group, ref call) => group.Revisions.RefuseAtBarrier(call),
         static (group, ref call) => group.Revisions.RefuseUnknownToPeers(call),
@@ -55,6 +56,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     public required OutboxLimit Outbox { get; init; }
 
     public required TransactionJob Transactions { get; init; }
+
+    public required SplitJob Split { get; init; }
 
     /// <summary>Answers a call, lets it wait, or gathers it for the end of the turn.</summary>
     public void Submit(ref IncomingCall call)
@@ -133,7 +136,9 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         }
 
         call.Node?.Describe(ref call);
-        if ((DeliveryIntake.Unwrap(ref call) ?? CallCheck.Mismatch(call.Call, call.Applier.Contract, call.Options, call.Command)) is not { } reason)
+        string? reason = DeliveryIntake.Unwrap(ref call) ?? CallCheck.Mismatch(call.Call, call.Applier.Contract, call.Options, call.Command)
+            ?? CallCheck.ForeignKey(call.Call, call.Applier);
+        if (reason is null)
         {
             return null;
         }

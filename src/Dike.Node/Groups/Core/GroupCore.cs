@@ -91,6 +91,8 @@ internal sealed class GroupCore
         Resting = new RestingSnapshot(_replica, _loop, _snapshots, _leadership);
         Members.Keeper.Refuse = next => Deploy.Refuse(next) ?? (Drain.TryDrain(_steppedAtMs) ? null : "effects or consumers are still running");
         _transactions = new TransactionJob(_replica, _applier, _proposer, _commands, options);
+        Outbox = new OutboxJob(_replica, _applier, _proposer, _leadership, _hold, options);
+        Split = new SplitJob(_replica, _applier, _proposer, _commands, options) { Drain = Drain, Outbox = Outbox, Transactions = _transactions };
         _admission = new CallAdmission(_commands, _responder, _reader, _leadership)
         {
             Clock = _proposer.Clock,
@@ -98,6 +100,7 @@ internal sealed class GroupCore
             Revisions = _proposer.Revisions,
             Outbox = new OutboxLimit(_applier, options),
             Transactions = _transactions,
+            Split = Split,
         };
         _progress = new Progress(_replica, _loop, Members, _leadership, _responder, _redirects, _versions, _snapshots, _reader)
         {
@@ -105,7 +108,6 @@ internal sealed class GroupCore
             Move = new StoreMove(_replica, _loop, _snapshots, _proposer),
         };
         _orders = new GroupOrders(_replica, Members, _loop, _proposer, _leadership, _progress, _snapshots);
-        Outbox = new OutboxJob(_replica, _applier, _proposer, _leadership, _hold, options);
         Feed = new FeedJob(_replica, _applier, _proposer, options.FeedOf(Machine), options.ClusterLevel);
         SessionExpiry = new SessionExpiryJob(_replica, _applier, _proposer, options);
         _proposer.Jobs = ListJobs();
@@ -135,6 +137,8 @@ internal sealed class GroupCore
     public OutboxJob Outbox { get; }
 
     public FeedJob Feed { get; }
+
+    public SplitJob Split { get; }
 
     public SessionExpiryJob SessionExpiry { get; }
 
@@ -582,6 +586,7 @@ internal sealed class GroupCore
         new BackfillJob(_replica, _applier, _proposer, _options),
         new ReleaseJob(_replica, _applier),
         Drain,
+        Split,
     ];
 
     private void FollowMayLead(bool mayLead, in Moment now, GroupOutputs outputs)

@@ -95,6 +95,10 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
             BallotRank = ((long)accepted.Priority << 32) | accepted.Owner.Value,
             Decided = replica.Decided.Value,
             Last = replica.Last.Value,
+            Keys = loop.Applier.States.Count,
+            IdempotencyKeys = loop.Applier.Sessions.Idempotency.Count,
+            Bytes = loop.Applier.Tables.Disk is null ? loop.Applier.States.StoredBytes : loop.Applier.Tables.DiskBytes,
+            IsOnDisk = loop.Applier.Tables.Disk is not null,
         };
     }
 

@@ -24,10 +24,16 @@ internal sealed class WorkDrain(Replica replica, Leadership leadership, Proposer
 
     public override bool IsBusy => _sinceMs is not null;
 
+    /// <summary>Whether no attempt may start, because the group is being split.</summary>
+    public bool IsHeld { get; set; }
+
     public bool IsStopping => host is { StopByMs: < long.MaxValue };
 
     /// <summary>A leader that cannot log has nothing to wait for.</summary>
     private bool IsDrained => (_sent.Count == 0 && !Array.Exists(proposer.Jobs, static job => job.HasUnlogged)) || !leadership.CanServe;
+
+    /// <summary>Whether no attempt is running, or they were held for as long as a handover would wait.</summary>
+    public bool HasEnded(long heldMs) => host is null || _sent.Count == 0 || heldMs >= host.DrainMs;
 
     public bool DelaysStop(long nowMs) => IsStopping && nowMs < host!.StopByMs && !IsDrained;
 
@@ -75,7 +81,7 @@ internal sealed class WorkDrain(Replica replica, Leadership leadership, Proposer
             return;
         }
 
-        bool holdsAll = IsBusy || IsStopping || replica.IsTransferring || replica.IsChangingMembers || deploy.IsPaused || deploy.IsWaiting;
+        bool holdsAll = IsBusy || IsHeld || IsStopping || replica.IsTransferring || replica.IsChangingMembers || deploy.IsPaused || deploy.IsWaiting;
         HashSet<string>? only = holdsAll ? [] : hold.Phase == HostPhase.Stopping ? [.. hold.AwaitedKeys] : null;
         if (only is not null)
         {

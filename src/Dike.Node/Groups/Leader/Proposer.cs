@@ -35,6 +35,9 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     /// <summary>Whether this replica has ever gathered a command as the leader.</summary>
     public bool HasHadCommands { get; private set; }
 
+    /// <summary>Whether timers and received messages stay in their tables, because the group is draining for a split.</summary>
+    public bool HoldsWork { get; set; }
+
     public RevisionPlan Revisions { get; } = new(replica, applier, options);
 
     /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
@@ -243,7 +246,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     private void AddFollowUps(SystemCommand? command, Moment now, GroupOutputs outputs)
     {
-        if (command is not null)
+        if (command is not null && !HoldsWork)
         {
             foreach (LogEntry entry in command.FollowUps(self))
             {
@@ -254,6 +257,11 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     private void AddDueEntries(Moment now, GroupOutputs outputs)
     {
+        if (HoldsWork)
+        {
+            return;
+        }
+
         foreach (LeaderJob job in Jobs)
         {
             job.AddDue(now, outputs);

@@ -49,7 +49,7 @@ internal static class Answer
         CallStatus.Rejected,
         Outcome.Refused,
         0,
-        "command-id-reused",
+        CallResult.IdReusedCode,
         "The command id was used before for another command: another method, key or arguments. This one was not applied. Use an id again only to repeat the same command.",
         default);
 
@@ -72,6 +72,7 @@ internal static class Answer
             Value = TimeAsBytes(nextStart),
         },
         Admission.InProgress => LeadershipLost(ticket, null) with { Code = CallResult.InProgressCode },
+        Admission.Sealed => NoQuorum(ticket, Seal.Reason),
         Admission.Execute or Admission.Known => throw new InvalidOperationException($"admission {admission} comes with a result"),
     };
 

@@ -96,6 +96,9 @@ internal sealed record GroupOptions
     /// <summary>Whether a group's ring is being deleted. Its leader then runs no timers, because they could refill the outbox.</summary>
     public Func<int, bool> IsDeleting { get; init; } = static _ => false;
 
+    /// <summary>What the node's map says about a group's split. Only a leader acts on it.</summary>
+    public Func<int, SplitView> SplitOf { get; init; } = static _ => default;
+
     /// <summary>Every how many slots the replicas compare what the log came to. 1 or more. Default: 1,024.</summary>
     public int CheckpointEverySlots { get; init; } = 1_024;
 

@@ -18,7 +18,7 @@ internal sealed class InboxJob(Replica replica, Applier applier, Proposer propos
     private IEnumerable<string> Next => applier.Outbox.Receivers.Where(receiver => !applier.Transactions.IsLocked(receiver.Key))
         .SelectMany(receiver => Enumerable.Repeat(receiver.Key, receiver.Count)).Take(MostAtOnce);
 
-    private bool CanPropose => IsBusy && !applier.IsClosed && !proposer.IsUnderWay(_proposedThrough);
+    private bool CanPropose => IsBusy && !applier.IsClosed && !proposer.HoldsWork && !proposer.IsUnderWay(_proposedThrough);
 
     public override void AddDue(in Moment now, GroupOutputs outputs)
     {

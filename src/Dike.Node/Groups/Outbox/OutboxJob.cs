@@ -24,6 +24,9 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     public string? Error =>
         Current is { } term ? term.Router.Error ?? term.Results.Error ?? term.Effects.Error : null;
 
+    /// <summary>False while this leader has a message that its target refuses or does not answer.</summary>
+    public bool Delivers => Current?.Router.Error is null;
+
     /// <summary>The monotonic time up to which a test may skip: 0 while work is under way, and null if all of it is done or stuck.</summary>
     public long? NextDueMs => Current is not { } term ? null
         : (term.Table.Messages.Count > 0 && term.Router.Error is null) || (!term.IsIdle && term.Results.Error is null) ? 0

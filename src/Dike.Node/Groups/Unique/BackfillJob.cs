@@ -30,7 +30,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     private UniqueRule[] Rules => Applier.Contract.UniqueRules;
 
     /// <summary>0 while this node knows no such ring.</summary>
-    private int Registry => options.Routes().Rings.FirstOrDefault(static ring => ring.Name == UniqueContract.Name)?.Partitions[0].Group ?? 0;
+    private int Registry => options.Routes().Rings.FirstOrDefault(static ring => ring.Name == UniqueContract.Name)?.Origin ?? 0;
 
     /// <summary>An idle group gets its level only for work that is due.</summary>
     public override bool IsDue(in Moment now) => IsActive

@@ -114,8 +114,11 @@ internal sealed class Applier
 
     public MachineType Type => _type;
 
-    /// <inheritdoc cref="RestoreTable.IsClosed"/>
-    public bool IsClosed => _tables.Restore.IsClosed;
+    /// <summary>Whether commands, queries and timers must not run, because of a restore or a split.</summary>
+    public bool IsClosed => _tables.Restore.IsClosed || _tables.Seal is not null;
+
+    /// <summary>What callers hear while it <see cref="IsClosed"/>.</summary>
+    public string ClosedReason => _tables.Seal is null ? RestoreTable.ClosedReason : Seal.Reason;
 
     /// <summary>Only the holder counts a command, so neither other replicas nor a restart count it again.</summary>
     public RingActivity? Activity { get; set; }
@@ -346,6 +349,11 @@ internal sealed class Applier
         long previous = LogTime;
         LogTime = Math.Max(previous, header.LogTime);
         Invariant.Require(LogTime >= previous, $"{LogTime} after {previous}");
+        if (_tables.Seal is not null)
+        {
+            return;
+        }
+
         Sessions.Expire(LogTime, header.SessionExpiry);
         _tables.ErasedKeys.Expire(LogTime, Outbox, _description.Ring);
 
@@ -358,7 +366,27 @@ internal sealed class Applier
     {
         Slot slot = States.Applying = at.Slot;
         BeforeEntry?.Invoke(slot);
-        Outbox.BeginSlot(slot);
+        if (_tables.Seal is null)
+        {
+            Outbox.BeginSlot(slot);
+        }
+        else if (SealRules.TryPass(entry, new SystemContext(this, at, null, applied, outputs)))
+        {
+            _runner.Pass(slot);
+            Pass(slot, null);
+            return;
+        }
+
+        UInt128? stateHash = ApplyByKind(entry, at, applied, outputs);
+        TakeWarnings(entry.Holder, outputs);
+        Pass(slot, stateHash);
+        _evictor.Trim();
+    }
+
+    /// <returns>The hash of the state, if the entry asks for it.</returns>
+    private UInt128? ApplyByKind(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    {
+        Slot slot = at.Slot;
         UInt128? stateHash = null;
         switch (entry.Kind)
         {
@@ -410,9 +438,7 @@ internal sealed class Applier
                 throw new GroupHaltedException(slot, $"the entry is of kind {entry.Kind}, which this build does not know.");
         }
 
-        TakeWarnings(entry.Holder, outputs);
-        Pass(slot, stateHash);
-        _evictor.Trim();
+        return stateHash;
     }
 
     /// <summary>Only the entry's holder logs them, so neither other replicas nor a restart repeat them.</summary>
@@ -560,8 +586,7 @@ internal sealed class Applier
         {
             _runner.Pass(at.Slot);
             command = context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot);
-            ExpiryRules.ExpireKeysOf(command, entry.Holder, context);
-            outcome = new(command.Execute(entry, context), null, null);
+            outcome = new(SealRules.RefuseForeignKeys(command, context) ?? ExecuteSystem(command, entry, context), null, null);
         }
         else if (Transactions.IsLocked(entry.Key) || (held is null && MustKeepOrder(entry.Key)))
         {
@@ -585,6 +610,12 @@ internal sealed class Applier
         }
 
         return Commit(entry, outcome, runsNow, context);
+    }
+
+    private static StoredResult ExecuteSystem(SystemCommand command, in LogEntry entry, in SystemContext context)
+    {
+        ExpiryRules.ExpireKeysOf(command, entry.Holder, context);
+        return command.Execute(entry, context);
     }
 
     /// <summary>A claim makes plain commands wait, and their callers expect them to run in the order in which they were logged.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
+using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -12,13 +13,29 @@ internal sealed class EventReads(Applier applier, Guid cluster, Durability durab
     /// <summary>By <see cref="StoredEvent.Bytes"/>. A page ends before it, unless its only event is larger.</summary>
     private const int PageBytes = 128 << 10;
 
-    private readonly byte[] _group = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{cluster} {applier.Description.Group}"));
+    private (int Group, byte[] Name) _origin = (-1, []);
 
-    /// <summary>Group numbers are never reused in a cluster, and a group takes each backup once.</summary>
-    private uint Epoch => unchecked((uint)XxHash3.HashToUInt64(_group, (long)applier.Tables.Restore.Id));
+    /// <summary>Group numbers are never reused in a cluster, and a group takes each backup once. A split keeps the epoch.</summary>
+    private uint Epoch => unchecked((uint)XxHash3.HashToUInt64(OriginName, (long)applier.Tables.Restore.Id));
+
+    private byte[] OriginName
+    {
+        get
+        {
+            // A child that is late for its split learns its lineage from the first snapshot.
+            int group = applier.Tables.Lineage?.Origin ?? applier.Description.Group.Value;
+            if (_origin.Group != group)
+            {
+                _origin = (group, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{cluster} {new GroupId(group)}")));
+            }
+
+            return _origin.Name;
+        }
+    }
 
     /// <summary>If not, a position without an event is that of an event which was trimmed, or which a deploy has dropped.</summary>
-    private bool MayHaveLostEvents => durability != Durability.Synced || LogHistory.RecoveriesIn(applier.Configuration.Id.Value) > 0;
+    private bool MayHaveLostEvents => durability != Durability.Synced || LogHistory.RecoveriesIn(applier.Configuration.Id.Value) > 0
+        || applier.Tables.Lineage is { MayHaveLostEvents: true };
 
     /// <summary>The first events, within both limits, and at least one.</summary>
     public static ImmutableArray<StoredEvent> Take(IEnumerable<StoredEvent> events, int count, long bytes, out bool hasMore)

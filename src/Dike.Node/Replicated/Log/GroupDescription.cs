@@ -15,6 +15,9 @@ internal sealed record GroupDescription(GroupId Group, string Ring, int Partitio
     /// <summary>This node's replica with its place; a learner is not among <see cref="Members"/>.</summary>
     public Member Here { get; init; } = Find(Members, Self);
 
+    /// <summary>The ring's count; 1 where a group runs without a node.</summary>
+    public int Partitions { get; init; } = 1;
+
     /// <summary>Where this node is reached, for texts that name a command of the tool.</summary>
     public string Address { get; init; } = "HOST:PORT";
 

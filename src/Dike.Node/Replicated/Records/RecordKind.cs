@@ -7,6 +7,8 @@ namespace Dike.Node.Replicated;
 /// <summary>One kind of record in the <see cref="RecordTable"/>: a section of a snapshot and, if it is backed up, a kind of backup item.</summary>
 internal abstract class RecordKind(SnapshotSection section)
 {
+    public SnapshotSection Section => section;
+
     /// <summary>Null if a backup leaves these records out.</summary>
     public virtual BackupItemKind? InBackup => null;
 

@@ -13,7 +13,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     /// <summary>The order is part of the snapshot format and of the hash. States are last because they are saved over many turns.</summary>
     public static ImmutableArray<RecordKind> Kinds { get; } =
     [
-        new RevisionRecord(),
+        new RevisionRecord(), new SealRecord(), new LineageRecord(),
         new HorizonRecord(), new SessionRecords(), new ReleaseRecords(),
         new TimerRecords(), new TransactionRecords(), new RestoreRecord(), new IdempotencyRecords(),
         new LayoutRecords(), new OutboxHeadRecord(), new OutboxRecords(), new FeedHeadRecord(), new EventRecords(), new ErasureRecords(),
@@ -26,6 +26,12 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public int Level { get; private set; }
 
     public ActiveRevision Revision { get; } = new(type);
+
+    /// <summary>Null unless the group is frozen for a split.</summary>
+    public Seal? Seal { get; set; }
+
+    /// <summary>Null unless the group is the child of a split.</summary>
+    public Lineage? Lineage { get; set; }
 
     public SessionTable Sessions { get; } = new();
 

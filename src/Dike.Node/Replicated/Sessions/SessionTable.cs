@@ -21,6 +21,9 @@ internal enum Admission
 
     /// <summary>Not executed: an earlier command with its idempotency key has no result yet. The caller asks again.</summary>
     InProgress,
+
+    /// <summary>Not executed, and not looked at: the group is sealed for a split. The caller asks again.</summary>
+    Sealed,
 }
 
 /// <summary>

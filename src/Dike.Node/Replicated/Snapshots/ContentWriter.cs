@@ -46,6 +46,13 @@ internal sealed class ContentWriter
         _item.ResetWrittenCount();
     }
 
+    /// <summary>Writes a whole item of another snapshot.</summary>
+    public void Copy(ReadOnlySpan<byte> item)
+    {
+        AppendCount(item.Length);
+        _cutter?.Append(item);
+    }
+
     /// <summary>Each step writes and hashes one item.</summary>
     public IEnumerable<bool> Steps(IEnumerable<EncodedItem> items, StateHash hash)
     {

@@ -21,6 +21,12 @@ internal enum SnapshotSection : ushort
     /// <summary>The code and layout that the state belongs to. Left out until the log names them.</summary>
     Revision = 12,
 
+    /// <summary>Left out unless the group is sealed for a split.</summary>
+    Seal = 23,
+
+    /// <summary>Left out unless the group is the child of a split.</summary>
+    Lineage = 24,
+
     /// <summary>The greatest start among dropped sessions.</summary>
     Horizon = 5,
 

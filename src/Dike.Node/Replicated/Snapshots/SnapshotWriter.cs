@@ -90,6 +90,19 @@ internal sealed class SnapshotWriter
     /// <summary>How many bytes the states and keys take that were set aside and are not written yet, about.</summary>
     public long BytesAside => _keys?.Bytes ?? 0;
 
+    /// <summary>The item of <see cref="SnapshotSection.Header"/>.</summary>
+    public static void WriteHeader(
+        WireWriter writer, int group, Slot slot, LogConfiguration configuration, string machine, long logTime, long bytesSinceDue)
+    {
+        writer.Int32(group);
+        writer.Int64(slot.Value);
+        writer.UInt32(configuration.Id.Value);
+        writer.Bytes(MemberFormat.ToBytes(configuration.Members));
+        writer.String(machine);
+        writer.Int64(logTime);
+        writer.Int64(bytesSinceDue);
+    }
+
     /// <summary>Writes records until so many bytes are written or none is left; one at least.</summary>
     public void Continue(int budget)
     {
@@ -141,13 +154,7 @@ internal sealed class SnapshotWriter
     private void WriteHeader(Applier applier, int group, string machine, long bytesSinceDue)
     {
         _content.Section(SnapshotSection.Header, 1);
-        _writer.Int32(group);
-        _writer.Int64(_slot.Value);
-        _writer.UInt32(_configuration.Id.Value);
-        _writer.Bytes(MemberFormat.ToBytes(_configuration.Members));
-        _writer.String(machine);
-        _writer.Int64(applier.LogTime);
-        _writer.Int64(bytesSinceDue);
+        WriteHeader(_writer, group, _slot, _configuration, machine, applier.LogTime, bytesSinceDue);
         _content.EndItem();
     }
 

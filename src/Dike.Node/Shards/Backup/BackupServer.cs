@@ -174,13 +174,15 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         bool isApplied = core.Applied >= through;
         return request.Call.Action switch
         {
-            BackupAction.Rings => routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
+            BackupAction.Rings =>
+                routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).ForProtocol(request.Client.Protocol).Write)) : null,
             BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions, request.Scope) =>
                 request.Done(request.Call.Payload) with { Slot = core.Applied.Value },
             BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
             BackupAction.Fence when request.Scope is { AsParticipant: true } => request.Interrupted(
                 "it does not know the outcome of a transaction; 'dike transactions' names the coordinator. Recover that, or leave this ring out"),
             BackupAction.Fence => request.Interrupted("its transactions did not end in time; 'dike transactions' shows what they wait for"),
+            BackupAction.Capture when core.Applier.Tables.Seal is not null => Answer.NoQuorum(request.Ticket, Seal.Reason),
             BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),
             BackupAction.Capture => _running.Capture(request, core.Applier, nowMs),
             BackupAction.Unfence => Unfence(request, core.Applier.Transactions, core.Applier.Outbox),

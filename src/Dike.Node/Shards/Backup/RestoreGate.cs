@@ -43,6 +43,6 @@ internal sealed class RestoreGate(bool waits)
         Note(applier.Tables.Restore.StatusOf(applier));
 
         // A closed group refuses with its own reason.
-        return _isShut && !applier.IsClosed;
+        return _isShut && !applier.Tables.Restore.IsClosed;
     }
 }

@@ -58,7 +58,8 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         _outbox.Run(host);
         foreach (SnapshotRequest request in outputs.SnapshotRequests)
         {
-            bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching } || host.Core.OutputGate is not null;
+            bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching } || host.Core.OutputGate is not null
+                || host.Core.Applier.Tables.Seal is not null;
             setup.Snapshots.Run(host.Description.Group, isUrgent ? request with { IsUrgent = true } : request);
         }
 

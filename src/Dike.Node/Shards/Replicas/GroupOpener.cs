@@ -27,6 +27,9 @@ internal sealed class GroupOpener
     private readonly SortedDictionary<int, string> _notOpened = [];
     private readonly NodePlaces _places;
 
+    // The states of a split's children, which their copy has loaded off the loop.
+    private readonly Dictionary<GroupId, RestoredState> _preloaded = [];
+
     public GroupOpener(ShardSetup setup, NodePlaces places, Action<GroupHost, Exception> onHalted)
     {
         _setup = setup;
@@ -46,6 +49,11 @@ internal sealed class GroupOpener
     /// </summary>
     public IReadOnlyCollection<int> NotOpened => _notOpened.Keys;
 
+    /// <summary>The children of a split while this node is copying into them. They stay closed until then, even after the switch.</summary>
+    public RingLayout HeldGroups { get; set; }
+
+    public void Preload(GroupId group, RestoredState state) => _preloaded.Add(group, state);
+
     public string WhyNotOpened(int group) => _notOpened[group];
 
     /// <summary>The directory's group if this node founded it or was admitted to it; null for one that came back empty: it waits to be invited.</summary>
@@ -53,12 +61,19 @@ internal sealed class GroupOpener
     {
         GroupDescription founded = _agent.DescribeDirectory();
         return TryDescribe(GroupId.Directory, founded.Ring, 0, founded) is { } description
-            ? Make(description, new MachineType<DirectoryMachine>(), partitions: 1)
+            ? Make(description, new MachineType<DirectoryMachine>(), ring: null, directory: null)
             : null;
     }
 
     /// <summary>The replica was deleted, so a new one may be opened.</summary>
-    public void Forget(int group) => _notOpened.Remove(group);
+    public void Forget(int group)
+    {
+        _notOpened.Remove(group);
+        if (_preloaded.Remove(new GroupId(group), out RestoredState? state))
+        {
+            state.Tables.Release();
+        }
+    }
 
     /// <summary>A group that this node is invited to as a learner; null if the directory here does not know it (yet) or it cannot be opened.</summary>
     /// <param name="group">The group.</param>
@@ -70,6 +85,11 @@ internal sealed class GroupOpener
         (DirectoryRing Ring, int Partition)? place = directory is null ? null : DirectoryAgent.Find(directory, group);
         RecoveredState? recovered = _setup.Recovered.GetValueOrDefault(group);
         if (_notOpened.ContainsKey(group.Value) || (place is null && group != GroupId.Directory) || (journal is null && recovered?.IsTombstone == true))
+        {
+            return null;
+        }
+
+        if (place?.Ring.Groups[0].Number == HeldGroups.FirstGroup)
         {
             return null;
         }
@@ -97,14 +117,16 @@ internal sealed class GroupOpener
         ImmutableArray<GroupMember> known = [.. invite.Members.Select(GroupMember.Of)];
         string ring = place?.Ring.Name ?? DirectoryMachine.WireName;
         var description = new GroupDescription(group, ring, place?.Partition ?? 0, known, invite.Here.Id) { Here = invite.Here };
-        return Make(description, type, place?.Ring.Groups.Count ?? 1);
+        return Make(description, type, place?.Ring, directory);
     }
 
     /// <summary>The groups of this node in rings that the directory has learned of since the last call.</summary>
     public IReadOnlyList<GroupHost> OpenNew(DirectoryMachine? machine, GroupTable open) =>
-        machine is not null && _agent.TakeNewRings(machine) is { Count: > 0 } rings ? OpenRings(rings, open) : Array.Empty<GroupHost>();
+        machine is not null && _agent.TakeNewRings(machine, HeldGroups.FirstGroup) is { Count: > 0 } rings
+            ? OpenRings(rings, machine, open)
+            : Array.Empty<GroupHost>();
 
-    private List<GroupHost> OpenRings(IEnumerable<DirectoryRing> rings, GroupTable open)
+    private List<GroupHost> OpenRings(IEnumerable<DirectoryRing> rings, DirectoryMachine directory, GroupTable open)
     {
         var opened = new List<GroupHost>();
         foreach (DirectoryRing ring in rings)
@@ -118,8 +140,9 @@ internal sealed class GroupOpener
             }
             else if (type is not null)
             {
-                _setup.Snapshots.LoadAhead(here.Select(one => (one.Group, _setup.Recovered.GetValueOrDefault(one.Group)?.Snapshot)), type);
-                GroupHost[] made = [.. here.Select(description => Make(description, type, ring.Groups.Count)).OfType<GroupHost>()];
+                IEnumerable<GroupId> unloaded = here.Select(one => one.Group).Except(_preloaded.Keys);
+                _setup.Snapshots.LoadAhead(unloaded.Select(group => (group, _setup.Recovered.GetValueOrDefault(group)?.Snapshot)), type);
+                GroupHost[] made = [.. here.Select(description => Make(description, type, ring, directory)).OfType<GroupHost>()];
                 opened.AddRange(made);
                 NodeLog.GroupsOpened(_setup.Logger, _setup.Identity.Name, made.Length, ring.Name, ring.Machine, _setup.Machines.DurabilityOf(ring.Machine));
             }
@@ -171,15 +194,18 @@ internal sealed class GroupOpener
     }
 
     /// <summary>Makes the group, or says why it cannot be: then it is not here, and the others go on without this replica.</summary>
-    private GroupHost? Make(GroupDescription known, MachineType machine, int partitions)
+    private GroupHost? Make(GroupDescription known, MachineType machine, DirectoryRing? ring, DirectoryMachine? directory)
     {
+        int partitions = ring?.Groups.Count ?? 1;
+        int firstPartitions = directory?.EarlierLayouts(known.Ring).FirstOrDefault()?.Partitions ?? partitions;
+        known = known with { Partitions = partitions };
         GroupDescription description = _setup.AddressOf(_setup.Identity.Name) is { Length: > 0 } address ? known with { Address = address } : known;
         RecoveredState recovered = _setup.Recovered.GetValueOrDefault(description.Group) ?? RecoveredState.Empty;
 
         // The limit on commands is the application's. Updates of the layout are cut to fit a batch.
         GroupOptions options = description.Group == GroupId.Directory
             ? _setup.GroupOptions with { MaxCommandBytes = 2 * _setup.TargetFrameBytes }
-            : _setup.RingLimits?.Apply(_setup.GroupOptions, machine.Contract.Name, partitions) ?? _setup.GroupOptions;
+            : _setup.RingLimits?.Apply(_setup.GroupOptions, machine.Contract.Name, partitions, firstPartitions) ?? _setup.GroupOptions;
 
         // The directory has no user code, and admin calls must not wait for any.
         ApplyShard? shard = description.Group == GroupId.Directory || _setup.Shards.IsEmpty
@@ -188,7 +214,11 @@ internal sealed class GroupOpener
         RunningHandler running = shard?.Running ?? _setup.Running;
         try
         {
-            RestoredState? state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
+            if (!_preloaded.Remove(description.Group, out RestoredState? state))
+            {
+                state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
+            }
+
             var core = new GroupCore(
                 description, machine, _holder, recovered, options, StartOf(description.Group, machine), state, running, InFlight,
                 (first, last) => _setup.Store.Read(description.Group, first, last));

@@ -34,7 +34,19 @@ internal readonly struct GroupSummary(GroupCore core)
     public bool IsDrained { get; } = core.Applied == core.Last && !core.HasOpenTransactions && core.View.Commands == 0;
 
     /// <summary>Whether a restore has begun and not ended.</summary>
-    public bool IsClosed { get; } = core.Applier.IsClosed;
+    public bool IsClosed { get; } = core.Applier.Tables.Restore.IsClosed;
+
+    /// <inheritdoc cref="SplitJob.Id"/>
+    public long Split { get; } = core.Split.Id;
+
+    /// <inheritdoc cref="SplitJob.Step"/>
+    public SplitStep SplitStep { get; } = core.Split.Step;
+
+    /// <summary>Whether the seal of that split <see cref="Seal.IsSpoiled"/>.</summary>
+    public bool IsSpoiled { get; } = core.Applier.Tables.Seal is { IsSpoiled: true } seal && seal.Split == core.Split.Id;
+
+    /// <summary>The <see cref="CommandContext.Index"/> of the applied slot.</summary>
+    public long Index { get; } = core.Applied.Value + core.Applier.States.IndexOffset;
 
     public Slot Decided { get; } = core.Decided;
 

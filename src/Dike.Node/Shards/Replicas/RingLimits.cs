@@ -32,7 +32,11 @@ internal sealed class RingLimits(LimitOptions limits, StateMachineCollection mac
     }
 
     /// <summary>The options of one group of a ring.</summary>
-    public GroupOptions Apply(GroupOptions options, string machine, int partitions)
+    /// <param name="options">The node's.</param>
+    /// <param name="machine">The ring's machine.</param>
+    /// <param name="partitions">The ring's count.</param>
+    /// <param name="firstPartitions">Its count before any split. A child starts with all idempotency keys of its parent, so it keeps that limit.</param>
+    public GroupOptions Apply(GroupOptions options, string machine, int partitions, int? firstPartitions = null)
     {
         if (!limits.SetsMaxIdempotencyBytes && machines.Disk is { MovesToMemory: false })
         {
@@ -53,12 +57,12 @@ internal sealed class RingLimits(LimitOptions limits, StateMachineCollection mac
         return options with
         {
             MaxTimers = Choose(options.MaxTimers, limits.SetsMaxTimers),
-            MaxIdempotencyBytes = Choose(options.MaxIdempotencyBytes, limits.SetsMaxIdempotencyBytes),
+            MaxIdempotencyBytes = Choose(options.MaxIdempotencyBytes, limits.SetsMaxIdempotencyBytes, firstPartitions),
             MaxOutboxBytes = Choose(options.MaxOutboxBytes, limits.SetsMaxOutboxBytes),
             FeedOf = name => name == machine ? feed : options.FeedOf(name),
         };
 
-        int Choose(int limit, bool isSet) => isSet ? limit : checked((int)Scale(limit, partitions));
+        int Choose(int limit, bool isSet, int? count = null) => isSet ? limit : checked((int)Scale(limit, count ?? partitions));
     }
 
     private static long Scale(long limit, int partitions) => Math.Max(limit, limit * SharedPartitions / partitions);

@@ -24,6 +24,8 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
     private (long Version, string Nodes) _planned = (0, "");
     private long _ticks;
 
+    public SplitController Splits { get; } = new(setup, gossip, writer);
+
     public void Add(NodeClaim claim) => _claims[claim.Name] = claim;
 
     public void Add(ClusterOrderReceived order, long nowMs) => _orders.Enqueue((order, nowMs + order.Order.TimeoutMs));
@@ -34,6 +36,7 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
         {
             (_ticks, _planned) = (0, (0, ""));
             _claims.Clear();
+            Splits.Rest();
             while (NextOrder(now.MonotonicMs) is { } order)
             {
                 order.Sink.Answer(Answer.NotLeader(order.Ticket, control.LeaderOf(0)));
@@ -54,10 +57,24 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
             ClusterLayout first = NodeRules.Begin(machine, setup.Membership, MoveDriver.MembersOf(core.Members.Current), setup.Superseded());
             writer.Update(machine.Version, first, _ => { }, now);
         }
+        else if (FirstOrder(now.MonotonicMs) is { Order.IsAboutSplit: true })
+        {
+            Splits.Obey(_orders.Dequeue().Input, map, now);
+        }
         else if (_orders.Count + _claims.Count > 0 || _seen != (map.Version, gossip.Changes) || _ticks % IdleTicks == 0)
         {
             _seen = (map.Version, gossip.Changes);
             Round(map, now);
+        }
+    }
+
+    /// <summary>Called in every turn of a split, because its ring's callers wait for each phase.</summary>
+    public void AdvanceSplit(GroupHost? directory, ClusterMap map, in Moment now)
+    {
+        // An operator's order to cancel comes first.
+        if (directory is { IsHalted: false, Core: { IsLeader: true, HasCaughtUp: true } } && !writer.IsBusy && _orders.Count == 0)
+        {
+            Splits.Advance(map, now);
         }
     }
 
@@ -92,7 +109,8 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
             _planned = (map.Version, nodes);
         }
 
-        layout = MoveScheduler.Schedule(layout, facts, scaling.MaxMoves);
+        // A move of one of its parents would cancel a split.
+        layout = MoveScheduler.Schedule(layout, facts, map.Split is null ? scaling.MaxMoves : 0);
         if (order is not null || !ReferenceEquals(layout, map.Layout))
         {
             LayoutInvariants.Require(map, layout);
@@ -111,23 +129,22 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
     private void Committed(CallResult result, ClusterOrderReceived? order, CallResult? refusal, long version)
     {
         _planned = result.Status == CallStatus.Done ? _planned : (0, "");
-        order?.Sink.Answer(result.Status switch
-        {
-            CallStatus.Done => refusal ?? order.Done(version),
-            CallStatus.Rejected or CallStatus.SessionExpired => Answer.NoQuorum(order.Ticket, "The directory has changed meanwhile."),
-            _ => result with { Correlation = order.Order.Correlation },
-        });
+        order?.Answer(result, refusal ?? order.Done(version));
     }
 
-    private ClusterOrderReceived? NextOrder(long nowMs)
+    private ClusterOrderReceived? NextOrder(long nowMs) => FirstOrder(nowMs) is null ? null : _orders.Dequeue().Input;
+
+    /// <summary>The oldest order whose caller still waits. It stays in the queue.</summary>
+    private ClusterOrderReceived? FirstOrder(long nowMs)
     {
-        while (_orders.TryDequeue(out (ClusterOrderReceived Input, long DeadlineMs) next))
+        while (_orders.TryPeek(out (ClusterOrderReceived Input, long DeadlineMs) next))
         {
             if (nowMs < next.DeadlineMs)
             {
                 return next.Input;
             }
 
+            _orders.Dequeue();
             next.Input.Sink.Answer(Answer.Expired(next.Input.Ticket));
         }
 

@@ -3,8 +3,10 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Messages;
+using Dike.Node.Groups.Snapshots;
 using Dike.Node.Planning;
 using Dike.Paxos;
+using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Scaling;
@@ -22,13 +24,17 @@ internal sealed class ClusterSide
     private readonly MoveDriver _driver;
     private readonly ClusterController _controller;
     private readonly NodePurge _purge;
+    private readonly SplitDriver _splits;
     private ClusterMap? _seen;
     private ClusterMap? _reaped;
     private int _untilLook;
     private bool _haveNodesChanged;
 
-    public ClusterSide(ShardSetup setup, GroupTable groups, NodeControl control, ReplicaReaper reaper, Action<CallReceived, Moment> submit)
+    public ClusterSide(
+        ShardSetup setup, GroupTable groups, NodeControl control, ReplicaReaper reaper, SplitDriver splits,
+        Action<CallReceived, Moment> submit)
     {
+        _splits = splits;
         (_setup, _scaling, _groups, _control, Reaper) = (setup, setup.Scaling!, groups, control, reaper);
         _gossip = new MapGossip(setup, _scaling, control);
         _purge = new NodePurge(setup, groups);
@@ -58,6 +64,9 @@ internal sealed class ClusterSide
         if (_control.Map is { } before)
         {
             NoteNodes(before.Layout, map.Layout);
+
+            // Clients then plan their transactions for the new partitions before a node aborts one.
+            _haveNodesChanged |= before.Split is not null && map.Split is null;
             foreach (GroupPlacement group in map.Layout.Groups.Where(one => one.IsRecovering()))
             {
                 if (before.Find(group.Group)?.Configuration != group.Configuration)
@@ -110,13 +119,36 @@ internal sealed class ClusterSide
 
             // Leadership does not return to a host that would keep the group's effects waiting.
             bool mayLead = _control.Liveness.MayLead && _setup.GroupOptions.Work?.Phase is null or HostPhase.Running;
-            _gossip.Say(new NodeNote(_scaling.Claim(), map.Version, _control.IsMapCurrent, mayLead, _driver.Look(map, now)));
+            _gossip.Say(new NodeNote(_scaling.Claim(), map.Version, _control.IsMapCurrent, mayLead, _driver.Look(map, now)) { Split = _splits.News });
             _scaling.Maps.WriteLate();
         }
 
         _scaling.Builds.Update(_control, isTick: true);
         _gossip.Tick();
         _controller.Tick(_groups.Directory, now);
+    }
+
+    /// <summary>Call in every turn, after its inputs.</summary>
+    public void AdvanceSplit(in Moment now)
+    {
+        if (_control.Map is not { Directory.LastSplit: not null } map)
+        {
+            return;
+        }
+
+        if (_splits.Look(map, now))
+        {
+            _gossip.Report(_splits.News);
+        }
+
+        _controller.AdvanceSplit(_groups.Directory, map, now);
+    }
+
+    /// <summary>The copy of a replica has ended. The map may have given its children up meanwhile.</summary>
+    public void Copied(GroupId parent, PartitionCopied answer)
+    {
+        _splits.Copied(parent, answer);
+        _reaped = null;
     }
 
     /// <summary>Call after the map's new groups are open and the routes are published.</summary>
@@ -179,11 +211,20 @@ internal sealed class ClusterSide
             ({ Action: ClusterAction.Purge }, { } map) => _purge.Answer(input, map, now),
             ({ Action: ClusterAction.Status } order, { } map) when isLeader || leader is null || order.IsRepeat => input.Done(
                 map.Version,
-                JsonSerializer.SerializeToUtf8Bytes(
-                    new LayoutStatus(map.Layout, _gossip.Facts(map.Layout)).Make(map.Version), ClusterJson.Default.ClusterStatus)),
+                JsonSerializer.SerializeToUtf8Bytes(StatusOf(map), ClusterJson.Default.ClusterStatus)),
             _ when !isLeader => Answer.NotLeader(input.Ticket, leader),
             _ when !_gossip.HasAllNotes => Answer.NoQuorum(input.Ticket, "A node that is connected has not fetched the cluster map yet."),
             _ => null,
+        };
+    }
+
+    private ClusterStatus StatusOf(ClusterMap map)
+    {
+        ClusterStatus status = new LayoutStatus(map.Layout, _gossip.Facts(map.Layout)).Make(map.Version);
+        return status with
+        {
+            Split = _controller.Splits.Describe(map),
+            WaitsFor = map.Split is { } split ? $"ring '{split.Ring}' is being split" : status.WaitsFor,
         };
     }
 

@@ -8,6 +8,7 @@ namespace Dike.Node.Shards.Scaling;
 /// <summary>Submits layout updates to this node's replica of the directory, one at a time and in one session. Owned by the shard.</summary>
 internal sealed class DirectoryWriter(Action<CallReceived, Moment> submit) : IAnswerSink
 {
+    private const string Name = DirectoryMachine.WireName;
     private const int TimeoutMs = 5_000;
 
     private CommandId _last;
@@ -18,9 +19,20 @@ internal sealed class DirectoryWriter(Action<CallReceived, Moment> submit) : IAn
 
     public void Update(long version, ClusterLayout change, Action<CallResult> onAnswer, in Moment now)
     {
-        const string Name = DirectoryMachine.WireName;
         var recorder = new CallRecorder();
         _ = recorder.DirectoryMachine(Name).UpdateAsync(version, change);
+        Submit(recorder, onAnswer, now);
+    }
+
+    public void Split(long version, RingSplit step, Action<CallResult> onAnswer, in Moment now)
+    {
+        var recorder = new CallRecorder();
+        _ = recorder.DirectoryMachine(Name).SplitAsync(version, step);
+        Submit(recorder, onAnswer, now);
+    }
+
+    private void Submit(CallRecorder recorder, Action<CallResult> onAnswer, in Moment now)
+    {
         _last = _last == CommandId.None
             ? new CommandId(_earliestStart > 0 ? _earliestStart : now.UtcTicks, now.Entropy, 1)
             : new CommandId(_last.SessionStart, _last.SessionNonce, _last.Sequence + 1);

@@ -80,11 +80,16 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
     {
         if (_peers[Core.Self].Note is { MayLead: true } note)
         {
-            Say(note with { MayLead = false });
-            foreach (int place in Enumerable.Range(0, control.Places.Count).Where(place => place != Core.Self && Core.IsUp(place)))
-            {
-                Talk(place, _peers[place]);
-            }
+            SayAtOnce(note with { MayLead = false });
+        }
+    }
+
+    /// <summary>Tells the peers at once, because callers wait for each step of a split.</summary>
+    public void Report(SplitNews? news)
+    {
+        if (_peers[Core.Self].Note is { } note)
+        {
+            SayAtOnce(note with { Split = news });
         }
     }
 
@@ -122,6 +127,15 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
         && !Core.ReportOf(place).IsFull;
 
     public ClusterFacts Facts(ClusterLayout layout) => new(layout.Nodes.ToDictionary(node => node.Name, FactsOf), control.LeaderOf);
+
+    private void SayAtOnce(NodeNote note)
+    {
+        Say(note);
+        foreach (int place in Enumerable.Range(0, control.Places.Count).Where(place => place != Core.Self && Core.IsUp(place)))
+        {
+            Talk(place, _peers[place]);
+        }
+    }
 
     private NodeFacts FactsOf(LayoutNode node)
     {

@@ -89,7 +89,8 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         string self = setup.Identity.Name;
         if (placement.Next.IsEmpty)
         {
-            if (placement.Group != 0 && placement.Desired[0] != self && (placement.IsPinned || !map.Layout.IsPaused))
+            if (map.Split?.HasParent(placement.Group) != true && placement.Group != 0 && placement.Desired[0] != self
+                && (placement.IsPinned || !map.Layout.IsPaused))
             {
                 TryTransfer(host, placement, [placement.Desired[0]], now);
             }

@@ -16,6 +16,9 @@ internal sealed record NodeNote(NodeClaim Claim, long MapVersion, bool IsCurrent
     /// <summary>The active feature level, for nodes without a replica of the directory. Builds of level 2 do not know the field.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.Layout;
 
+    /// <summary>Null unless its map has a split under way, which needs <see cref="FeatureLevels.Splits"/>.</summary>
+    public SplitNews? Split { get; init; }
+
     /// <exception cref="InvalidFrameException">The body is no note.</exception>
     public static NodeNote Read(ReadOnlySpan<byte> body)
     {
@@ -26,6 +29,11 @@ internal sealed record NodeNote(NodeClaim Claim, long MapVersion, bool IsCurrent
             note = reader.Int32() is > FeatureLevels.Layout and <= FeatureLevels.Newest and int level
                 ? note with { FeatureLevel = level }
                 : throw new InvalidFrameException("the feature level is out of range");
+        }
+
+        if (reader.Remaining > 0)
+        {
+            note = note with { Split = SplitNews.Read(ref reader) };
         }
 
         reader.End();
@@ -39,10 +47,15 @@ internal sealed record NodeNote(NodeClaim Claim, long MapVersion, bool IsCurrent
         writer.Bool(IsCurrent);
         writer.Bool(MayLead);
         Groups.Write(writer);
-        if (FeatureLevel > FeatureLevels.Layout)
+
+        // A node may get a map with a split before it has heard of the level.
+        int level = Split is null ? FeatureLevel : Math.Max(FeatureLevel, FeatureLevels.Splits);
+        if (level > FeatureLevels.Layout)
         {
-            writer.Int32(FeatureLevel);
+            writer.Int32(level);
         }
+
+        Split?.Write(writer);
     }
 }
 

@@ -87,7 +87,7 @@ internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
             }
 
             wait ??= barrier == long.MaxValue
-                ? $"Ring '{host.Description.Ring}' has just been created or deleted. Purge again."
+                ? $"Ring '{host.Description.Ring}' has just been created, split or deleted. Purge again."
                 : $"Group {group} has yet to save a snapshot. {host.SnapshotFailure ?? replica.Fault ?? replica.Deploy?.Text}".TrimEnd();
             if (replica.Applied.Value >= barrier && !host.IsBlocked && taking++ < SnapshotsAtOnce)
             {

@@ -24,6 +24,9 @@ internal sealed record ScalingSetup
     /// <summary>Starts an attempt, with or without the files that groups share. Null only where the log cannot purge.</summary>
     public Func<bool, PurgeFiles>? BeginPurge { get; init; }
 
+    /// <summary>Whether a client is connected that knows nothing of splits.</summary>
+    public Func<bool> HasOlderClient { get; init; } = static () => false;
+
     public required int MaxMoves { get; init; }
 
     public required int MaxFrameBytes { get; init; }
@@ -46,6 +49,14 @@ internal sealed record ClusterOrderReceived(IAnswerSink Sink, ClusterOrder Order
     public CallResult Done(long slot, byte[]? value = null) => new(Order.Correlation, CallStatus.Done, Outcome.Applied, slot, "", "", value);
 
     public CallResult Refused(string code, string reason) => new(Order.Correlation, CallStatus.Rejected, Outcome.Refused, 0, code, reason, default);
+
+    /// <summary>Answers the order once its step in the directory has ended.</summary>
+    public void Answer(CallResult step, CallResult ifCommitted) => Sink.Answer(step.Status switch
+    {
+        CallStatus.Done => ifCommitted,
+        CallStatus.Rejected or CallStatus.SessionExpired => Groups.Answer.NoQuorum(Ticket, "The directory has changed meanwhile."),
+        _ => step with { Correlation = Order.Correlation },
+    });
 }
 
 /// <summary>A node that is not in the layout wants to be. Only the directory's leader acts on it.</summary>

@@ -37,8 +37,7 @@ internal static class GrowthAdvice
             return null;
         }
 
-        return Invariant($"Ring '{ring}' should have more partitions: {reason}. To get them, back up, start an empty cluster with ")
-            + Invariant($"Dike:Cluster:WaitForRestore, and run 'dike backup restore FILE --partitions {ring}={wanted}'.");
+        return Invariant($"Ring '{ring}' should have more partitions: {reason}. To get them, run 'dike rings split {ring} {wanted}'.");
     }
 
     private static string? FindReason(PartitionLoad load, long heapBytes)

@@ -22,7 +22,8 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
     public async Task<string> GetCursorAsync(CancellationToken cancellationToken)
     {
         using WatchLimit.Lease lease = shell.Watches.Take();
-        return Cursors.Of([.. (await StartAsync(null, FeedOrigin.End, cancellationToken).ConfigureAwait(false)).Select(page => page.End)]);
+        (_, EventPage[] ends) = await StartAsync([], FeedOrigin.End, cancellationToken).ConfigureAwait(false);
+        return Cursors.Of([.. ends.Select(page => page.End)]);
     }
 
     /// <param name="cursor">Null or empty for the oldest events.</param>
@@ -31,38 +32,46 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
     public async IAsyncEnumerable<FeedPage> ReadAsync(string? cursor, bool follows, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using WatchLimit.Lease lease = shell.Watches.Take();
-        var open = new List<(int Partition, long Last, Task<EventPage> Next)>();
-        ImmutableArray<FeedPosition> positions = [];
-        foreach (EventPage first in await StartAsync(cursor, FeedOrigin.Oldest, cancellationToken).ConfigureAwait(false))
+        for (ImmutableArray<FeedPosition> positions = string.IsNullOrEmpty(cursor) ? [] : Cursors.Parse(cursor); ;)
         {
-            open.Add((open.Count, follows ? long.MaxValue : first.Last, Task.FromResult(first)));
-            positions = positions.Add(first.Start);
-        }
-
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        try
-        {
-            while (open.Count > 0)
+            (RingRoute? ring, EventPage[] firsts) = await StartAsync(positions, FeedOrigin.Oldest, cancellationToken).ConfigureAwait(false);
+            List<(int Partition, long Last, Task<EventPage> Next)> open =
+                [.. firsts.Select((first, partition) => (partition, follows ? long.MaxValue : first.Last, Task.FromResult(first)))];
+            positions = [.. firsts.Select(first => first.Start)];
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            try
             {
-                // A partition that was served goes to the end, so that a busy one starves no other.
-                Task<EventPage> ready = await Task.WhenAny(open.Select(one => one.Next)).ConfigureAwait(false);
-                int index = open.FindIndex(one => one.Next == ready);
-                (int partition, long last, _) = open[index];
-                EventPage page = await ready.ConfigureAwait(false);
-                open.RemoveAt(index);
-                ImmutableArray<FeedPosition> before = positions;
-                yield return new FeedPage(page, sequence => Cursors.Of(before.SetItem(partition, page.Start with { Sequence = sequence })));
-
-                positions = positions.SetItem(partition, page.End);
-                if (page.Through < last)
+                while (open.Count > 0)
                 {
-                    open.Add((partition, last, AskAsync(partition, EventRange.From(page.End), follows, stop.Token)));
+                    // A partition that was served goes to the end, so that a busy one starves no other.
+                    Task<EventPage> ready = await Task.WhenAny(open.Select(one => one.Next)).ConfigureAwait(false);
+                    if (ready.Exception?.InnerException is DikeException { IsOfOldLayout: true })
+                    {
+                        break;
+                    }
+
+                    int index = open.FindIndex(one => one.Next == ready);
+                    (int partition, long last, _) = open[index];
+                    EventPage page = await ready.ConfigureAwait(false);
+                    open.RemoveAt(index);
+                    ImmutableArray<FeedPosition> before = positions;
+                    yield return new FeedPage(page, sequence => Cursors.Of(before.SetItem(partition, page.Start with { Sequence = sequence })));
+                    positions = positions.SetItem(partition, page.End);
+                    if (page.Through < last)
+                    {
+                        open.Add((partition, last, AskAsync(ring, partition, EventRange.From(page.End), follows, stop.Token)));
+                    }
                 }
             }
-        }
-        finally
-        {
-            await EndAsync(stop, open.Select(one => (Task)one.Next)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            finally
+            {
+                await EndAsync(stop, open.Select(one => (Task)one.Next)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
+            if (open.Count == 0)
+            {
+                yield break;
+            }
         }
     }
 
@@ -75,24 +84,52 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
     }
 
     /// <summary>Asks every partition before any event is given out, so that a bad cursor fails at once, and a new one names them all.</summary>
-    private async Task<EventPage[]> StartAsync(string? cursor, FeedOrigin origin, CancellationToken cancellationToken)
+    /// <returns>The layout that the pages are of, which a key's feed does not need, and the first page of each partition.</returns>
+    private async Task<(RingRoute? Ring, EventPage[] Pages)> StartAsync(
+        ImmutableArray<FeedPosition> given, FeedOrigin origin, CancellationToken cancellationToken)
     {
-        ImmutableArray<FeedPosition> given = string.IsNullOrEmpty(cursor) ? [] : Cursors.Parse(cursor);
-        int count = isForKey ? 1 : (await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false)).Partitions.Length;
-        return given.IsEmpty || given.Length == count
-            ? await Task.WhenAll(Enumerable.Range(0, count).Select(FirstAsync)).ConfigureAwait(false)
-            : throw Cursors.Refuse(DikeCursorProblem.Replaced);
-
-        Task<EventPage> FirstAsync(int partition) =>
-            AskAsync(partition, given.IsEmpty ? new EventRange(origin) : EventRange.From(given[partition]), waits: false, cancellationToken);
+        while (true)
+        {
+            RingRoute? ring = isForKey ? null : await RingChannel.RingAsync(shell, request, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                return (ring, await AskAllAsync(ring, given, origin, cancellationToken).ConfigureAwait(false));
+            }
+            catch (DikeException error) when (error.IsOfOldLayout)
+            {
+                // The next round asks the new partitions.
+            }
+        }
     }
 
-    private async Task<EventPage> AskAsync(int partition, EventRange range, bool waits, CancellationToken cancellationToken)
+    /// <summary>A position from before a split holds for each child of its partition, because they keep its epoch and its sequences.</summary>
+    private async Task<EventPage[]> AskAllAsync(RingRoute? ring, ImmutableArray<FeedPosition> given, FeedOrigin origin, CancellationToken token)
+    {
+        int count = ring?.Partitions.Length ?? 1;
+        if (given.IsEmpty || count % given.Length == 0)
+        {
+            return await Task.WhenAll(Enumerable.Range(0, count).Select(FirstAsync)).ConfigureAwait(false);
+        }
+
+        // The routes may be older than the cursor. A partition answers only if they are not.
+        await AskAsync(ring, 0, new EventRange(FeedOrigin.End), waits: false, token).ConfigureAwait(false);
+        throw Cursors.Refuse(DikeCursorProblem.Replaced);
+
+        Task<EventPage> FirstAsync(int partition)
+        {
+            EventRange range = given.IsEmpty ? new EventRange(origin) : EventRange.From(given[partition / (count / given.Length)]);
+            return AskAsync(ring, partition, range, waits: false, token);
+        }
+    }
+
+    private async Task<EventPage> AskAsync(RingRoute? ring, int partition, EventRange range, bool waits, CancellationToken cancellationToken)
     {
         KeyedRequest call = request with
         {
             Arguments = Payloads.Encode(range.Write),
-            Aim = isForKey ? new Aim(new Scan(ScanKind.KeyEvents), null, null) : new Aim(new Scan(ScanKind.PartitionEvents), partition, null),
+            Aim = isForKey
+                ? new Aim(new Scan(ScanKind.KeyEvents), null, null)
+                : new Aim(new Scan(ScanKind.PartitionEvents), partition, null) { Ring = ring },
             Consistency = Consistency.Linearizable,
         };
         string? seen = waits ? Poll.HashOf(Payloads.Encode(EventPage.EmptyAt(range.After).Write).Span) : null;

@@ -20,12 +20,17 @@ internal sealed class RuleReadiness(TimeProvider time)
     {
         while (true)
         {
-            int registry = (await calls.RegistryAsync().ConfigureAwait(false)).Partitions[0].Group;
+            int registry = (await calls.RegistryAsync().ConfigureAwait(false)).Origin;
+            if (calls.Shell.Ring(ring.Name) is { } current && current.WasSplitFrom(ring))
+            {
+                ring = current;
+            }
+
             Knowledge known;
             bool asks;
             lock (_lock)
             {
-                (int, int, ulong) place = (ring.Partitions[0].Group, registry, ruleId);
+                (int, int, ulong) place = (ring.Origin, registry, ruleId);
                 known = _known.GetValueOrDefault(place) ?? (_known[place] = new());
                 TimeSpan age = known.ReadyAt is { } readyAt ? time.GetElapsedTime(readyAt) : TimeSpan.MaxValue;
                 if (age < (known.IsAsking ? 2 * AskEvery : AskEvery))
@@ -61,6 +66,10 @@ internal sealed class RuleReadiness(TimeProvider time)
             }
 
             return isReady;
+        }
+        catch (DikeException error) when (error.IsOfOldLayout && calls.Shell.Ring(ring.Name)?.WasSplitFrom(ring) == true)
+        {
+            return false;
         }
         finally
         {

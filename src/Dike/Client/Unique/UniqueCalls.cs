@@ -113,7 +113,7 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
     /// <summary>Whether a key has a state. The answer waits for a transaction that may have created it.</summary>
     public async Task<bool> ExistsAsync(RingRoute ring, string key)
     {
-        var aim = new Aim(new Scan(ScanKind.Keys, key).Limited(1, skipsRejected: true), ring.PartitionOf(key), null) { Ring = ring };
+        var aim = new Aim(new Scan(ScanKind.Keys, key).Limited(1, skipsRejected: true), null, null) { Ring = ring };
         var answer = (CallResult)await shell.CallAsync(Request(ring.Name, ring.Machine, Listing, key, default) with { Aim = aim }, token)
             .ConfigureAwait(false);
         return new ScanPage<string>(answer.Value.Span, ScanKind.Keys, static (found, _) => found).Items is [var first, ..] && first.Key == key;
@@ -123,7 +123,7 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
     public async Task<ReadOnlyMemory<byte>> AskAsync(RingRoute ring, string key, UniqueQuestion question, int? partition = null)
     {
         KeyedRequest request = Request(ring.Name, ring.Machine, Listing, key, Payloads.Encode(question.Write));
-        var aim = new Aim(new Scan(question.Kind), partition ?? ring.PartitionOf(key), null) { Ring = ring };
+        var aim = new Aim(new Scan(question.Kind), partition, null) { Ring = ring };
         return ((CallResult)await shell.CallAsync(request with { Aim = aim }, token).ConfigureAwait(false)).Value;
     }
 

@@ -1,0 +1,111 @@
+using Dike.Node.Directory;
+using Dike.Wire;
+using static System.FormattableString;
+
+namespace Dike.Node.Planning;
+
+/// <summary>What to commit for an order about a split, or why it is refused. With neither, the order has nothing left to do.</summary>
+internal sealed record SplitRuling(RingSplit? Step, string Code = "", string Reason = "");
+
+/// <summary>Judges an operator's orders about splits. Pure. The nodes then check what only they know, and may still cancel one.</summary>
+internal static class SplitOrders
+{
+    /// <summary>A replica writes all its children side by side, each with a file and a buffer.</summary>
+    public const int MostChildren = 64;
+
+    public static SplitRuling Judge(ClusterOrder order, ClusterMap map, ClusterFacts facts)
+    {
+        if (map.Layout.FindRing(order.Ring) is not { } ring)
+        {
+            string rings = string.Join(", ", map.Layout.Rings.Select(one => one.Name).DefaultIfEmpty("none"));
+            return new(null, "unknown-ring", $"There is no ring '{order.Ring}'. Rings: {rings}.");
+        }
+
+        return order.Action == ClusterAction.CancelSplit ? Cancel(ring, map) : Begin(ring, order.Number, map, facts);
+    }
+
+    private static SplitRuling Cancel(LayoutRing ring, ClusterMap map)
+    {
+        if (map.Split is { } split && split.Ring == ring.Name)
+        {
+            return new(split.Cancel("An operator has cancelled the split."));
+        }
+
+        if (map.Directory.LastSplit is { Phase: DikeSplitPhase.Cancelled } last && last.Ring == ring.Name)
+        {
+            return new(null);
+        }
+
+        return new(null, "no-split", Invariant($"Ring '{ring.Name}' is not being split. It has {ring.Partitions} partitions, and keeps them."));
+    }
+
+    private static SplitRuling Begin(LayoutRing ring, int count, ClusterMap map, ClusterFacts facts)
+    {
+        if (count == ring.Partitions || (map.Split is { } same && (same.Ring, same.Children) == (ring.Name, count)))
+        {
+            return new(null);
+        }
+
+        if (FindBadCount(ring, count) is { } wrong)
+        {
+            return new(null, "bad-count", wrong);
+        }
+
+        if (FindDelay(ring, map, facts) is { } delay)
+        {
+            return new(null, "busy", delay);
+        }
+
+        return new(new RingSplit(map.Version + 1, ring.Name, ring.FirstGroup, ring.Partitions, map.Directory.LastGroup + 1, count));
+    }
+
+    private static string? FindBadCount(LayoutRing ring, int count)
+    {
+        string has = Invariant($"Ring '{ring.Name}' has {ring.Partitions} partitions");
+        if (count < ring.Partitions)
+        {
+            return Invariant($"{has}, and partitions cannot be merged. Give the new count, such as {2 * ring.Partitions}, and not a factor.");
+        }
+
+        if (count > RingRule.MaxPartitions)
+        {
+            return Invariant($"A ring has at most {RingRule.MaxPartitions} partitions, not {count}.");
+        }
+
+        if (count % ring.Partitions != 0)
+        {
+            return Invariant($"{has}, so the new count must be a multiple of that, such as {count - (count % ring.Partitions) + ring.Partitions}.");
+        }
+
+        return count / ring.Partitions > MostChildren ? Invariant($"{has}, and one split multiplies them by at most {MostChildren}. Split it twice.") : null;
+    }
+
+    private static string? FindDelay(LayoutRing ring, ClusterMap map, ClusterFacts facts)
+    {
+        if (map.Split is { } other)
+        {
+            return Invariant($"Ring '{other.Ring}' is being split into {other.Children} partitions, and a cluster runs one split at a time.");
+        }
+
+        if (ring.IsDeleting)
+        {
+            return $"Ring '{ring.Name}' is being deleted.";
+        }
+
+        foreach (GroupPlacement parent in map.Layout.Groups.Where(group => ring.Contains(group.Group)))
+        {
+            string what = map.Layout.Describe(parent.Group);
+            if (parent.Configuration == 0 || !parent.Next.IsEmpty)
+            {
+                return $"The members of {what} are changing. Wait with 'dike rebalance wait', and split it then.";
+            }
+
+            if (parent.Members.FirstOrDefault(member => !facts.Works(map.Layout, parent.Group, member)) is { } missing)
+            {
+                return $"The replica of {what} on '{missing.Node}' is not running, and a split needs all of them. See 'dike status'.";
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,66 @@
+using Dike.Paxos;
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>The leader's entries of a split. Each is the last of its batch.</summary>
+internal abstract record SealCommand(SystemCommandKind Kind) : SystemCommand(Kind)
+{
+    public static SealCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
+    {
+        SystemCommandKind.Seal => new SealGroup(reader.Int64(), reader.Int64(), reader.Int64()),
+        SystemCommandKind.Unseal => new UnsealGroup(reader.Int64()),
+        _ => null,
+    };
+
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context) => throw new GroupHaltedException(
+        context.At.Slot, "a command holds a leader's entry. Start this node with the build that the other members run.");
+}
+
+/// <summary>Sets the <see cref="Seal"/>.</summary>
+/// <param name="Split">See <see cref="Seal.Split"/>.</param>
+/// <param name="After">The slot at which the leader saw the group drained. The entry counts only in the next one.</param>
+/// <param name="Index">See <see cref="Seal.Index"/>.</param>
+internal sealed record SealGroup(long Split, long After, long Index) : SealCommand(SystemCommandKind.Seal)
+{
+    public override bool Apply(in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        if (context.At.Slot.Value != After + 1)
+        {
+            return false;
+        }
+
+        Invariant.Require(applier.Tables is { Seal: null, Level: >= FeatureLevels.Splits }, $"a seal at level {applier.Tables.Level}, or a second one");
+
+        // A replay by other code may leave work. It must still seal, because other replicas may have made their copies.
+        bool isSpoiled = !SealRules.IsDrained(applier);
+        bool wasRecovered = LogHistory.RecoveriesIn(applier.Configuration.Id.Value) > 0 || applier.Tables.Lineage is { MayHaveLostEvents: true };
+        applier.Tables.Seal = new Seal(Split, context.At.Slot.Value, applier.LogTime, Index, wasRecovered, isSpoiled);
+        return true;
+    }
+
+    protected override void Write(WireWriter writer)
+    {
+        writer.Int64(Split);
+        writer.Int64(After);
+        writer.Int64(Index);
+    }
+}
+
+/// <summary>Reopens the group, because its leader has seen in the cluster map that this split was cancelled.</summary>
+internal sealed record UnsealGroup(long Split) : SealCommand(SystemCommandKind.Unseal)
+{
+    public override bool Apply(in SystemContext context)
+    {
+        if (context.Applier.Tables.Seal?.Split != Split)
+        {
+            return false;
+        }
+
+        context.Applier.Tables.Seal = null;
+        return true;
+    }
+
+    protected override void Write(WireWriter writer) => writer.Int64(Split);
+}

@@ -1,0 +1,58 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>What a split changes about applying the log: in the sealed parent, and in its children.</summary>
+internal static class SealRules
+{
+    /// <summary>
+    /// Whether nothing is pending that cannot be divided. A transaction names its groups. Messages from two children would overtake each
+    /// other, and their receiver's one mark would drop the later arrival.
+    /// </summary>
+    public static bool IsDrained(Applier applier) => applier.Transactions.IsIdle && applier.Outbox.Messages.Count == 0;
+
+    /// <summary>Applies an entry of a sealed group as one that does nothing.</summary>
+    /// <returns>False if the entry is applied as usual instead.</returns>
+    public static bool TryPass(in LogEntry entry, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        switch (entry.Kind)
+        {
+            case LogEntryKind.StateCheck or LogEntryKind.TakeSnapshot:
+            case LogEntryKind.Leader when SystemCommand.DecodeDecided(entry, context.At.Slot) is UnsealGroup:
+                return false;
+            case LogEntryKind.Command:
+                // Its session stays as it is, so that a child or the reopened group runs the retry.
+                applier.Chain.Advance(context.At.Slot, Admission.Sealed, null, CommandOutput.None);
+                context.Applied.Add(new AppliedCommand(entry.CommandId, Admission.Sealed, null));
+                return true;
+            case LogEntryKind.FireTimer or LogEntryKind.Receive or LogEntryKind.Leader or LogEntryKind.Restore:
+                applier.Chain.Advance(context.At.Slot, entry.Kind, 0);
+                return true;
+            default:
+                // A new build may need these entries to apply anything, the reopening included.
+                applier.Tables.Seal = applier.Tables.Seal! with { IsSpoiled = true };
+                return false;
+        }
+    }
+
+    /// <summary>The abort of a transaction's part that was planned for an ancestor, and has keys of this group's siblings; or null.</summary>
+    public static StoredResult? RefuseForeignKeys(SystemCommand command, in SystemContext context)
+    {
+        if (context.Applier.Tables.Lineage is not { } lineage || command is not TransactionMessage)
+        {
+            return null;
+        }
+
+        foreach (TransactionStep step in command.OwnSteps)
+        {
+            if (!lineage.Holds(step.Key))
+            {
+                string reason = $"ring '{context.Applier.Description.Ring}' was split after it was planned";
+                return StoredResult.Aborted(context.At.Slot, reason) with { Code = CallResult.SplitCode };
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,50 @@
+using Dike.Wire;
+
+namespace Dike.Node.Replicated;
+
+/// <summary>Which partitions one parent becomes. Arcs are equal, so its children are consecutive.</summary>
+/// <param name="First">The partition of its first child.</param>
+/// <param name="Children">How many it has.</param>
+/// <param name="Partitions">The ring's new count.</param>
+internal readonly record struct SplitPlace(int First, int Children, int Partitions)
+{
+    /// <summary>In place of a child: each one gets the record.</summary>
+    public const int All = -1;
+
+    /// <summary>The child that gets a key, from 0.</summary>
+    /// <exception cref="InvalidFrameException">The key is not the parent's.</exception>
+    public int ChildOf(ReadOnlySpan<byte> utf8Key)
+    {
+        int child = KeyRing.PartitionOf(utf8Key, Partitions) - First;
+        return child >= 0 && child < Children ? child : throw new InvalidFrameException("it has a key of another partition");
+    }
+
+    /// <summary>The child that gets an item of a snapshot, or <see cref="All"/>.</summary>
+    /// <exception cref="InvalidFrameException">The item cannot be given to a child.</exception>
+    public int ChildOf(SnapshotSection section, ReadOnlySpan<byte> item)
+    {
+        var reader = new WireReader(item);
+        return section switch
+        {
+            SnapshotSection.States => ChildOf(reader.Span()),
+            SnapshotSection.Timers => ChildOf(TimerCodec.Read(ref reader).Key),
+            SnapshotSection.Outbox => ChildOf(OutboxItem.Read(ref reader)),
+
+            // The place of an erased event has no key, and a cursor of any child may point to it.
+            SnapshotSection.Events => StoredEvent.Read(ref reader) is { IsErased: false } stored ? ChildOf(stored.Key) : All,
+
+            // These have no key, or only its hash. A retry, a late message or a purge looks for them in the child of its own key.
+            SnapshotSection.Horizon or SnapshotSection.Sessions or SnapshotSection.Releases => All,
+            SnapshotSection.Transactions or SnapshotSection.Idempotency or SnapshotSection.Layouts => All,
+            SnapshotSection.Erasures or SnapshotSection.ErasedKeys => All,
+            SnapshotSection.Revision or SnapshotSection.FeedHead or SnapshotSection.ClaimedRules => All,
+            _ => throw new InvalidFrameException($"a split has no rule for its section {section}"),
+        };
+    }
+
+    private int ChildOf(OutboxItem item) => item is { Kind: WorkKind.Message, Failure: null }
+        ? throw new InvalidFrameException("it has a message under way")
+        : ChildOf(item.Key);
+
+    private int ChildOf(string key) => ChildOf(System.Text.Encoding.UTF8.GetBytes(key));
+}

@@ -1,0 +1,152 @@
+using Dike.Node.Directory;
+using Dike.Node.Groups;
+using Dike.Node.Planning;
+using Dike.Wire;
+
+namespace Dike.Node.Shards.Scaling;
+
+/// <summary>
+/// Runs at the directory's leader, and takes a split from phase to phase. It keeps only the times that it has waited, so the next leader
+/// continues the split or cancels it. Owned by the shard.
+/// </summary>
+internal sealed class SplitController(ShardSetup setup, MapGossip gossip, DirectoryWriter writer)
+{
+    /// <summary>In election timeouts: how long a phase may make no progress. By default that is half of a caller's timeout.</summary>
+    private const int Patience = 5;
+
+    /// <summary>In ticks: the notice with which the parents close, so that all their leaders have the map by then.</summary>
+    private const int NoticeTicks = 4;
+
+    private (long Split, DikeSplitPhase Phase) _waitsIn;
+    private long _sinceMs;
+    private long? _maySwitchSinceMs;
+
+    private long TimeoutMs => (long)setup.ElectionTimeout.TotalMilliseconds;
+
+    /// <summary>This node does not lead the directory, so the time until it does again must not count.</summary>
+    public void Rest() => _waitsIn = default;
+
+    public DikeRingSplit? Describe(ClusterMap map)
+    {
+        if (map.Directory.LastSplit is not { } split)
+        {
+            return null;
+        }
+
+        SplitProgress? progress = split.IsUnderWay() ? ProgressOf(split, map) : null;
+        return new DikeRingSplit
+        {
+            Ring = split.Ring,
+            FromPartitions = split.Parents,
+            ToPartitions = split.Children,
+            Phase = split.Phase,
+            Replicas = progress?.Replicas ?? 0,
+            CopiedReplicas = progress?.CopiedReplicas ?? 0,
+            Reason = split.Phase == DikeSplitPhase.Cancelled ? split.Reason : null,
+        };
+    }
+
+    public void Obey(ClusterOrderReceived order, ClusterMap map, in Moment now)
+    {
+        SplitRuling ruling = setup.Features.Refuse(FeatureLevels.Splits) is { } held
+            ? new(null, "feature-level", held)
+            : SplitOrders.Judge(order.Order, map, gossip.Facts(map.Layout));
+        CallResult answer = ruling.Code.Length > 0 ? order.Refused(ruling.Code, ruling.Reason) : order.Done(map.Version + 1);
+        if (ruling.Step is not null)
+        {
+            writer.Split(map.Version, ruling.Step, result => order.Answer(result, answer), now);
+        }
+        else if (ruling.Code.Length > 0 && !order.Order.IsRepeat)
+        {
+            order.Sink.Answer(answer);
+        }
+        else
+        {
+            // A commit proves that the map is current, and voids an earlier attempt's proposal.
+            writer.Update(map.Version, map.Layout with { Groups = [] }, result => order.Answer(result, answer), now);
+        }
+    }
+
+    /// <summary>Commits the next phase, if it is due. Call it only while the writer is free.</summary>
+    public void Advance(ClusterMap map, in Moment now)
+    {
+        if (map.Split is not { } split)
+        {
+            return;
+        }
+
+        if (_waitsIn != (split.Id, split.Phase))
+        {
+            _waitsIn = (split.Id, split.Phase);
+            _sinceMs = now.MonotonicMs;
+            _maySwitchSinceMs = null;
+        }
+
+        SplitProgress progress = ProgressOf(split, map);
+        RingSplit? next = progress.Obstacle is { } obstacle ? split.Cancel(obstacle) : split.Phase switch
+        {
+            DikeSplitPhase.Preparing => AfterPreparing(split, progress, now),
+            DikeSplitPhase.Draining => AfterDraining(split, progress, now),
+            _ => AfterCopying(split, progress, now),
+        };
+        if (next is not null)
+        {
+            writer.Split(map.Version, next, static _ => { }, now);
+        }
+    }
+
+    private SplitProgress ProgressOf(RingSplit split, ClusterMap map) =>
+        new(split, map.Layout, gossip.Notes.Select(note => (new PlacedReplica(note.Claim.Name, note.Claim.Incarnation), note.Split)));
+
+    private RingSplit? AfterPreparing(RingSplit split, SplitProgress progress, in Moment now)
+    {
+        if (progress is { Unaware: null, Unready: null } && gossip.HasAllNotes)
+        {
+            long noticeTicks = NoticeTicks * setup.ElectionTimeout.Ticks / setup.GroupOptions.Paxos.ElectionTimeoutTicks;
+            return split with { Phase = DikeSplitPhase.Draining, ClosesAt = now.UtcTicks + noticeTicks };
+        }
+
+        if (now.MonotonicMs - _sinceMs <= (Patience * TimeoutMs) + (setup.GroupOptions.Work?.DrainMs ?? 0))
+        {
+            return null;
+        }
+
+        return split.Cancel(progress.Unready is { } parent
+            ? $"The split waited in vain for {parent}, which has no leader or cannot deliver its messages. See 'dike status' and 'dike outbox list'."
+            : $"Node '{progress.Unaware ?? "?"}' does not follow the cluster map. See 'dike status'.");
+    }
+
+    private RingSplit? AfterDraining(RingSplit split, SplitProgress progress, in Moment now)
+    {
+        if (progress.Undrained is not { } parent)
+        {
+            return split with { Phase = DikeSplitPhase.Copying, Index = progress.Index };
+        }
+
+        return now.MonotonicMs - _sinceMs <= Patience * TimeoutMs
+            ? null
+            : split.Cancel($"The transactions or messages of {parent} did not end in time. See 'dike transactions' and 'dike outbox list'.");
+    }
+
+    /// <summary>A copy may take any time, because the operator has seen the estimate and can cancel it.</summary>
+    private RingSplit? AfterCopying(RingSplit split, SplitProgress progress, in Moment now)
+    {
+        if (progress.MaySwitch)
+        {
+            // A founder that is late has to fetch its children from the others.
+            _maySwitchSinceMs ??= now.MonotonicMs;
+            bool waits = !progress.HaveAllCopied && now.MonotonicMs - _maySwitchSinceMs < TimeoutMs;
+            return waits ? null : split with { Phase = DikeSplitPhase.Done };
+        }
+
+        if (progress.Unsealed is not { } parent)
+        {
+            _sinceMs = now.MonotonicMs;
+            return null;
+        }
+
+        return now.MonotonicMs - _sinceMs <= Patience * TimeoutMs
+            ? null
+            : split.Cancel($"No majority of the replicas of {parent} could copy its keys. See 'dike status'.");
+    }
+}

@@ -1,0 +1,74 @@
+using Dike.Node.Directory;
+using static System.FormattableString;
+
+namespace Dike.Node.Shards.Scaling;
+
+/// <summary>Finds what only a node knows to be in the way of a split. Owned by the shard.</summary>
+internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
+{
+    private string Node => setup.Identity.Name;
+
+    /// <summary>Why the split must be cancelled, with the remedy; or null.</summary>
+    /// <param name="split">The split.</param>
+    /// <param name="parents">This node's replicas of its ring.</param>
+    public string? Find(RingSplit split, GroupHost[] parents)
+    {
+        if (setup.Scaling!.HasOlderClient())
+        {
+            // Such a client would continue a scan in a child, take it for the parent, and miss the keys of the other children.
+            return $"A client of a release before 0.5 is connected to node '{Node}'. Upgrade or stop it, and split the ring then.";
+        }
+
+        if (parents.Length == 0)
+        {
+            return null;
+        }
+
+        if ((setup.Store.Shortage ?? setup.Snapshots.Shortage) is not null)
+        {
+            return $"The disk of node '{Node}' is full, and a split needs room for a second copy of the ring.";
+        }
+
+        return parents.Select(host => Find(host, split)).FirstOrDefault(found => found is not null)
+            ?? (split.Phase == DikeSplitPhase.Preparing ? FindLackOfMemory(split, parents) : null);
+    }
+
+    private string? Find(GroupHost host, RingSplit split)
+    {
+        string replica = Invariant($"The replica of partition {host.Description.Partition} on node '{Node}'");
+        if (host.IsHalted)
+        {
+            return $"{replica} has halted. See 'dike status'.";
+        }
+
+        GroupSummary parent = host.Summary;
+        return parent switch
+        {
+            { Keys: < 0 } => "Its machine has one state for each partition (StateScope.Partition), which cannot be divided.",
+            _ when host.Records.Durability != Durability.Synced =>
+                $"Node '{Node}' keeps the ring as {host.Records.Durability}, and could forget its seal in a crash. Set its Durability to Synced first.",
+            { IsClosed: true } => "It is being restored from a backup. Finish the restore first.",
+            { Deploy: not null } => $"{replica} waits for a deploy. Finish the deploy, and split the ring then.",
+            { Fault: not null } => $"{replica} does not apply its log. See 'dike status'.",
+            { IsSpoiled: true } when parent.Split == split.Id => "A deploy or a skipped slot has changed it meanwhile. Split it again.",
+            _ => null,
+        };
+    }
+
+    /// <summary>The states exist twice until the switch, and every child has all sessions and idempotency keys of its parent.</summary>
+    private string? FindLackOfMemory(RingSplit split, GroupHost[] parents)
+    {
+        if (setup.Heap is not { } heap)
+        {
+            return null;
+        }
+
+        long needed = parents.Select(host => host.Summary)
+            .Sum(one => one.MemoryBytes + ((split.Factor() - 1) * (one.SessionBytes + one.IdempotencyBytesInMemory)));
+        long free = heap.FullBytes - Math.Max(heap.Pressure == MemoryPressure.None ? 0 : heap.Live, groups.All.Sum(host => host.Summary.MemoryBytes));
+        return needed <= free
+            ? null
+            : Invariant($"The copies would take {needed >> 20} MiB of memory on node '{Node}', which has {Math.Max(free, 0) >> 20} MiB left. ")
+                + "Raise its heap limit, keep the keys on disk with UseRocksDb, or split into fewer partitions.";
+    }
+}

@@ -1,0 +1,84 @@
+using Dike.Node.Groups;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>An operator who splits rings whatever else goes on, and now and then thinks better of it.</summary>
+internal sealed class Splitter(SimulationContext run)
+{
+    private static readonly string[] Refusals = ["busy", "feature-level", "split-cancelled", "no-split", "unknown-ring"];
+
+    /// <summary>Doubles the partitions of any ring, unless the cluster refuses.</summary>
+    public async Task DoubleAnyAsync()
+    {
+        if (run.Cluster.Rings is { IsEmpty: false } rings && rings[run.Random.Next(rings.Length)] is { Partitions.Length: <= 6 } ring)
+        {
+            await TrySplitAsync(ring.Name, 2 * ring.Partitions.Length).ConfigureAwait(true);
+        }
+    }
+
+    /// <summary>Tries until the ring has so many partitions.</summary>
+    /// <returns>Null if it has, or else the last reason why not.</returns>
+    public async Task<string?> InsistAsync(string ring, int partitions, int attempts)
+    {
+        string? refusal = null;
+        for (; attempts > 0 && CountOf(ring) < partitions; attempts--)
+        {
+            await PauseAsync(1000).ConfigureAwait(true);
+            refusal = await TrySplitAsync(ring, partitions).ConfigureAwait(true);
+        }
+
+        return CountOf(ring) < partitions ? refusal : null;
+    }
+
+    /// <summary>Each replica must hold only the keys of its partition.</summary>
+    public void CheckHomes()
+    {
+        foreach (RingRoute ring in run.Cluster.Rings.Where(ring => !ring.Earlier.IsEmpty))
+        {
+            foreach (GroupCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring.Name))
+            {
+                int group = replica.Description.Group.Value;
+                string? foreign = replica.Applier.States.Keys.FirstOrDefault(key => ring.Partitions[ring.PartitionOf(key)].Group != group);
+                bool isCurrent = ring.Partitions.Any(partition => partition.Group == group);
+                run.Require(foreign is null || !isCurrent, $"Group {group} of ring '{ring.Name}' has the foreign key '{foreign}'.");
+            }
+        }
+    }
+
+    private int CountOf(string ring) => run.Cluster.Rings.FirstOrDefault(route => route.Name == ring)?.Partitions.Length ?? 0;
+
+    private Task PauseAsync(int mostMs) => Task.Delay(TimeSpan.FromMilliseconds(run.Random.Next(mostMs)), run.Time);
+
+    /// <returns>Null if the ring was split, or else why not.</returns>
+    private async Task<string?> TrySplitAsync(string ring, int partitions)
+    {
+        Task cancel = run.Random.Next(4) == 0 ? CancelAsync(ring) : Task.CompletedTask;
+        string? refusal = await TryAsync(run.Client.Admin.Cluster.SplitRingAsync(ring, partitions)).ConfigureAwait(true);
+        await cancel.ConfigureAwait(true);
+        run.Cluster.NoteFault(refusal is null ? "split a ring" : "fail to split a ring");
+        return refusal;
+    }
+
+    private async Task CancelAsync(string ring)
+    {
+        await PauseAsync(2500).ConfigureAwait(true);
+        if (await TryAsync(run.Client.Admin.Cluster.CancelSplitAsync(ring)).ConfigureAwait(true) is null)
+        {
+            run.Cluster.NoteFault("cancel a split");
+        }
+    }
+
+    private async Task<string?> TryAsync(Task order)
+    {
+        try
+        {
+            await order.ConfigureAwait(true);
+            return null;
+        }
+        catch (DikeException error) when (error.IsTransient || Refusals.Contains((error as CommandRejectedException)?.RejectionCode))
+        {
+            run.Cluster.Note(error.Message);
+            return error.Message;
+        }
+    }
+}

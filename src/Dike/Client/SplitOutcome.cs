@@ -1,0 +1,36 @@
+namespace Dike.Client;
+
+/// <summary>Reads from a status what has become of an ordered split.</summary>
+internal static class SplitOutcome
+{
+    /// <summary>The code of the rejection if the split was committed, and then cancelled.</summary>
+    public const string CancelledCode = "split-cancelled";
+
+    /// <summary>Whether the split is no longer under way. Reports its progress meanwhile.</summary>
+    public static bool HasEnded(ClusterStatus status, string ring, int partitions, IProgress<DikeRingSplit>? progress)
+    {
+        if (Find(status, ring, partitions) is not { } split)
+        {
+            return true;
+        }
+
+        progress?.Report(split);
+        return split.Phase is DikeSplitPhase.Done or DikeSplitPhase.Cancelled;
+    }
+
+    /// <exception cref="CommandRejectedException">The ring lacks the partitions.</exception>
+    public static void RequireDone(ClusterStatus status, string ring, int partitions)
+    {
+        int count = status.Partitions.Count(one => one.Ring == ring);
+        if (count < partitions)
+        {
+            string reason = Find(status, ring, partitions)?.Reason ?? "Another split has begun since.";
+            throw Refuse(CancelledCode, $"Ring '{ring}' was not split, and keeps its partitions. {reason}");
+        }
+    }
+
+    public static CommandRejectedException Refuse(string code, string reason) => new(code, reason, CommandId.None, "The split");
+
+    private static DikeRingSplit? Find(ClusterStatus status, string ring, int partitions) =>
+        status.Split is { } split && split.Ring == ring && split.ToPartitions == partitions ? split : null;
+}

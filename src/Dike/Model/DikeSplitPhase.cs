@@ -1,0 +1,20 @@
+namespace Dike;
+
+/// <summary>How far the split of a ring is. The values are stored, and never reused.</summary>
+public enum DikeSplitPhase
+{
+    /// <summary>The nodes check that they can split the ring, and running effects and consumers end. Calls are still served.</summary>
+    Preparing = 0,
+
+    /// <summary>Commands wait, while the ring ends its transactions and delivers its messages.</summary>
+    Draining = 1,
+
+    /// <summary>Commands and queries wait, while each replica copies its keys into the new partitions.</summary>
+    Copying = 2,
+
+    /// <summary>The new partitions serve the ring.</summary>
+    Done = 3,
+
+    /// <summary>The old partitions serve the ring again, and nothing has changed.</summary>
+    Cancelled = 4,
+}
