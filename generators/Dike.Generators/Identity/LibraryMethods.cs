@@ -16,6 +16,9 @@ internal sealed class LibraryMethods : IDisposable
     private readonly PEReader _image;
     private readonly ILookup<string, TypeDefinitionHandle> _types;
     private readonly Dictionary<MethodDefinitionHandle, MethodSummary> _summaries = [];
+    private readonly Dictionary<MethodDefinitionHandle, MethodText> _texts = [];
+    private readonly Dictionary<LibraryMember, bool> _helpers = [];
+    private bool? _isDebug;
 
     private LibraryMethods(string name, PEReader image)
     {
@@ -29,11 +32,12 @@ internal sealed class LibraryMethods : IDisposable
 
     public bool IsPackage { get; private init; }
 
+    public bool IsDebug => _isDebug ??= DebugBuilds.IsOne(_image, this);
+
     private ILookup<string, TypeDefinitionHandle> Subtypes => field ??= (
-        from handle in Metadata.TypeDefinitions
-        let type = Metadata.GetTypeDefinition(handle)
-        from parent in type.GetInterfaceImplementations().Select(one => Metadata.GetInterfaceImplementation(one).Interface).Append(type.BaseType)
-        select (Parent: NameOf(parent).Type, Type: handle)).ToLookup(pair => pair.Parent, pair => pair.Type);
+        from handle in Metadata.TypeDefinitions.OrderBy(one => NameOf(one).Type, StringComparer.Ordinal)
+        from parent in ParentsOf(handle)
+        select (Parent: parent.Type, Type: handle)).ToLookup(pair => pair.Parent, pair => pair.Type);
 
     /// <returns>Null if the file cannot be read.</returns>
     public static LibraryMethods? Read(string name, string path)
@@ -59,15 +63,23 @@ internal sealed class LibraryMethods : IDisposable
 
     public void Dispose() => _image.Dispose();
 
-    /// <summary>A field leads to the static initializers of its class. A method leads to its overrides, and to its async or iterator body.</summary>
+    /// <summary>
+    /// A field leads to the static initializers of its class. A method leads to its overrides, and to its async or iterator body.
+    /// A type leads to the methods that other assemblies can call without naming it.
+    /// </summary>
     public IEnumerable<MethodDefinitionHandle> Find(LibraryMember member)
     {
+        if (member.Name is not { } name)
+        {
+            return CallbacksOf(member.Type);
+        }
+
         if (member.Parameters < 0)
         {
             return _types[member.Type].SelectMany(type => MethodsOf(type, ".cctor", 0));
         }
 
-        List<MethodDefinitionHandle> found = [.. _types[member.Type].SelectMany(type => MethodsOf(type, member.Name, member.Parameters))];
+        List<MethodDefinitionHandle> found = [.. _types[member.Type].SelectMany(type => MethodsOf(type, name, member.Parameters))];
         List<TypeDefinitionHandle> types = [.. _types[member.Type]];
         if (found.Exists(method => Metadata.GetMethodDefinition(method).Attributes.HasFlag(MethodAttributes.Virtual)))
         {
@@ -78,7 +90,7 @@ internal sealed class LibraryMethods : IDisposable
         }
 
         return from type in types
-               from method in MethodsOf(type, member.Name, member.Parameters).Concat(BodiesOf(type, member.Name))
+               from method in MethodsOf(type, name, member.Parameters).Concat(BodiesOf(type, name))
                select method;
     }
 
@@ -93,6 +105,61 @@ internal sealed class LibraryMethods : IDisposable
 
         return summary;
     }
+
+    public MethodText TextOf(MethodDefinitionHandle method)
+    {
+        if (!_texts.TryGetValue(method, out MethodText? text))
+        {
+            int address = Metadata.GetMethodDefinition(method).RelativeVirtualAddress;
+            text = new MethodText(this, method, address == 0 ? null : _image.GetMethodBody(address));
+            _texts.Add(method, text);
+        }
+
+        return text;
+    }
+
+    /// <summary>Whether a member is this library's, and its name cannot matter: that of a helper, a lambda or a captured local.</summary>
+    public bool IsNameless(LibraryMember member)
+    {
+        if (member.Assembly != _name || member.Name is not { } name)
+        {
+            return false;
+        }
+
+        if (member.Parameters < 0)
+        {
+            return member.Type.Contains('<') && member.Type != MethodSummary.ConstantData;
+        }
+
+        if (!_helpers.TryGetValue(member, out bool isHelper))
+        {
+            MethodDefinitionHandle[] overloads = [.. _types[member.Type].SelectMany(type => MethodsOf(type, name, member.Parameters))];
+            isHelper = overloads.Length > 0 && overloads.All(IsHelper);
+            _helpers.Add(member, isHelper);
+        }
+
+        return isHelper;
+    }
+
+    /// <summary>The base classes and interfaces of a type, as far as this library declares them.</summary>
+    public List<(string Assembly, string Type)> AncestorsOf(string type)
+    {
+        List<(string Assembly, string Type)> found = [(_name, type)];
+        for (int index = 0; index < found.Count; index++)
+        {
+            if (found[index].Assembly == _name)
+            {
+                found.AddRange([.. _types[found[index].Type].SelectMany(ParentsOf).Except(found)]);
+            }
+        }
+
+        return found.FindAll(one => one.Type != type && one.Type is not ("" or "System.Object" or "System.ValueType"));
+    }
+
+    public string TypeOf(CustomAttributeHandle attribute) =>
+        Metadata.GetCustomAttribute(attribute).Constructor is { Kind: HandleKind.MemberReference } constructor
+            ? NameOf(Metadata.GetMemberReference((MemberReferenceHandle)constructor).Parent).Type
+            : "";
 
     /// <summary>The assembly is empty for a type of .NET or Dike. Both are empty for an array or a type parameter.</summary>
     public (string Assembly, string Type) NameOf(EntityHandle handle)
@@ -133,6 +200,35 @@ internal sealed class LibraryMethods : IDisposable
         }
 
         return reader.ReadCompressedInteger();
+    }
+
+    private IEnumerable<(string Assembly, string Type)> ParentsOf(TypeDefinitionHandle handle)
+    {
+        TypeDefinition type = Metadata.GetTypeDefinition(handle);
+        return type.GetInterfaceImplementations().Select(one => Metadata.GetInterfaceImplementation(one).Interface).Append(type.BaseType)
+            .Select(NameOf);
+    }
+
+    private bool IsHelper(MethodDefinitionHandle handle)
+    {
+        MethodAttributes attributes = Metadata.GetMethodDefinition(handle).Attributes;
+        return (attributes & (MethodAttributes.Virtual | MethodAttributes.RTSpecialName)) == 0
+            && (attributes & MethodAttributes.MemberAccessMask) is MethodAttributes.Private or MethodAttributes.Assembly;
+    }
+
+    /// <summary>Such as the <c>Compare</c> that a sort calls. Those that the compiler gives a record follow from its members.</summary>
+    private IEnumerable<MethodDefinitionHandle> CallbacksOf(string type)
+    {
+        List<(string Assembly, string Type)> ancestors = AncestorsOf(type);
+        bool hasForeignAncestor = ancestors.Exists(one => one.Assembly != _name);
+        return from owner in ancestors.Where(one => one.Assembly == _name).Select(one => one.Type).Prepend(type).SelectMany(one => _types[one])
+               from handle in Metadata.GetTypeDefinition(owner).GetMethods()
+               let method = Metadata.GetMethodDefinition(handle)
+               let name = Metadata.GetString(method.Name)
+               where method.Attributes.HasFlag(MethodAttributes.Virtual) && method.RelativeVirtualAddress != 0
+                   && (hasForeignAncestor || name is nameof(ToString) or nameof(Equals) or nameof(GetHashCode))
+                   && !method.GetCustomAttributes().Any(one => TypeOf(one) == "System.Runtime.CompilerServices.CompilerGeneratedAttribute")
+               select handle;
     }
 
     private IEnumerable<MethodDefinitionHandle> MethodsOf(TypeDefinitionHandle type, string name, int parameters) =>

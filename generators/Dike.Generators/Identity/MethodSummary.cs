@@ -7,12 +7,13 @@ namespace Dike.Generators.Identity;
 
 /// <summary>
 /// What Debug and Release builds of a compiled method have in common: its constants, arithmetic, comparisons and the public members that it uses.
-/// They differ in branches, locals and the constants -2 to 1, so an edit of only those goes unnoticed.
+/// They differ in branches, locals and the constants -2 to 1, so it is compared only between a Debug and a Release build.
 /// </summary>
 internal sealed class MethodSummary
 {
+    public const string ConstantData = "<PrivateImplementationDetails>";
+
     private const byte TwoBytes = 0xFE;
-    private const string ConstantData = "<PrivateImplementationDetails>";
 
     private static readonly Dictionary<short, OpCode> Codes =
         typeof(OpCodes).GetFields().Select(field => field.GetValue(null)).OfType<OpCode>().ToDictionary(code => code.Value);
@@ -24,8 +25,7 @@ internal sealed class MethodSummary
         _library = library;
         while (body.RemainingBytes > 0)
         {
-            byte first = body.ReadByte();
-            OpCode code = Codes[first == TwoBytes ? unchecked((short)((first << 8) | body.ReadByte())) : first];
+            OpCode code = ReadCode(ref body);
             if ((ReadOperand(code, ref body) ?? MeaningOf(code.Name)) is { } fact)
             {
                 Facts.Add(fact);
@@ -36,6 +36,27 @@ internal sealed class MethodSummary
     public SortedSet<string> Facts { get; } = new(StringComparer.Ordinal);
 
     public List<LibraryMember> Uses { get; } = [];
+
+    public static OpCode ReadCode(ref BlobReader body)
+    {
+        byte first = body.ReadByte();
+        return Codes[first == TwoBytes ? unchecked((short)((first << 8) | body.ReadByte())) : first];
+    }
+
+    /// <summary>Reads the operand of an instruction as it is.</summary>
+    public static byte[] ReadBytes(OpCode code, ref BlobReader body)
+    {
+        int length = code.OperandType switch
+        {
+            OperandType.InlineNone => 0,
+            OperandType.ShortInlineBrTarget or OperandType.ShortInlineVar or OperandType.ShortInlineI => 1,
+            OperandType.InlineVar => 2,
+            OperandType.InlineI8 or OperandType.InlineR => sizeof(long),
+            OperandType.InlineSwitch => body.ReadInt32() * sizeof(int),
+            _ => sizeof(int),
+        };
+        return body.ReadBytes(length);
+    }
 
     /// <summary>An optimized build jumps on the opposite of a comparison, so a comparison and its opposite are one fact.</summary>
     private static string? MeaningOf(string code) => code switch
@@ -66,18 +87,8 @@ internal sealed class MethodSummary
                 return PieceReader.Format(_library.Metadata.GetUserString((UserStringHandle)MetadataTokens.Handle(body.ReadInt32())));
             case OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineTok:
                 return Use(MetadataTokens.EntityHandle(body.ReadInt32()), isStatic: code.Name.Contains("sfld"));
-            case OperandType.InlineSwitch:
-                int targets = body.ReadInt32();
-                body.Offset += targets * sizeof(int);
-                return null;
             default:
-                body.Offset += code.OperandType switch
-                {
-                    OperandType.InlineNone => 0,
-                    OperandType.ShortInlineBrTarget or OperandType.ShortInlineVar => 1,
-                    OperandType.InlineVar => 2,
-                    _ => sizeof(int),
-                };
+                ReadBytes(code, ref body);
                 return null;
         }
     }
@@ -121,6 +132,7 @@ internal sealed class MethodSummary
         }
 
         bool isOfCompiler = type.Contains('<') || name.Contains('<') || type.StartsWith("System.Runtime.CompilerServices.", StringComparison.Ordinal);
-        return hasFixedName && !isOfCompiler && type != "System.Object" ? $"{type}.{name}" : null;
+        bool isHelper = _library.IsNameless(new(assembly, type, name, parameters));
+        return hasFixedName && !isOfCompiler && !isHelper && type != "System.Object" ? $"{type}.{name}" : null;
     }
 }

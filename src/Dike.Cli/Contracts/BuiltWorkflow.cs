@@ -63,7 +63,7 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
         return given ?? metadata.GetString(type.Name);
     }
 
-    /// <summary>Reads the properties of <see cref="WorkflowAttribute"/>, each of which is a string or a Boolean.</summary>
+    /// <summary>Reads the properties of <see cref="WorkflowAttribute"/>, each of which is a string, a Boolean or an enum.</summary>
     private BuiltWorkflow With(BlobReader arguments)
     {
         BuiltWorkflow workflow = this;
@@ -72,9 +72,20 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
         {
             // The first byte tells a property from a field.
             arguments.ReadByte();
-            bool isBoolean = arguments.ReadSerializationTypeCode() == SerializationTypeCode.Boolean;
+            SerializationTypeCode type = arguments.ReadSerializationTypeCode();
+            if (type == SerializationTypeCode.Enum)
+            {
+                // The enum's name.
+                arguments.ReadSerializedString();
+            }
+
             string? property = arguments.ReadSerializedString();
-            object? value = isBoolean ? arguments.ReadBoolean() : arguments.ReadSerializedString();
+            object? value = type switch
+            {
+                SerializationTypeCode.Boolean => arguments.ReadBoolean(),
+                SerializationTypeCode.Enum => arguments.ReadInt32(),
+                _ => arguments.ReadSerializedString(),
+            };
             workflow = (property, value) switch
             {
                 (nameof(WorkflowAttribute.Retired), bool isRetired) => workflow with { IsRetired = isRetired },

@@ -5,13 +5,20 @@ namespace Dike.Compatibility;
 /// <summary>Something that a workflow uses, under the words by which a refusal names it.</summary>
 /// <param name="Label">Such as <c>the constant Fee</c>.</param>
 /// <param name="Hash">Of its code or value. Histories store it.</param>
-/// <param name="MustMatch">Whether it is a library that is no package, so that a change of it is an edit.</param>
-internal sealed record OutlineMark(string Label, uint Hash, bool MustMatch = false);
+internal sealed record OutlineMark(string Label, uint Hash);
+
+/// <summary>The code that a workflow reaches in one library.</summary>
+/// <param name="Label">The words by which a refusal names it.</param>
+/// <param name="Exact">The hash of its instructions. Histories store it.</param>
+/// <param name="Summary">The hash of what Debug and Release have in common, and of which of them this is. Histories store it.</param>
+/// <param name="OtherSummary">The <paramref name="Summary"/> of the same source in the other of these configurations.</param>
+/// <param name="MustMatch">Whether the library is no package, so that a change of it is an edit.</param>
+internal sealed record LibraryMark(string Label, uint Exact, uint Summary, uint OtherSummary, bool MustMatch);
 
 /// <summary>A workflow's code with each patch either taken or skipped.</summary>
 /// <param name="Hash">Of the project's own source. Histories store it.</param>
 /// <param name="Libraries">The code that it reaches in each library.</param>
-internal sealed record OutlineVariant(ulong Hash, List<OutlineMark> Libraries);
+internal sealed record OutlineVariant(ulong Hash, List<LibraryMark> Libraries);
 
 /// <summary>The identity of a workflow's method without what cannot change its steps, such as names of locals and log lines.</summary>
 /// <param name="Method">The method's name.</param>
@@ -48,15 +55,18 @@ internal sealed record WorkflowOutline(string Method, string[] Patches, List<Out
             }
 
             WorkflowOutline outline = outlines.Last();
-            ulong hash = ulong.Parse(cells[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture);
             if (cells[0] == "variant")
             {
-                outline.Variants.Add(new(hash, []));
+                outline.Variants.Add(new(HashOf(cells[1]), []));
+            }
+            else if (cells[0] == "mark")
+            {
+                outline.Marks.Add(new(cells[2], (uint)HashOf(cells[1])));
             }
             else
             {
-                List<OutlineMark> marks = cells[0] == "mark" ? outline.Marks : outline.Variants.Last().Libraries;
-                marks.Add(new(cells[2], (uint)hash, cells[0] == "project"));
+                uint[] hashes = [.. cells[1].Split(' ').Select(hash => (uint)HashOf(hash))];
+                outline.Variants.Last().Libraries.Add(new(cells[2], hashes[0], hashes[1], hashes[2], MustMatch: cells[0] == "project"));
             }
         }
 
@@ -66,13 +76,18 @@ internal sealed record WorkflowOutline(string Method, string[] Patches, List<Out
     /// <summary>Whether a variant takes a patch. Null if the method lacks that patch.</summary>
     public bool? Takes(int variant, string patch) => Array.IndexOf(Patches, patch) is >= 0 and int bit ? (variant & (1 << bit)) != 0 : null;
 
-    private static string LineOf(string kind, OutlineMark mark) => $"{kind}\t{mark.Hash.ToString("x", CultureInfo.InvariantCulture)}\t{mark.Label}";
+    private static ulong HashOf(string digits) => ulong.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+
+    private static string LineOf(string kind, string label, params uint[] hashes) =>
+        $"{kind}\t{string.Join(" ", hashes.Select(hash => hash.ToString("x", CultureInfo.InvariantCulture)))}\t{label}";
+
+    private static string LineOf(LibraryMark library) =>
+        LineOf(library.MustMatch ? "project" : "package", library.Label, library.Exact, library.Summary, library.OtherSummary);
 
     private IEnumerable<string> ToLines() =>
     [
         string.Join("\t", Patches.Prepend(Method).Prepend("method")),
-        .. Variants.SelectMany(variant =>
-            variant.Libraries.Select(one => LineOf(one.MustMatch ? "project" : "package", one)).Prepend("variant\t" + CodeOf(variant.Hash))),
-        .. Marks.Select(mark => LineOf("mark", mark)),
+        .. Variants.SelectMany(variant => variant.Libraries.Select(LineOf).Prepend("variant\t" + CodeOf(variant.Hash))),
+        .. Marks.Select(mark => LineOf("mark", mark.Label, mark.Hash)),
     ];
 }

@@ -71,6 +71,32 @@ public sealed class WorkflowOutlineTests : IDisposable
         // more
         """;
 
+    private const string Rules = """
+        // more
+        public sealed record Item(string Name, int Count) { public override string ToString() => Count > 1 ? "many" : "one"; }
+        sealed class Cheapest : IComparer<long> { public int Compare(long x, long y) => x.CompareTo(y); }
+        static class Box<T> { internal static T Pick(T one, T other) => one ?? other; }
+        public sealed class Till : ITill { public long Open() => 5; public long Unused() => 77; }
+        public interface ITill { long Open(); long Unused(); }
+        public static class Prices
+        {
+            // first
+            public static long Of(Item item)
+            {
+                long cents = Fee(true) + $"{item}".Length + new Till().Open();
+                cents += 30; cents *= 2;
+                long small = Up(Down(cents)), high = Box<long>.Pick(cents, 4);
+                try { cents = checked(small - high); } catch (OverflowException) { cents = 9; }
+                return Parts(small).Where(part => part != high).Select(part => part * 3).Order(new Cheapest()).First() + (cents > 8 ? 1 : 0);
+            }
+
+            static long Fee(bool isMember) { if (isMember) return 100; return 300; }
+            static long Up(long cents) => cents + 6;
+            static long Down(long cents) => cents / 7;
+            static IEnumerable<long> Parts(long small) { foreach (int part in new[] { 10, 20, 30, 40 }) if (part > small) yield return part; }
+        }
+        """;
+
     private static readonly BuiltWorkflow Original = Build(Consumer.Compile(Order));
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("dike-outlines-");
@@ -165,6 +191,66 @@ public sealed class WorkflowOutlineTests : IDisposable
         Assert.Equal(isKept ? "" : "the code that it calls in Prices", string.Concat(stamp.FindChanges(edited.Outline!)));
         Assert.Equal(isKept, stamp.IsKeptBy(edited.Outline));
     }
+
+    /// <summary>A summary is the same before and after each of these, or lacks the edited method.</summary>
+    [Theory]
+    [InlineData("if (isMember)", "if (!isMember)")]
+    [InlineData("cents += 30; cents *= 2;", "cents *= 2; cents += 30;")]
+    [InlineData("? 1 : 0", "? 0 : 1")]
+    [InlineData("Fee(true)", "Fee(false)")]
+    [InlineData("Up(Down(cents))", "Down(Up(cents))")]
+    [InlineData("small - high", "high - small")]
+    [InlineData("x.CompareTo(y)", "y.CompareTo(x)")]
+    [InlineData("catch (OverflowException)", "catch (FormatException)")]
+    [InlineData("if (part > small)", "if (!(part > small))")]
+    [InlineData("Count > 1", "Count > 0")]
+    public void SubtleEditOfALibrary_IsAnEdit_InEachConfiguration(string before, string after)
+    {
+        Assert.Contains(before, Rules, StringComparison.Ordinal);
+        foreach (OptimizationLevel level in Enum.GetValues<OptimizationLevel>())
+        {
+            CodeStamp stamp = CodeStamp.Of(WithLibrary(Rules, $"old{level}", level).Outline, []);
+            BuiltWorkflow edited = WithLibrary(Rules.Replace(before, after, StringComparison.Ordinal), $"new{level}", level);
+
+            Assert.Equal((false, "the code that it calls in Prices"), (stamp.IsKeptBy(edited.Outline), stamp.FindChanges(edited.Outline!).Single()));
+        }
+    }
+
+    [Theory]
+    [InlineData("// first", "static int Other(int[] all, int n) => all.Sum(one => one * n) + all.Sum(one => -one) + new { n }.n + \"x\".Length;")]
+    [InlineData("// first", "static IEnumerable<string> Other() { yield return string.Concat(new[] { 7, 8, 9, 10 }); }")]
+    [InlineData("// more", "public sealed class Other : IComparable { public int CompareTo(object? other) => 5; }")]
+    [InlineData("small", "least")]
+    [InlineData("part", "piece")]
+    [InlineData("Parts", "Pieces")]
+    [InlineData("Down", "Less")]
+    [InlineData("Pick", "Choose")]
+    [InlineData("77", "78")]
+    public void HarmlessEditOfALibrary_IsKept_InAndBetweenAllConfigurations(string before, string after)
+    {
+        Assert.Contains(before, Rules, StringComparison.Ordinal);
+        OptimizationLevel[] levels = Enum.GetValues<OptimizationLevel>();
+        string edited = Rules.Replace(before, after, StringComparison.Ordinal);
+        CodeStamp[] stamps = [.. levels.Select(level => CodeStamp.Of(WithLibrary(Rules, $"old{level}", level).Outline, []))];
+        BuiltWorkflow[] builds = [.. levels.Select(level => WithLibrary(edited, $"new{level}", level))];
+
+        Assert.All(stamps, stamp => Assert.All(builds, build => Assert.True(stamp.IsKeptBy(build.Outline))));
+    }
+
+    /// <summary>Such builds share a log, so their replicas must write the same bytes.</summary>
+    [Fact]
+    public void DebugAndRelease_WithEqualCode_WriteTheSameStamp()
+    {
+        const string Small = "public struct Item { public int Count; } public static class Prices { public static long Of(Item item) => 7; }";
+        BuiltWorkflow debug = WithLibrary(Small, "debug", OptimizationLevel.Debug);
+        BuiltWorkflow release = WithLibrary(Small, "release", OptimizationLevel.Release);
+
+        Assert.Equal(CodeStamp.Of(debug.Outline, []).Marks, CodeStamp.Of(release.Outline, []).Marks);
+    }
+
+    [Fact]
+    public void Tool_ReadsTheOptionsAfterAnEnum() =>
+        Assert.Equal(["abcd"], Edited("[Workflow]", "[Workflow(Reuse = DikeWorkflowReuse.AfterEnd, Continues = \"abcd\")]").Continued);
 
     [Fact]
     public void Package_MayChangeWhatIsCalled()

@@ -20,8 +20,9 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
         }
 
         OutlineVariant[] variants = [.. Agreeing(outline, patches).Reverse().Select(index => outline.Variants[index])];
-        IEnumerable<OutlineMark> marks = outline.Marks.Concat(variants.SelectMany(variant => variant.Libraries));
-        return new([.. variants.Select(variant => variant.Hash).Distinct()], [.. marks.Select(mark => mark.Hash).Distinct().Order()], patches);
+        LibraryMark[] libraries = [.. variants.SelectMany(variant => variant.Libraries)];
+        uint[] marks = [.. outline.Marks.Select(mark => mark.Hash), .. libraries.Select(one => one.Exact), .. libraries.Select(one => one.Summary)];
+        return new([.. variants.Select(variant => variant.Hash).Distinct()], [.. marks.Distinct().Order()], patches);
     }
 
     public static CodeStamp Read(ref WireReader reader)
@@ -102,6 +103,9 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
     private static IEnumerable<int> Agreeing(WorkflowOutline outline, (string Name, bool IsTaken)[] patches) =>
         Enumerable.Range(0, outline.Variants.Count).Where(index => patches.All(patch => outline.Takes(index, patch.Name) != !patch.IsTaken));
 
+    /// <summary>A summary misses some edits, so it counts only if the instance ran on the other configuration.</summary>
     private IEnumerable<string> ChangedLibraries(OutlineVariant variant) =>
-        variant.Libraries.Where(library => library.MustMatch && !Marks.Contains(library.Hash)).Select(library => library.Label);
+        from library in variant.Libraries
+        where library.MustMatch && !Marks.Contains(library.Exact) && !Marks.Contains(library.OtherSummary)
+        select library.Label;
 }
