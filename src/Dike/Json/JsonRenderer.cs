@@ -61,6 +61,9 @@ internal sealed class JsonRenderer
 
     public static FormatException Undescribed(string type) => new($"the contract does not describe this {type}. Use the generated client.");
 
+    private static bool IsEffectResult(Layout type) =>
+        type.Type == "{Dike.EffectResult}" || type.Type.StartsWith("{Dike.EffectResult<", StringComparison.Ordinal);
+
     private static JsonNode? Render(Layout layout, ReadOnlySpan<byte> bytes, bool isExact, int depth, bool isCut = false)
     {
         using var input = new BinaryReader(new MemoryStream(bytes.ToArray()));
@@ -170,6 +173,10 @@ internal sealed class JsonRenderer
                 }
 
                 members[IsWeb ? WebJson.NameOf(member.Name) : member.Name] = value;
+                if (member.Name == nameof(EffectResult.Error) && value is not null && IsEffectResult(type))
+                {
+                    ReplaceMarks(members, value.GetValue<string>());
+                }
             }
             catch (FormatException) when (isTail)
             {
@@ -180,6 +187,21 @@ internal sealed class JsonRenderer
         }
 
         return members;
+    }
+
+    /// <summary>Shows what <see cref="EffectErrors"/> stores as the properties that C# sees. The web's schema has only the error.</summary>
+    private void ReplaceMarks(JsonObject result, string storedError)
+    {
+        result[IsWeb ? WebJson.NameOf(nameof(EffectResult.Error)) : nameof(EffectResult.Error)] = EffectErrors.WithoutMark(storedError);
+        if (!IsWeb && EffectErrors.CodeOf(storedError) is { } code)
+        {
+            result[nameof(EffectResult.Code)] = code;
+        }
+
+        if (!IsWeb && !EffectErrors.MayHaveHappened(storedError))
+        {
+            result[nameof(EffectResult.MayHaveHappened)] = false;
+        }
     }
 
     private void AddDefault(JsonObject members, LayoutMember member, int depth)

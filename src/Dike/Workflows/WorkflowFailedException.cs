@@ -16,5 +16,5 @@ public sealed class WorkflowFailedException(WorkflowStatus status) : Exception(s
     public WorkflowStatus Status { get; } = status;
 
     /// <summary>The code with which <c>flow.Fail</c> has ended it, or null.</summary>
-    public string? Code => CodedError.Split(Status.Error).Code;
+    public string? Code => CodedError.CodeIn(Status.Error);
 }

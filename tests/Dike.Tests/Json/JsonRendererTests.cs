@@ -1,3 +1,4 @@
+using System.Text;
 using Dike.Json;
 using Dike.Migration;
 
@@ -40,6 +41,20 @@ public sealed class JsonRendererTests
         Layout layout = new LayoutReader(schema, schema).Result(schema.Sheet.Methods.Single());
 
         Assert.Equal(json, JsonRenderer.Render(layout, Convert.FromHexString(bytes))?.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("{Dike.EffectResult}")]
+    [InlineData("{Dike.EffectResult<string>}")]
+    public void EffectResult_ShowsItsPropertiesInPlaceOfTheStoredMarks(string type)
+    {
+        var schema = MachineSchema.Parse($"M type {type} | struct\nM member {type}.Error | 1 | String\nM query Get | 00000001 | () | {type}", "M");
+        Layout layout = new LayoutReader(schema, schema).Result(schema.Sheet.Methods.Single());
+        byte[] error = Encoding.UTF8.GetBytes(EffectErrors.ToStored("No", mayHaveHappened: false, "a%b")!);
+        byte[] bytes = [(byte)error.Length, 0, 0, 0, .. error];
+
+        Assert.Equal("""{"Error":"No","Code":"a%b","MayHaveHappened":false}""", JsonRenderer.Render(layout, bytes)!.ToJsonString());
+        Assert.Equal("""{"error":"No"}""", JsonRenderer.RenderForWeb(layout, bytes)!.ToJsonString());
     }
 
     [Fact]

@@ -1,31 +1,31 @@
 namespace Dike.Workflows;
 
 /// <summary>
-/// The error of an instance that <c>flow.Fail</c> has ended. It begins with the code, because another member of <see cref="WorkflowStatus"/>
-/// would change the contract of every workflow. No other error of an instance begins like that. Histories store it.
+/// The error in the status of an instance that <c>flow.Fail</c> has ended, such as <c>Code 'try-later': The bank is busy.</c>
+/// Another member of <see cref="WorkflowStatus"/> would change the contract of every workflow, so a client reads the code from this sentence.
+/// Every other error begins with words of Dike or with the name of an exception's class, so no message can pass for a code.
 /// </summary>
 internal static class CodedError
 {
     private const string BeforeCode = "Code '", AfterCode = "': ";
 
-    public static string Of(DikeWorkflowFailException failure) => BeforeCode + FailureCodes.Escape(failure.Code) + AfterCode + failure.Message;
+    /// <summary>An apostrophe in the code is doubled.</summary>
+    public static string? Of(string? code, string? error) =>
+        code is null ? error : BeforeCode + code.Replace("'", "''", StringComparison.Ordinal) + AfterCode + error;
 
-    /// <returns>No code and the whole error, if it has none.</returns>
-    public static (string? Code, string? Message) Split(string? error)
+    public static string? CodeIn(string? error)
     {
         if (error is null || !error.StartsWith(BeforeCode, StringComparison.Ordinal))
         {
-            return (null, error);
+            return null;
         }
 
-        int end = error.IndexOf(AfterCode, BeforeCode.Length, StringComparison.Ordinal);
-        return end < 0 ? (null, error) : (FailureCodes.Unescape(error[BeforeCode.Length..end]), error[(end + AfterCode.Length)..]);
-    }
+        int end = error.IndexOf('\'', BeforeCode.Length);
+        while (end >= 0 && error.AsSpan(end).StartsWith("''"))
+        {
+            end = error.IndexOf('\'', end + 2);
+        }
 
-    /// <summary>What a failed child tells its parent.</summary>
-    public static AskResult ToOutcome(string? error)
-    {
-        (string? code, string? message) = Split(error);
-        return new AskResult(default, AskOutcome.Failed, code, message);
+        return end < 0 ? null : error[BeforeCode.Length..end].Replace("''", "'", StringComparison.Ordinal);
     }
 }

@@ -145,6 +145,7 @@ internal static class HistoryCodec
             Open = hasRules ? Known((OpenWork)reader.Byte()) : OpenWork.Unknown,
             IsFailureDismissed = hasRules && reader.Bool(),
             Stamp = hasRules && reader.Bool() ? CodeStamp.Read(ref reader) : null,
+            FailureCode = hasRules ? Optional(ref reader) : null,
             Phase = (WorkflowPhase)reader.Byte(),
             Pin = Text(ref reader),
             Seed = reader.UInt128(),
@@ -254,7 +255,7 @@ internal static class HistoryCodec
 
     /// <summary>Only commands of level 7 set any of this, so the earlier ones write the bytes that 0.4 does.</summary>
     private static bool NeedsRules(WorkflowHistory history) =>
-        history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false, Stamp: null }
+        history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false, Stamp: null, FailureCode: null }
         || history.Steps.Exists(step => step is not { StoppedBy: StopCause.None, HadNoEffect: false, IsDismissed: false })
         || history.Steps.Exists(step => step is { IsWait: true, Error: not null });
 
@@ -271,6 +272,7 @@ internal static class HistoryCodec
         writer.Bool(history.IsFailureDismissed);
         writer.Bool(history.Stamp is not null);
         history.Stamp?.Write(writer);
+        Write(writer, history.FailureCode);
     }
 
     private static T Known<T>(T value)

@@ -7,12 +7,9 @@ namespace Dike.Workflows;
 internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Causes, OpenWork Open)
 {
     /// <summary>The message of the user's exception can differ between hosts, so only its type is stored.</summary>
-    public string Error => Exception switch
-    {
-        WorkflowStepException => Exception.Message,
-        DikeWorkflowFailException coded => CodedError.Of(coded),
-        _ => Exception.GetType().Name,
-    };
+    public string Error => Exception is WorkflowStepException or DikeWorkflowFailException ? Exception.Message : Exception.GetType().Name;
+
+    public string? Code => (Exception as DikeWorkflowFailException)?.Code;
 
     /// <returns>Null if neither the method nor any compensation has failed.</returns>
     public static WorkflowFailure? Of(WorkflowReplay replay)

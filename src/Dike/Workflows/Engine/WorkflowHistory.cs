@@ -44,6 +44,9 @@ internal sealed class WorkflowHistory
     /// <summary>It holds no message of the user's exception, because that can differ between hosts.</summary>
     public string? Error { get; set; }
 
+    /// <summary>The code with which <c>flow.Fail</c> has given it that error, or null.</summary>
+    public string? FailureCode { get; set; }
+
     /// <summary>The strongest cancel so far.</summary>
     public WorkflowCancelMode? Cancel { get; set; }
 
@@ -125,7 +128,7 @@ internal sealed class WorkflowHistory
         Phase,
         Progress,
         [.. Steps.Where(step => step.IsAwaited && Phase == WorkflowPhase.Running).Select(step => step.ToString())],
-        Error,
+        CodedError.Of(FailureCode, Error),
         Cancel is not null,
         Code,
         TimeOf(StartedAt),

@@ -66,6 +66,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.Pin = "";
         history.Stamp = null;
         history.Error = null;
+        history.FailureCode = null;
         history.Open = OpenWork.Unknown;
         history.IsFailureDismissed = false;
         history.StartedAt = Now;
@@ -145,6 +146,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         engine.Calls.Alarm(context.Cancel(machine));
         history.Phase = WorkflowPhase.Running;
         history.Error = null;
+        history.FailureCode = null;
         history.Open = OpenWork.Unknown;
         history.Steps.ForEach(step => step.IsCause = false);
         Run(method);
@@ -179,7 +181,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             {
                 WorkflowPhase.Completed => default,
                 WorkflowPhase.Cancelled => new(default, AskOutcome.Rejected, WorkflowCodes.Cancelled, "The workflow was cancelled."),
-                _ => CodedError.ToOutcome(history.Error),
+                _ => new(default, AskOutcome.Failed, history.FailureCode, history.Error),
             };
             engine.Calls.AnswerParent(context, parent, outcome, engine.ResultOf(machine));
             history.Parent = parent with { IsWaiting = false };
@@ -289,7 +291,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         {
             failure.Causes.ForEach(step => step.IsCause = true);
             history.Open = failure.Open;
-            Fail(failure.Error);
+            Fail(failure.Error, failure.Code);
         }
         else
         {
@@ -354,11 +356,12 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         Fail(error);
     }
 
-    private void Fail(string error)
+    private void Fail(string error, string? code = null)
     {
         Updates.EndRound(WorkflowPhase.Failed);
         history.Phase = WorkflowPhase.Failed;
         history.Error = error;
+        history.FailureCode = code;
         engine.Calls.Alarm(context.After(machine, TimeSpan.Zero));
     }
 
