@@ -68,6 +68,8 @@ internal sealed class WorkflowShape
 
     public static bool IsRetired(IMethodSymbol method) => Option(method, "Retired", false);
 
+    public static bool AcceptsUncomparedArguments(IMethodSymbol method) => Option(method, "AcceptsUncomparedArguments", false);
+
     public static string[] ContinuedBy(IMethodSymbol method) =>
         Option(method, "Continues", "").Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
 

@@ -191,7 +191,8 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
             ? "flow"
             : $"flow.ReadInput<{TypeNames.ForClient(one.Type)}>({Text(workflow.StoredAs(one).Name)}, [{DefaultValues.Of(one)}])");
         return $"    new({Text(method.Name)}, [{List(WorkflowShape.ContinuedBy(method).Select(Text))}], "
-            + $"static flow => {_machine}.{TypeNames.Identifier(method.Name)}({List(arguments)})),";
+            + $"static flow => {_machine}.{TypeNames.Identifier(method.Name)}({List(arguments)}))"
+            + (WorkflowShape.AcceptsUncomparedArguments(method) ? " { AcceptsUncomparedArguments = true }," : ",");
     }
 
     private string ValuesOf(string step, ITypeSymbol? value) =>

@@ -64,7 +64,7 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
         + "A failed one counts while its compensation is open. 'dike workflows list' shows the code of each instance.";
 
     private static string Doubt(string code, BuiltWorkflow method) =>
-        $"a workflow is running on {code}, and its recorded steps do not match {method.Name}.";
+        $"a workflow is running on {code}, and its recorded steps do not match {method.Name}, or cannot be compared with it.";
 
     private static string Continue(BuiltWorkflow successor, string[] codes)
     {

@@ -15,6 +15,12 @@ public sealed class WorkflowAttribute : Attribute
     /// </summary>
     public string? Continues { get; init; }
 
+    /// <summary>
+    /// Lets <see cref="Continues"/> also take an instance whose round began below feature level 7, although the types of a recorded step's
+    /// arguments have changed. Dike cannot compare those, so check that this method gives the values that the instance has sent.
+    /// </summary>
+    public bool AcceptsUncomparedArguments { get; init; }
+
     /// <summary>Whether a key may start again once its instance has ended. Default: never.</summary>
     public DikeWorkflowReuse Reuse { get; init; }
 

@@ -265,6 +265,64 @@ internal sealed partial class NotedSale
     internal sealed record Line(long Cents, string Note = "none");
 }
 
+/// <summary>Has those types, and continues nothing.</summary>
+[StateMachine("Sale"), Awaits<Boarding>]
+internal sealed partial class UnclaimedSale
+{
+    [Workflow]
+    private static async WorkflowTask Sell(WorkflowContext<UnclaimedSale> flow)
+    {
+        await flow.Start().Charge(new Bill([new Line(1000 + 70)]));
+        try
+        {
+            await flow.Signal<Boarding>();
+        }
+        finally
+        {
+            await flow.Start().Refund();
+        }
+    }
+
+    [Effect]
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
+
+    [Effect]
+    private static Task Refund() => throw new PermanentEffectException("closed");
+
+    internal sealed record Bill(ImmutableArray<Line> Lines);
+
+    internal sealed record Line(long Cents, string Note = "none");
+}
+
+/// <summary>Has those types, and says that its values were checked.</summary>
+[StateMachine("Sale"), Awaits<Boarding>]
+internal sealed partial class CheckedSale
+{
+    [Workflow(Continues = "*", AcceptsUncomparedArguments = true)]
+    private static async WorkflowTask Sell(WorkflowContext<CheckedSale> flow)
+    {
+        await flow.Start().Charge(new Bill([new Line(1000 + 70)]));
+        try
+        {
+            await flow.Signal<Boarding>();
+        }
+        finally
+        {
+            await flow.Start().Refund();
+        }
+    }
+
+    [Effect]
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
+
+    [Effect]
+    private static Task Refund() => throw new PermanentEffectException("closed");
+
+    internal sealed record Bill(ImmutableArray<Line> Lines);
+
+    internal sealed record Line(long Cents, string Note = "none");
+}
+
 /// <summary>Also changes the tax.</summary>
 [StateMachine("Sale"), Awaits<Boarding>]
 internal sealed partial class TaxedSale

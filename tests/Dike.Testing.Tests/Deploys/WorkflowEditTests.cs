@@ -104,6 +104,29 @@ public sealed class WorkflowEditTests
     });
 
     [Fact]
+    public Task ArgumentWithANewMember_InARoundFromBeforeLevel7_NeedsAWord() => RunAsync(
+        3,
+        async run =>
+        {
+            await DeployAsync<Sale>(run);
+            await run.WaitAsync(3);
+            await run.Client.Sale("sale").StartSellAsync();
+            await run.WaitAsync(1);
+            run.Configure = null;
+            await DeployAsync<Sale>(run);
+            await run.WaitAsync(3);
+
+            string unclaimed = await RefusalAsync<UnclaimedSale, Sale>(run);
+            Assert.Matches("Retired = true.*cannot compare the values", unclaimed);
+            Assert.DoesNotContain("steps match it", unclaimed, StringComparison.Ordinal);
+            Assert.Matches("argument types of effect Charge have changed.*AcceptsUncomparedArguments", await RefusalAsync<TaxedSale, Sale>(run));
+
+            await DeployAsync<CheckedSale>(run);
+            Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
+        },
+        configure: (_, node) => node.Cluster.MaxFeatureLevel = 6);
+
+    [Fact]
     public Task FailedRefund_HoldsUpAnEditThatCouldNotFinishIt() => WithSaleAsync(async run =>
     {
         await run.Client.Sale("sale").SignalAsync(new Boarding(1));

@@ -12,6 +12,9 @@ namespace Dike.Workflows;
 public sealed class WorkflowMethod<T>(string name, string[] continues, Func<WorkflowContext<T>, WorkflowTask> run)
     where T : class, IStateMachine<T>
 {
+    /// <summary>See <see cref="WorkflowAttribute.AcceptsUncomparedArguments"/>.</summary>
+    public bool AcceptsUncomparedArguments { get; init; }
+
     internal string Name => name;
 
     internal string[] Continued => continues;

@@ -14,7 +14,9 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
     {
         if (_history is { Phase: WorkflowPhase.Running, Pin.Length: > 0 })
         {
-            return _code.Claiming(_history).Any(method => MayRun(method) && FindMismatch(method) is null) ? null : ExplainRunning();
+            // The first method that fits will run it, so a safer one after that is of no use.
+            WorkflowMethod<T>? first = _code.Claiming(_history).FirstOrDefault(method => FindMismatch(method) is null);
+            return first is not null && MayRun(first) ? null : ExplainRunning(first);
         }
 
         if (_history is not { Phase: WorkflowPhase.Failed, Open: OpenWork.Compensation or OpenWork.Helpers })
@@ -38,11 +40,25 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
     /// <summary>A method that has the instance's source may still call other code in a library.</summary>
     private bool HasItsCode(WorkflowMethod<T> method) => method.Pin == _history.Pin || _history.Stamp?.IsKeptBy(method.Outline) == true;
 
-    private bool MayRun(WorkflowMethod<T> method) => HasItsCode(method) || method.Continues(_history);
+    private bool MayRun(WorkflowMethod<T> method) => HasItsCode(method) || (method.Continues(_history) && FindUnchecked(method) is null);
 
-    private string ExplainRunning()
+    private StoredStep? FindUncompared(WorkflowMethod<T> method) =>
+        _code.Replay(method, machine, key, _code.Read(machine), comparesArguments: true).Uncompared;
+
+    /// <summary>A step without a digest, for which the method might give other values unnoticed.</summary>
+    /// <remarks>A machine that 0.4 has compiled has no outline, and no way to accept that. It keeps the rule of 0.4.</remarks>
+    private StoredStep? FindUnchecked(WorkflowMethod<T> method) =>
+        _history.Rules == WorkflowRules.Initial && method is { Outline: not null, AcceptsUncomparedArguments: false } ? FindUncompared(method) : null;
+
+    /// <param name="first">The method that would run the instance, or null.</param>
+    private string ExplainRunning(WorkflowMethod<T>? first)
     {
         string opening = $"{Subject} is running on code {WorkflowPins.Shorten(_history.Code)}, and this build cannot continue it. ";
+        if (first is not null && first.Continues(_history))
+        {
+            return opening + $"{first.Name} claims that code. {ExplainUnchecked(first)}";
+        }
+
         if (Array.Find(_code.Methods, HasItsCode) is { } same)
         {
             return opening + $"{same.Name} has its code, but takes other steps: {FindMismatch(same)}. "
@@ -53,8 +69,11 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         if (copy is not null)
         {
             opening += $"If the retired {copy.Name} is that code, then it has changed{WorkflowPins.List(ChangesOf(copy))}. "
-                + WorkflowPins.RestoreCopy + "Only if running instances should get those changes, "
-                + $"add \"{CodeFor(copy)}\" to its Continues. {WarnOfUncompared(copy)}";
+                + WorkflowPins.RestoreCopy;
+            if (FindUnchecked(copy) is null)
+            {
+                opening += $"Only if running instances should get those changes, add \"{CodeFor(copy)}\" to its Continues. {WarnOfUncompared(copy)}";
+            }
         }
 
         WorkflowMethod<T> current = _code.Current;
@@ -62,11 +81,26 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         opening += _history.Stamp is null
             ? "It has taken no step at feature level 7, so every edit counts, and Dike cannot name it. "
             : $"{current.Name} differs from that code{WorkflowPins.List(ChangesOf(current))}. {WorkflowPins.Patch}";
-        return opening + WorkflowPins.KeepRetired + (FindMismatch(current) is { } mismatch
-            ? $"{continues} on {current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}."
-            : $"Or, if its remaining steps should get the changes, continue on {current.Name} with {continues}; "
-                + $"this instance's recorded steps match it. {WarnOfUncompared(current)}".TrimEnd());
+        opening += WorkflowPins.KeepRetired;
+        if (FindMismatch(current) is { } mismatch)
+        {
+            return opening + $"{continues} on {current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}.";
+        }
+
+        if (FindUnchecked(current) is not null)
+        {
+            return opening + ExplainUnchecked(current);
+        }
+
+        return opening + $"Or, if its remaining steps should get the changes, continue on {current.Name} with {continues}; "
+            + $"this instance's recorded steps match it. {WarnOfUncompared(current)}".TrimEnd();
     }
+
+    private string ExplainUnchecked(WorkflowMethod<T> method) =>
+        $"Continues does not take this instance: the argument types of {FindUnchecked(method)} have changed, and its round began below "
+        + "feature level 7, so Dike cannot compare the values. A refund could then differ from its charge. "
+        + "Let the instance end on its old code and types. Only if you have checked that the new code gives the same values, "
+        + $"set {nameof(WorkflowAttribute.AcceptsUncomparedArguments)} = true beside Continues = \"{CodeFor(method)}\".";
 
     private string[] ChangesOf(WorkflowMethod<T> method) => method.Outline is { } outline ? _history.Stamp?.FindChanges(outline) ?? [] : [];
 
@@ -75,7 +109,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         WorkflowPins.Shorten(_history.Stamp?.Matching(method.Outline).Any() == true ? _history.Pin : _history.Code);
 
     private string WarnOfUncompared(WorkflowMethod<T> method) =>
-        _code.Replay(method, machine, key, _code.Read(machine), comparesArguments: true).Uncompared is { } step
+        FindUncompared(method) is { } step
             ? $"But the arguments of {step} cannot be compared, because their types have changed, so check that the code still gives the same. "
             : "";
 }
