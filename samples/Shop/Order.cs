@@ -69,11 +69,7 @@ public sealed partial class Order
 
             // A call that gave up or was cancelled may have reached its provider, so Run takes it back too.
             Guid payment = flow.NewGuid();
-            if (!await saga.Run(flow.Start().Charge(tenant, cents, payment), () => flow.Start().Refund(payment)))
-            {
-                reason = "The card was declined.";
-                return;
-            }
+            await saga.Run(flow.Start().Charge(tenant, cents, payment), () => flow.Start().Refund(payment));
 
             flow.State = (OrderStatus.Shipping, "");
             parcel = await saga.Run(flow.Start().Ship(product, count), () => flow.Start().Recall());
@@ -81,7 +77,7 @@ public sealed partial class Order
         }
         catch (WorkflowStepException failure)
         {
-            // The buyer reads this. Only a rejection has a code, and a message that is meant for buyers.
+            // The buyer reads this. Only a rejection or a decline has a code, and a message that is meant for buyers.
             reason = failure.Code is null ? "A provider has failed." : failure.Error;
         }
         finally
@@ -98,8 +94,14 @@ public sealed partial class Order
     }
 
     [Effect]
-    private static Task<bool> Charge(string tenant, long cents, Guid payment, EffectContext effect) =>
-        effect.Services.GetRequiredService<IPayments>().ChargeAsync(tenant, cents, payment, effect.CancellationToken);
+    private static async Task Charge(string tenant, long cents, Guid payment, EffectContext effect)
+    {
+        if (!await effect.Services.GetRequiredService<IPayments>().ChargeAsync(tenant, cents, payment, effect.CancellationToken))
+        {
+            // This exception says that nothing was charged, so the saga sends no refund.
+            throw new PermanentEffectException("The card was declined.") { Code = "declined" };
+        }
+    }
 
     [Effect]
     private static Task Refund(Guid payment, EffectContext effect) =>

@@ -12,6 +12,8 @@ public sealed class FakeProviders : IPayments, ICarrier, IMailer
 
     public ConcurrentDictionary<Guid, string> Parcels { get; } = [];
 
+    public ConcurrentQueue<Guid> Refunds { get; } = [];
+
     public bool IsDeclining { get; set; }
 
     public bool IsCarrierDown { get; set; }
@@ -27,7 +29,12 @@ public sealed class FakeProviders : IPayments, ICarrier, IMailer
     public Task<bool> ChargeAsync(string tenant, long cents, Guid idempotencyKey, CancellationToken token) =>
         AnswerAsync("charge", _payments.GetOrAdd(idempotencyKey, IsDeclining ? 0 : cents) > 0);
 
-    public Task RefundAsync(Guid payment, CancellationToken token) => Task.FromResult(_payments[payment] = 0);
+    public Task RefundAsync(Guid payment, CancellationToken token)
+    {
+        Refunds.Enqueue(payment);
+        _payments[payment] = 0;
+        return Task.CompletedTask;
+    }
 
     public Task<string> ShipAsync(string order, string product, int count, Guid idempotencyKey, CancellationToken token) =>
         IsCarrierDown ? throw new HttpRequestException("No truck.") : AnswerAsync("ship", Parcels.GetOrAdd(idempotencyKey, order));

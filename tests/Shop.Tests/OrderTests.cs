@@ -41,6 +41,7 @@ public sealed class OrderTests : ShopTest
 
         await AssertAsync(OrderStatus.Cancelled, inStock: 10, revenue: 0);
         Assert.Contains(reason, (await First.ReadAsync()).Note, StringComparison.Ordinal);
+        Assert.Equal(reason == "A provider has failed", !Providers.Refunds.IsEmpty);
     }
 
     [Theory]
