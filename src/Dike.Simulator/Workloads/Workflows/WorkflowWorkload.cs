@@ -6,13 +6,16 @@ using Dike.Workflows;
 namespace Dike.Testing.Workloads;
 
 /// <summary>Workflows book trips while callers signal, cancel and retry them. Even seeds also deploy an inserted step, and roll it back.</summary>
-/// <remarks>Every third seed also sends updates to a workflow that starts again and again.</remarks>
+/// <remarks>
+/// Every third seed also sends updates to a workflow that starts again and again. Every eighth deploys a patch in place of the inserted step.
+/// </remarks>
 internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 {
     /// <summary>Calls go to so many of the latest orders, which are likely to be running.</summary>
     private const int Recent = 8;
 
-    private readonly Deployer? _deployer = seed % 2 == 0 ? new(isCalm: false, MakeBuilds) : null;
+    private readonly Deployer? _deployer = seed % 2 == 0 ? new(isCalm: false, Patches(seed) ? Harbour.MakeBuilds : MakeBuilds) : null;
+    private readonly Harbour? _harbour = Patches(seed) ? new() : null;
     private readonly List<Traveller> _travellers = [];
     private readonly Bar? _bar = seed % 3 == 0 ? new() : null;
     private Agency _agency = null!;
@@ -34,7 +37,12 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
             machines.Add<Tab>(Declare).Add<Tap>(Declare);
         }
 
-        if (_deployer is null)
+        if (_harbour is not null)
+        {
+            Declare(machines.OptionsOf(nameof(Ferry)));
+        }
+
+        if (_deployer is null || _harbour is not null)
         {
             machines.Add<Trip>();
         }
@@ -67,6 +75,12 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         {
             // Deploys last many times as long as other seeds.
             await PauseAsync(run, 1500).ConfigureAwait(true);
+        }
+
+        if (_harbour is not null && run.Random.Next(3) == 0)
+        {
+            await _harbour.CallAsync(run).ConfigureAwait(true);
+            return;
         }
 
         if (_bar is not null && run.Random.Next(2) == 0)
@@ -111,6 +125,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         await Task.WhenAll(_travellers.Select(traveller => traveller.AuditAsync(_agency, held, released))).ConfigureAwait(true);
 
         await (_bar?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
+        await (_harbour?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
 
         WorkflowStatus[] fares = await Task.WhenAll(held.Select(seat => run.Client.Fare($"{seat.Ticket}").StatusAsync())).ConfigureAwait(true);
         run.Require(fares.All(fare => fare.Phase != WorkflowPhase.Running), "A child workflow still runs after its parent has ended.");
@@ -129,6 +144,8 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
             options.EvictsNow = () => false;
         }
     }
+
+    private static bool Patches(int seed) => seed % 8 == 6;
 
     private static MachineType[] MakeBuilds() => [new MachineType<Trip>(), new MachineType<InsuredTrip>()];
 }
