@@ -61,7 +61,7 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData, WorkflowAct
 
         KeyChannel channel = PublishedCalls.Open(client, sheet, "*", new DikeCallOptions { Ring = ring.Name, Timeout = Deadline });
         var listing = new WorkflowListing(channel, sheet, http.RequestAborted);
-        return new Browsed { Workflows = await ListAsync(listing, query, http.RequestAborted).ConfigureAwait(false) };
+        return new Browsed { Workflows = await ListAsync(listing, query).ConfigureAwait(false) };
     });
 
     public Task<byte[]> StuckAsync(HttpContext http) => AnswerAsync(http, async _ =>
@@ -100,7 +100,7 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData, WorkflowAct
             IndexQuery.Parse(index, query["equal"], query["from"], query["before"], query.ContainsKey("descending"));
     }
 
-    private static async Task<WorkflowsView> ListAsync(WorkflowListing listing, IQueryCollection query, CancellationToken cancellationToken)
+    private static async Task<WorkflowsView> ListAsync(WorkflowListing listing, IQueryCollection query)
     {
         if (!Enum.TryParse(query["phase"], out WorkflowPhase phase) || !Enum.IsDefined(phase))
         {
@@ -110,7 +110,7 @@ internal sealed class KeyBrowser(IDikeClient client, bool showsData, WorkflowAct
         try
         {
             string? cursor = query["cursor"];
-            DikeKeyPage<ListedWorkflow> page = await listing.In(phase).ReadPageAsync(PageKeys, cursor, cancellationToken).ConfigureAwait(false);
+            DikeKeyPage<ListedWorkflow> page = await listing.ReadPageAsync(phase, PageKeys, cursor).ConfigureAwait(false);
             return new([.. page.Items], page.NextCursor, cursor is null ? await listing.CountAsync().ConfigureAwait(false) : null);
         }
         catch (ArgumentException error)

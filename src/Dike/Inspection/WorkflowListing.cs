@@ -26,6 +26,23 @@ internal sealed class WorkflowListing(KeyChannel channel, ContractSheet sheet, C
     /// <summary>The instances in a phase. The one that has changed last comes first.</summary>
     public IndexScan<ListedWorkflow> In(WorkflowPhase phase) => ScanOf(phase, ScanKind.IndexValues);
 
+    /// <summary>One page of <see cref="In"/>.</summary>
+    /// <exception cref="DikeUnavailableException">A leader has release 0.4, which keeps no such index.</exception>
+    public async Task<DikeKeyPage<ListedWorkflow>> ReadPageAsync(WorkflowPhase phase, int size, string? cursor)
+    {
+        try
+        {
+            return await In(phase).ReadPageAsync(size, cursor, cancellationToken).ConfigureAwait(false);
+        }
+        catch (DikeException error) when (error.Message.Contains($"no index {WorkflowIndex.Definition.Name}", StringComparison.Ordinal))
+        {
+            throw new DikeUnavailableException(
+                "Workflows cannot be listed by status yet, because a node with Dike 0.4 leads a partition of this ring. They run as usual. "
+                    + "Finish the upgrade. Until then, look an instance up by its key, or run 'dike workflows list', which scans the keys.",
+                CommandId.None);
+        }
+    }
+
     private IndexScan<ListedWorkflow> ScanOf(WorkflowPhase phase, ScanKind kind)
     {
         Layout layout = LayoutReader.For(sheet).Result(_status);

@@ -48,4 +48,15 @@ public sealed class DIKE0080Tests
         [Effect(RateLimitPerNode = "0/s")] static Task P() => null!; // DIKE0080 a count and a period
         [Effect(RateLimitPerNode = "10/")] static Task Q() => null!; // DIKE0080 a count and a period
         """));
+
+    [Fact]
+    public Task AttemptsAndHeartbeats_MustBeInRange() => MarkedLines.AssertAsync(Verify.InMachine("""
+        [Effect(MaxAttempts = 1, HeartbeatTimeout = "24d")] static Task A() => null!;
+        [Effect(MaxAttempts = int.MaxValue, HeartbeatTimeout = null)] static Task B() => null!;
+        [Effect(MaxAttempts = 0)] static Task C() => null!; // DIKE0080 MaxAttempts
+        [Effect(MaxAttempts = -1)] static Task D() => null!; // DIKE0080 MaxAttempts
+        [Effect(HeartbeatTimeout = "0s")] static Task E() => null!; // DIKE0080 HeartbeatTimeout
+        [Effect(HeartbeatTimeout = "30")] static Task F() => null!; // DIKE0080 HeartbeatTimeout is '30'
+        [Effect(HeartbeatTimeout = "577h")] static Task G() => null!; // DIKE0080 24 days
+        """));
 }

@@ -30,6 +30,7 @@ public sealed class StepControlTests
     [Theory]
     [InlineData("no-funds", "no-funds")]
     [InlineData("it's': 100%", "it's': 100%")]
+    [InlineData("'(a)''", "'(a)''")]
     [InlineData("cancelled", null)]
     public async Task Fail_GivesTheCallerItsCode_UnlessThatIsReserved(string code, string? expected)
     {
@@ -40,6 +41,7 @@ public sealed class StepControlTests
 
         Assert.Equal(expected, failure.Code);
         Assert.Matches(expected is null ? "Choose another" : "The bank says no", failure.Message);
+        Assert.DoesNotContain("%2", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -97,6 +99,19 @@ public sealed class StepControlTests
 
         Assert.Equal(1, (await listing.CountAsync()).Values.Sum());
         Assert.Matches("answers only plain ranges", refusal.ToString());
+    }
+
+    [Fact]
+    public async Task ListFromALeaderWithoutTheIndex_NamesTheUpgrade()
+    {
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<UnindexedFlow>(nodes: 1);
+        await cluster.Client.UnindexedFlow("key").StatusAsync();
+        ContractSheet sheet = ToolChannel.Of(cluster.Client.Admin).Contract(nameof(UnindexedFlow))!.Sheet;
+        var listing = new WorkflowListing(PublishedCalls.Open(cluster.Client, sheet, "*", new()), sheet, default);
+
+        var refusal = await Assert.ThrowsAsync<DikeUnavailableException>(() => listing.ReadPageAsync(WorkflowPhase.Running, 10, null));
+
+        Assert.Matches("Dike 0.4 leads.*dike workflows list", refusal.Message);
     }
 
     private static Task<DikeTestCluster> StartAsync(ScriptedBank bank, int? level = null) => DikeTestCluster.StartAsync(

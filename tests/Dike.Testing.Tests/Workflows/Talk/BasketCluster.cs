@@ -9,7 +9,8 @@ public abstract class BasketCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync() => Cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions()
         .AddStateMachine<Basket>(ring => ring.Partitions = 1).AddStateMachine<Permit>(ring => ring.Partitions = 1)
-        .AddStateMachine<Gate>(ring => ring.Partitions = 1).AddStateMachine<Barn>(ring => ring.Partitions = 1));
+        .AddStateMachine<Gate>(ring => ring.Partitions = 1).AddStateMachine<Barn>(ring => ring.Partitions = 1)
+        .AddStateMachine<Shopper>(ring => ring.Partitions = 1));
 
     public async ValueTask DisposeAsync()
     {
