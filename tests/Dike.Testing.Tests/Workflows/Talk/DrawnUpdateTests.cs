@@ -16,7 +16,11 @@ public sealed class DrawnUpdateTests
         for (int command = 0; command < 1_000; command++)
         {
             replicas.Apply(Draw(replicas.Engine, replicas.History, random));
-            if (replicas.History.Phase != WorkflowPhase.Running)
+            if (replicas.History.Phase == WorkflowPhase.Failed)
+            {
+                Assert.DoesNotContain(replicas.History.Events, one => one is { IsUnread: true, Signal: "update AddItem" });
+            }
+            else if (replicas.History.Phase != WorkflowPhase.Running)
             {
                 Assert.Empty(replicas.OpenTickets);
             }

@@ -101,18 +101,53 @@ public sealed class WorkflowUpdateTests : BasketCluster
     }
 
     [Fact]
-    public async Task Failure_AnswersEveryCaller_AndARetryTakesNoRefusedUpdate()
+    public async Task Failure_RefusesWaitingUpdates_AndARetryAnswersTheTakenOne()
     {
         await Basket.StartFillAsync();
         Task<List<int>> taken = await SendAsync(1, Handling.Fail);
         Task<List<int>> waiting = await SendAsync(2);
         await Basket.SignalAsync(new Tick());
 
-        Assert.Equal(("unanswered", "failed"), (await RejectionAsync(taken), await RejectionAsync(waiting)));
+        Assert.Equal("failed", await RejectionAsync(waiting));
         Assert.Equal("failed", await RejectionAsync(Basket.UpdateAsync(new AddItem(3))));
         await Cluster.Client.Gate("gate").OpenAsync();
         await Basket.RetryAsync();
+        Assert.Equal([1], await taken);
         Assert.Equal([1, 4], await Basket.UpdateAsync(new AddItem(4)));
+    }
+
+    [Fact]
+    public async Task UpdateThatAFailureHoldsUp_HasAnUnknownOutcome_AndItsKeyGetsTheAnswer()
+    {
+        await Basket.StartFillAsync();
+        await Basket.SignalAsync(new Tick());
+        IBasket once = Cluster.Client.Basket("a", new DikeCallOptions { IdempotencyKey = "once" });
+
+        DikeException timeout = await Assert.ThrowsAnyAsync<DikeException>(() => once.UpdateAsync(new AddItem(4, Handling.Fail)));
+
+        Assert.Equal(WorkflowPhase.Failed, (await Basket.StatusAsync()).Phase);
+        Assert.DoesNotContain(timeout.Outcome, (Outcome[])[Outcome.Refused, Outcome.NotApplied]);
+        await Cluster.Client.Gate("gate").OpenAsync();
+        await Basket.RetryAsync();
+        Assert.Equal([4], await once.UpdateAsync(new AddItem(4, Handling.Fail)));
+        Assert.Equal([4], await ItemsAsync());
+    }
+
+    [Theory]
+    [InlineData("cancel")]
+    [InlineData("forget")]
+    [InlineData("restart")]
+    public async Task UpdateThatAFailureHoldsUp_IsUnanswered_OnceNoRetryCanContinueIt(string end)
+    {
+        await Basket.StartFillAsync();
+        Task<List<int>> taken = await SendAsync(1, Handling.Fail);
+        await Basket.SignalAsync(new Tick());
+        await Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+        Assert.Equal((WorkflowPhase.Failed, false), ((await Basket.StatusAsync()).Phase, taken.IsCompleted));
+
+        await (end == "cancel" ? Basket.CancelAsync() : end == "forget" ? Basket.DropAsync() : Basket.RetryAsync(fromStart: true));
+
+        Assert.Equal("unanswered", await RejectionAsync(taken));
     }
 
     [Fact]

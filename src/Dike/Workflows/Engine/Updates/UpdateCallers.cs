@@ -18,8 +18,9 @@ internal sealed class UpdateCallers(WorkflowCatalog catalog, object machine, Com
     /// <summary>The refusal for an update that an instance in this phase will not take.</summary>
     public static Rejection RefusalIn(WorkflowPhase phase) => phase switch
     {
-        WorkflowPhase.NotStarted => Reply.Reject("not-started", "This key has no workflow. Start it, and send the update again."),
-        WorkflowPhase.Failed => Reply.Reject("failed", "The workflow has failed, and has not taken this update. Send it again after a retry."),
+        WorkflowPhase.NotStarted => Reply.Reject("not-started", "This key has no workflow. Start it, and send the update as a new call."),
+        WorkflowPhase.Failed => Reply.Reject(
+            "failed", "The workflow has failed, and has not taken this update. After a retry, send it as a new call, with a new idempotency key."),
         _ => Reply.Reject("ended", "The workflow has ended, and has not taken this update."),
     };
 
@@ -77,6 +78,7 @@ internal sealed class UpdateCallers(WorkflowCatalog catalog, object machine, Com
     }
 
     /// <summary>Rejects the updates that the round has taken and not answered. Without a next round, also the unread ones.</summary>
+    /// <remarks>A failure leaves the taken ones open, because a retry continues them. A rejection would make their callers send them twice.</remarks>
     /// <param name="phase">The phase that the instance has after the round.</param>
     public void EndRound(WorkflowPhase phase)
     {
@@ -88,14 +90,13 @@ internal sealed class UpdateCallers(WorkflowCatalog catalog, object machine, Com
         string end = phase switch
         {
             WorkflowPhase.Running => "has started over",
-            WorkflowPhase.Failed => "has failed",
             WorkflowPhase.Cancelled => "was cancelled",
             _ => "has ended",
         };
         Rejection unanswered = Reply.Reject(
             "unanswered", $"The workflow has taken this update, and {end} before it answered. The update may have had effects, so read its state.");
         List<StoredEvent> updates = history.Events.FindAll(IsUpdate);
-        foreach (StoredEvent taken in updates.Where(one => !one.IsUnread))
+        foreach (StoredEvent taken in updates.Where(one => !one.IsUnread && phase != WorkflowPhase.Failed))
         {
             RejectTaken(taken, unanswered);
         }
