@@ -79,3 +79,31 @@ internal sealed partial class UnindexedFlow
     [Query("WorkflowStatus")]
     public int Status() => _phase;
 }
+
+/// <summary>Sends heartbeats until its token is cancelled, and notes what the cancel says.</summary>
+[StateMachine]
+internal sealed partial class LongCopy
+{
+    [Workflow]
+    private static async WorkflowTask Run(WorkflowContext<LongCopy> flow)
+    {
+        try
+        {
+            await flow.Start().Copy();
+        }
+        catch (WorkflowCancelledException stop)
+        {
+            flow.Progress = $"may have happened: {stop.MayHaveHappened}";
+            throw;
+        }
+    }
+
+    [Effect(HeartbeatTimeout = "1h")]
+    private static Task Copy(EffectContext effect)
+    {
+        var end = new TaskCompletionSource();
+        effect.Heartbeat(1);
+        effect.CancellationToken.Register(() => end.SetCanceled(effect.CancellationToken));
+        return end.Task;
+    }
+}

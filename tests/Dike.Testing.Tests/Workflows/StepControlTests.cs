@@ -75,6 +75,20 @@ public sealed class StepControlTests
     }
 
     [Fact]
+    public async Task Cancel_ReachesAnAttemptWithHeartbeats()
+    {
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<LongCopy>(nodes: 1);
+        await cluster.Client.LongCopy("key").StartRunAsync();
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(2));
+
+        await cluster.Client.LongCopy("key").CancelAsync();
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(2));
+
+        WorkflowStatus status = await cluster.Client.LongCopy("key").StatusAsync();
+        Assert.Equal((WorkflowPhase.Cancelled, "may have happened: True"), (status.Phase, status.Progress));
+    }
+
+    [Fact]
     public async Task BelowLevel7_ACallWithOptionsDoesNotStart()
     {
         var bank = new ScriptedBank();

@@ -147,7 +147,8 @@ internal sealed partial class EffectSchedule(Applier applier, Leadership leaders
         run.IsStopped = true;
         if (run.Attempt is { } attempt && !TryWithdraw(attempt))
         {
-            options.Work?.MakeLast(attempt, interrupts: effect.Stop == EffectStop.Attempt);
+            // An attempt with heartbeats can run for days, so no cancel waits for its end.
+            options.Work?.MakeLast(attempt, interrupts: effect.Stop == EffectStop.Attempt || queue.Policy.HeartbeatTimeout is not null);
             return;
         }
 
