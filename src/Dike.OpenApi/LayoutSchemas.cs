@@ -53,6 +53,12 @@ internal sealed class LayoutSchemas(ApiMachine machine, OpenApiDocument document
             }
         }
 
+        if (type.Type == JsonRenderer.StatusType)
+        {
+            const string Description = "The code with which flow.Fail has ended the instance. It is absent if there is none.";
+            schema.Properties![JsonRenderer.FailureCodeProperty] = new OpenApiSchema { Type = JsonSchemaType.String, Description = Description };
+        }
+
         return schema;
     }
 

@@ -93,7 +93,7 @@ internal sealed class ApiMethod
     {
         try
         {
-            return Result is null ? null : JsonRenderer.RenderForWeb(Result, value, _hidesErrors);
+            return Result is null ? null : JsonRenderer.RenderForWeb(Result, value, _hidesErrors, addsFailureCodes: true);
         }
         catch (Exception error) when (error is FormatException or IOException or ArgumentException or JsonException)
         {

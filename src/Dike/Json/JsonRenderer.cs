@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dike.Compatibility;
 using Dike.Migration;
+using Dike.Workflows;
 
 namespace Dike.Json;
 
@@ -20,6 +21,11 @@ internal sealed class JsonRenderer
     /// <summary>Stands for the error of a workflow or step, which can be the message of any exception.</summary>
     public const string HiddenError = "The details are hidden.";
 
+    /// <summary>The code of <c>flow.Fail</c> in a status that answers an HTTP call. It is absent if there is none.</summary>
+    public const string FailureCodeProperty = "failureCode";
+
+    public const string StatusType = "{Dike.Workflows.WorkflowStatus}";
+
     private readonly BinaryReader _input;
     private readonly JsonScalars _scalars;
     private readonly bool _isExact;
@@ -32,6 +38,8 @@ internal sealed class JsonRenderer
     private bool IsWeb { get; init; }
 
     private bool HidesErrors { get; init; }
+
+    private bool AddsFailureCodes { get; init; }
 
     private long Remaining => _input.BaseStream.Length - _input.BaseStream.Position;
 
@@ -49,10 +57,11 @@ internal sealed class JsonRenderer
 
     /// <summary>In the forms of <see cref="WebJson"/>, and with the defaults of absent members.</summary>
     /// <inheritdoc cref="RenderExactly" path="/exception"/>
-    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes, bool hidesErrors = false)
+    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes, bool hidesErrors = false, bool addsFailureCodes = false)
     {
         using var input = new BinaryReader(new MemoryStream(bytes));
-        return new JsonRenderer(input, isExact: false) { IsWeb = true, HidesErrors = hidesErrors }.Read(layout, depth: 0);
+        var renderer = new JsonRenderer(input, isExact: false) { IsWeb = true, HidesErrors = hidesErrors, AddsFailureCodes = addsFailureCodes };
+        return renderer.Read(layout, depth: 0);
     }
 
     /// <summary>A case's class name, with its namespace only where two cases need it.</summary>
@@ -166,8 +175,13 @@ internal sealed class JsonRenderer
             try
             {
                 JsonNode? value = Read(member.Layout, depth, isTail && isLast);
+                if (AddsFailureCodes && member.Place == StatusType + ".Error" && CodedError.CodeIn((string?)value) is { } code)
+                {
+                    members[FailureCodeProperty] = code;
+                }
+
                 if (HidesErrors && value is not null
-                    && member.Place is "{Dike.Workflows.WorkflowStatus}.Error" or "{Dike.Workflows.WorkflowStep}.Error")
+                    && member.Place is StatusType + ".Error" or "{Dike.Workflows.WorkflowStep}.Error")
                 {
                     value = HiddenError;
                 }

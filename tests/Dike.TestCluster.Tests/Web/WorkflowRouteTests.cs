@@ -32,6 +32,11 @@ public sealed class WorkflowRouteTests
         Assert.Matches("^200 .*'key':'1','value':5", await app.SendAsync("/lots/by-price?price=5"));
         Assert.Matches("^200 .*'instance':'\\d+'.*Running", await app.SendAsync("/lots/1/outcome"));
 
+        Assert.DoesNotContain("failureCode", await app.SendAsync("/lots/1/outcome"), StringComparison.Ordinal);
+        Assert.Equal("200 5", await app.SendAsync("/lots/1/update-bid", "{'update':{'price':100}}"));
+        Assert.Matches("^200 .*'failureCode':'too-dear'", await app.SendAsync("/lots/1/outcome"));
+
+        Assert.Contains("failureCode", (await app.GetAsync("/openapi/v1.json"))["components"]!.ToJsonString(), StringComparison.Ordinal);
         JsonNode paths = (await app.GetAsync("/openapi/v1.json"))["paths"]!;
         Assert.Matches("waits for its answer", paths["/lots/{key}/update-bid"]!.ToJsonString());
         Assert.Equal(5, paths.AsObject().Count);
@@ -56,7 +61,7 @@ internal sealed partial class Auction
         while (await flow.Update<Bid, int>(TimeSpan.FromDays(1), bid => bid.Price > flow.State ? Reply.Done : Reply.Reject("too-low")) is { } update)
         {
             update.Reply(flow.State);
-            flow.State = update.Request.Price;
+            flow.State = update.Request.Price < 100 ? update.Request.Price : throw flow.Fail("too-dear");
         }
     }
 }
