@@ -13,10 +13,7 @@ namespace Dike.Generators.Identity;
 /// <param name="cancellation">Ends the build.</param>
 internal sealed class LiveSyntax(SemanticModel model, Func<string, bool?> takes, CancellationToken cancellation)
 {
-    private const string Logging = "Microsoft.Extensions.Logging";
-
-    /// <summary>The methods of these types of .NET change nothing, apart from what their lambdas do.</summary>
-    private static readonly HashSet<string> PureTypes = ["String", "Math", "Enumerable", "Decimal", "DateTime", "DateTimeOffset", "TimeSpan"];
+    private readonly PureCode _pure = new(model.Compilation, cancellation);
 
     /// <summary>The statements that count in a block, or in the body of another statement.</summary>
     public List<StatementSyntax> StatementsOf(StatementSyntax? body) => body switch
@@ -34,6 +31,10 @@ internal sealed class LiveSyntax(SemanticModel model, Func<string, bool?> takes,
             if (statement is IfStatementSyntax patch && Decide(patch.Condition) is { } isTaken)
             {
                 live.AddRange(StatementsOf(isTaken ? patch.Statement : patch.Else?.Statement));
+            }
+            else if (statement is BlockSyntax block && !HasUsing(block))
+            {
+                live.AddRange(StatementsOf(block));
             }
             else if (!OnlyLogs(statement))
             {
@@ -76,27 +77,17 @@ internal sealed class LiveSyntax(SemanticModel model, Func<string, bool?> takes,
         _ => null,
     };
 
-    private static bool IsLog(IMethodSymbol method) => SymbolNames.HasAttribute(method, Logging + ".LoggerMessageAttribute")
+    private static bool IsLog(IMethodSymbol method) => SymbolNames.HasAttribute(method, PureCode.Logging + ".LoggerMessageAttribute")
         || SymbolNames.Is(method.ContainingType, "System.Diagnostics.Debug")
-        || (method.Name.StartsWith("Log", StringComparison.Ordinal) && SymbolNames.NameOf(method.ContainingNamespace) == Logging);
+        || (method.Name.StartsWith("Log", StringComparison.Ordinal) && SymbolNames.NameOf(method.ContainingNamespace) == PureCode.Logging);
 
-    /// <summary>Whether leaving an operation out changes nothing. <c>IsCompleted</c> can take a signal.</summary>
-    private static bool IsPure(IOperation operation) => operation.DescendantsAndSelf().All(one => one switch
-    {
-        IAssignmentOperation => one.Parent is IAnonymousObjectCreationOperation,
-        IAwaitOperation or IIncrementOrDecrementOperation or IThrowOperation or IMethodReferenceOperation or IInvalidOperation => false,
-        IDynamicInvocationOperation or IPropertyReferenceOperation { Property.Name: "IsCompleted" } => false,
-        IArgumentOperation { Parameter.RefKind: RefKind.Ref or RefKind.Out } => false,
-        IInvocationOperation { TargetMethod: var method } =>
-            method.Name == "ToString" || (SourcePieces.IsPlatform(method) && PureTypes.Contains(method.ContainingType.Name))
-            || (method.Name == "IsEnabled" && SymbolNames.NameOf(method.ContainingNamespace) == Logging),
-        IObjectCreationOperation { Constructor: { } constructor } => SourcePieces.IsPlatform(constructor),
-        _ => true,
-    });
+    /// <summary>Its end disposes of what a <c>using</c> has declared. Other braces only limit names.</summary>
+    private static bool HasUsing(BlockSyntax block) =>
+        block.Statements.Any(one => one is LocalDeclarationStatementSyntax local && local.UsingKeyword.IsKind(SyntaxKind.UsingKeyword));
 
     private bool IsPure(ExpressionSyntax expression) => expression is ParenthesizedExpressionSyntax inner
         ? IsPure(inner.Expression)
-        : model.GetOperation(expression, cancellation) is { } operation && IsPure(operation);
+        : model.GetOperation(expression, cancellation) is { } operation && _pure.IsPure(operation);
 
     private bool? Decide(BinaryExpressionSyntax both, bool neutral)
     {
@@ -118,7 +109,8 @@ internal sealed class LiveSyntax(SemanticModel model, Func<string, bool?> takes,
     private bool OnlyLogs(StatementSyntax statement) => statement switch
     {
         ExpressionStatementSyntax { Expression: InvocationExpressionSyntax syntax } =>
-            model.GetOperation(syntax, cancellation) is IInvocationOperation call && IsLog(call.TargetMethod) && call.ChildOperations.All(IsPure),
+            model.GetOperation(syntax, cancellation) is IInvocationOperation call && IsLog(call.TargetMethod)
+            && call.ChildOperations.All(_pure.IsPure),
         IfStatementSyntax choice =>
             StatementsOf(choice.Statement).Count == 0 && StatementsOf(choice.Else?.Statement).Count == 0 && IsPure(choice.Condition),
         _ => false,

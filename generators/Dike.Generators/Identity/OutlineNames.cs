@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Compatibility;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -22,6 +23,9 @@ internal sealed class OutlineNames(SemanticModel model, INamedTypeSymbol machine
 
     public List<(string Label, string Text)> Marks { get; } = [];
 
+    /// <summary>The optional parameters that its calls of steps leave out.</summary>
+    public List<DefaultMark> Defaults { get; } = [];
+
     public SortedSet<string> Implicit { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Whether only its code matters, because nothing finds it by its name.</summary>
@@ -31,8 +35,12 @@ internal sealed class OutlineNames(SemanticModel model, INamedTypeSymbol machine
         && (type.IsStatic || SymbolEqualityComparer.Default.Equals(type, machine))
         && IsOwn(method) && !IsStep(method) && !EffectShapes.IsEffect(method) && !WorkflowShape.IsWorkflow(method);
 
-    public string NameOf(ISymbol symbol) =>
-        string.Concat(symbol.ToDisplayParts(PieceReader.FullName).Where(part => !SymbolEqualityComparer.Default.Equals(part.Symbol, machine)));
+    public string NameOf(ISymbol symbol) => string.Concat(
+        from part in symbol.ToDisplayParts(PieceReader.FullName)
+        where !SymbolEqualityComparer.Default.Equals(part.Symbol, machine)
+        select part.Symbol is ITypeParameterSymbol { DeclaringMethod: not null } parameter
+            ? "!" + parameter.Ordinal.ToString(CultureInfo.InvariantCulture)
+            : part.ToString());
 
     /// <param name="declaration">Where a local is declared.</param>
     public string NumberOf(TextSpan declaration)
@@ -124,11 +132,23 @@ internal sealed class OutlineNames(SemanticModel model, INamedTypeSymbol machine
             Implicit.Add(Describe(member));
         }
 
-        // It may be the caller's line or name. The default value of a step's parameter is as free to change as the step's body.
-        return operation is IArgumentOperation { ArgumentKind: ArgumentKind.DefaultValue, Parameter: { } parameter } argument
-            && IsOwn(parameter) && !IsStep(parameter.ContainingSymbol)
-            ? PieceReader.Format(((argument.Value as IConversionOperation)?.Operand ?? argument.Value).ConstantValue.Value)
-            : null;
+        if (operation is not IArgumentOperation { ArgumentKind: ArgumentKind.DefaultValue, Parameter: { } parameter } argument)
+        {
+            return null;
+        }
+
+        // It may be the caller's line or name.
+        string? value = PieceReader.Format(((argument.Value as IConversionOperation)?.Operand ?? argument.Value).ConstantValue.Value);
+        if (parameter.ContainingSymbol is not IMethodSymbol step || !IsStep(step))
+        {
+            return IsOwn(parameter) ? value : null;
+        }
+
+        // A step may gain an optional parameter, so its value stays out of the hash.
+        string place = $"{NameOf((step.ReducedFrom ?? step).Parameters[0].Type)} {step.Name} {PieceReader.Format(parameter.Ordinal)}";
+        string label = $"the default value of {parameter.Name} in {step.Name}";
+        Defaults.Add(new(label, WorkflowOutlines.ShortHashOf(place), WorkflowOutlines.ShortHashOf($"{place} = {value}")));
+        return null;
     }
 
     private static bool IsStep(ISymbol symbol) => SymbolNames.IsOfSchedule(symbol);
@@ -158,6 +178,7 @@ internal sealed class OutlineNames(SemanticModel model, INamedTypeSymbol machine
         }
 
         bool isLocal = symbol is ILocalSymbol or IRangeVariableSymbol or ILabelSymbol or IMethodSymbol { MethodKind: MethodKind.LocalFunction }
+            || symbol is ITypeParameterSymbol { DeclaringMethod: not null }
             || (symbol is IParameterSymbol parameter && HasFreeName(parameter));
         return isLocal && symbol.OriginalDefinition.DeclaringSyntaxReferences.FirstOrDefault() is { } place ? NumberOf(place.Span) : null;
     }

@@ -43,9 +43,17 @@ internal sealed class OutlineReader(SemanticModel model, INamedTypeSymbol machin
         string text = WireNames.HexHashOf(_text + string.Join("\n", _names.Implicit));
         string hash = WireNames.HexHashOf(text + string.Join("\0", _names.Values));
         var source = new SourcePiece(hash, [.. _names.Symbols], [], HasUnboundNames: false, []);
-        string label = _isWorkflow ? owner.Name : $"the {(_isHelper ? "helper" : owner is ITypeSymbol ? "type" : "member")} {owner.Name}";
-        return new(source, _isHelper || _isWorkflow, [.. _names.Helpers], [(label, text), .. _names.Marks]);
+        return new(source, _isHelper || _isWorkflow, [.. _names.Helpers], [(LabelOf(owner), text), .. _names.Marks], [.. _names.Defaults]);
     }
+
+    private string LabelOf(ISymbol owner) => owner switch
+    {
+        _ when _isWorkflow => owner.Name,
+        _ when _isHelper => "the helper " + owner.Name,
+        INamedTypeSymbol { IsExtension: true } => "an extension block of " + owner.ContainingType.Name,
+        ITypeSymbol => "the type " + owner.Name,
+        _ => "the member " + owner.Name,
+    };
 
     private static bool IsBody(SyntaxNode node) =>
         node is BlockSyntax or ArrowExpressionClauseSyntax or EqualsValueClauseSyntax or ConstructorInitializerSyntax

@@ -10,7 +10,9 @@ namespace Dike.Generators.Identity;
 /// <param name="IsNameless">Whether it is a workflow or a helper, and so is known only by the place of its first call.</param>
 /// <param name="Helpers">The helpers that it names, in their order.</param>
 /// <param name="Marks">Its own text and its constants, each with the words for a refusal.</param>
-internal sealed record OutlinePiece(SourcePiece Source, bool IsNameless, IMethodSymbol[] Helpers, (string Label, string Text)[] Marks);
+/// <param name="Defaults">The optional parameters that its calls of steps leave out.</param>
+internal sealed record OutlinePiece(
+    SourcePiece Source, bool IsNameless, IMethodSymbol[] Helpers, (string Label, string Text)[] Marks, DefaultMark[] Defaults);
 
 /// <summary>Makes the <see cref="WorkflowOutline"/> of each method of a workflow.</summary>
 internal sealed class WorkflowOutlines(MachineShape machine, LibraryReach libraries, CancellationToken cancellation)
@@ -109,7 +111,8 @@ internal sealed class WorkflowOutlines(MachineShape machine, LibraryReach librar
         IEnumerable<string> calls = ordered.Select(piece => $"{piece.Source.Hash} {string.Join(" ", piece.Helpers.Select(one => numbers[one]))}");
         IEnumerable<ISymbol> foreign = read.Keys.SelectMany(piece => piece.Symbols)
             .Where(one => !SourcePieces.IsPlatform(one) && !sources.Declares(one));
-        return new(new(HashOf(string.Join("\n", calls.Append(facts))), libraries.MarksOf(foreign)), [.. read.Values]);
+        List<DefaultMark> defaults = [.. read.Values.SelectMany(piece => piece.Defaults).Distinct().OrderBy(mark => mark.Value)];
+        return new(new(HashOf(string.Join("\n", calls.Append(facts))), libraries.MarksOf(foreign), defaults), [.. read.Values]);
     }
 
     private OutlinePiece Read(ISymbol owner, SyntaxNode node, Func<string, bool?> takes)

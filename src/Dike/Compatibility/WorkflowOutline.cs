@@ -15,10 +15,17 @@ internal sealed record OutlineMark(string Label, uint Hash);
 /// <param name="MustMatch">Whether the library is no package, so that a change of it is an edit.</param>
 internal sealed record LibraryMark(string Label, uint Exact, uint Summary, uint OtherSummary, bool MustMatch);
 
+/// <summary>An optional parameter that a call of a step leaves out. Histories store both hashes. A new one is no edit, and a new value is.</summary>
+/// <param name="Label">The words by which a refusal names it.</param>
+/// <param name="Parameter">The hash of the step and the parameter's position.</param>
+/// <param name="Value">The hash of those and of the default value.</param>
+internal sealed record DefaultMark(string Label, uint Parameter, uint Value);
+
 /// <summary>A workflow's code with each patch either taken or skipped.</summary>
 /// <param name="Hash">Of the project's own source. Histories store it.</param>
 /// <param name="Libraries">The code that it reaches in each library.</param>
-internal sealed record OutlineVariant(ulong Hash, List<LibraryMark> Libraries);
+/// <param name="Defaults">The default values that it passes to steps.</param>
+internal sealed record OutlineVariant(ulong Hash, List<LibraryMark> Libraries, List<DefaultMark> Defaults);
 
 /// <summary>The identity of a workflow's method without what cannot change its steps, such as names of locals and log lines.</summary>
 /// <param name="Method">The method's name.</param>
@@ -57,15 +64,21 @@ internal sealed record WorkflowOutline(string Method, string[] Patches, List<Out
             WorkflowOutline outline = outlines.Last();
             if (cells[0] == "variant")
             {
-                outline.Variants.Add(new(HashOf(cells[1]), []));
+                outline.Variants.Add(new(HashOf(cells[1]), [], []));
+                continue;
             }
-            else if (cells[0] == "mark")
+
+            uint[] hashes = [.. cells[1].Split(' ').Select(hash => (uint)HashOf(hash))];
+            if (cells[0] == "mark")
             {
-                outline.Marks.Add(new(cells[2], (uint)HashOf(cells[1])));
+                outline.Marks.Add(new(cells[2], hashes[0]));
+            }
+            else if (cells[0] == "default")
+            {
+                outline.Variants.Last().Defaults.Add(new(cells[2], hashes[0], hashes[1]));
             }
             else
             {
-                uint[] hashes = [.. cells[1].Split(' ').Select(hash => (uint)HashOf(hash))];
                 outline.Variants.Last().Libraries.Add(new(cells[2], hashes[0], hashes[1], hashes[2], MustMatch: cells[0] == "project"));
             }
         }
@@ -81,13 +94,17 @@ internal sealed record WorkflowOutline(string Method, string[] Patches, List<Out
     private static string LineOf(string kind, string label, params uint[] hashes) =>
         $"{kind}\t{string.Join(" ", hashes.Select(hash => hash.ToString("x", CultureInfo.InvariantCulture)))}\t{label}";
 
-    private static string LineOf(LibraryMark library) =>
-        LineOf(library.MustMatch ? "project" : "package", library.Label, library.Exact, library.Summary, library.OtherSummary);
+    private static IEnumerable<string> LinesOf(OutlineVariant variant) =>
+    [
+        "variant\t" + CodeOf(variant.Hash),
+        .. variant.Libraries.Select(one => LineOf(one.MustMatch ? "project" : "package", one.Label, one.Exact, one.Summary, one.OtherSummary)),
+        .. variant.Defaults.Select(one => LineOf("default", one.Label, one.Parameter, one.Value)),
+    ];
 
     private IEnumerable<string> ToLines() =>
     [
         string.Join("\t", Patches.Prepend(Method).Prepend("method")),
-        .. Variants.SelectMany(variant => variant.Libraries.Select(LineOf).Prepend("variant\t" + CodeOf(variant.Hash))),
+        .. Variants.SelectMany(LinesOf),
         .. Marks.Select(mark => LineOf("mark", mark.Label, mark.Hash)),
     ];
 }

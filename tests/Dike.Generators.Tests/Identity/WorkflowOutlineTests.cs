@@ -129,6 +129,11 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData("", "Gross(net) - Rebate(tip)", "Rebate(net) - Gross(tip)")]
     [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", left++);")]
     [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{Id}\", flow.NewGuid());")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", new[] { 1 }[left]);")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", new List<int>()[0]);")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", flow.Progress!.Length);")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", flow.Key.First());")]
+    [InlineData("Place", "/*1*/", "flow.Logger.LogDebug(\"{N}\", net / left);")]
     [InlineData("Place", "/*1*/", "if (flow.Random.Next(2) == 0) flow.Logger.Held(1);")]
     [InlineData("Place", "/*1*/", "if (flow.Patched(\"a\")) spare = 4; spare++;")]
     [InlineData("Place; a call of Patched that is not the condition of an if or of ?:", "/*1*/", "bool isNew = flow.Patched(\"a\");")]
@@ -137,6 +142,57 @@ public sealed class WorkflowOutlineTests : IDisposable
         (CodeStamp stamp, BuiltWorkflow edited) = (CodeStamp.Of(Original.Outline, []), Edited(edits));
 
         Assert.Equal((false, changes), (stamp.IsKeptBy(edited.Outline), string.Join("; ", stamp.FindChanges(edited.Outline!))));
+    }
+
+    [Theory]
+    [InlineData(true, "meter.Name")]
+    [InlineData(true, "meter.Twice")]
+    [InlineData(true, "meter.Shown")]
+    [InlineData(true, "meter.Limit?.ToString()")]
+    [InlineData(true, "string.Join(',', meter.Items.Select(one => one / 2))")]
+    [InlineData(true, "new { flow.Key, flow.Time, flow.State, Most = Math.Max(net, tip), Share = (double)net / tip, spare }.Share")]
+    [InlineData(false, "meter.Next")]
+    [InlineData(false, "meter.Endless")]
+    [InlineData(false, "meter.Limit.Value")]
+    [InlineData(false, "(Approval)(object)meter")]
+    [InlineData(false, "query")]
+    [InlineData(false, "string.Join(',', query)")]
+    public void LogLine_IsHarmless_IfItsArgumentOnlyReads(bool isKept, string argument)
+    {
+        const string Meter = """
+            [DikeWorkflowState] private int _stage;
+            sealed record Meter(string Name, int? Limit, List<int> Items)
+            {
+                int _count;
+                public int Next => ++_count;
+                public int Twice => _count * 2;
+                public int Shown { get { return Twice + Items.Count; } }
+                public int Endless => Endless + 1;
+            }
+            const int Fee
+            """;
+        const string Locals = "var meter = new Meter(\"a\", null, []); var query = meter.Items.Select(one => spare += one); /*1*/";
+        string[] edits = ["const int Fee", Meter, "/*1*/", Locals];
+        CodeStamp stamp = CodeStamp.Of(Edited(edits).Outline, []);
+
+        Assert.Equal(isKept, stamp.IsKeptBy(Edited([.. edits, "/*1*/", $"flow.Logger.LogDebug(\"{{N}}\", {argument});"]).Outline));
+    }
+
+    [Theory]
+    [InlineData("the default value of tries in Charge", "long amount)", "long amount, int tries = 1)", "tries = 1", "tries = 9")]
+    [InlineData("the default value of rank in Reserve", "int count)", "int count, int? rank = null)", "rank = null", "rank = 0")]
+    [InlineData("", "long amount)", "long amount, int tries = 1)", "tries = 1", "rounds = 1, bool isLate = true")]
+    [InlineData("", "Wait(WorkflowContext context)", "Wait<T>(WorkflowContext<T> context) where T : class", "<T>", "<U>", "where T", "where U")]
+    [InlineData("", "/*1*/", "{ spare++; left++; }", "{ spare++", "if (!flow.Patched(\"p\")) { spare++")]
+    [InlineData("an extension block of More", "/*1*/", "spare = left.Fee();", "n * 2", "n * 3")]
+    public void SecondEdit_IsNamed_OrHarmless(string changes, string before, string after, params string[] second)
+    {
+        const string More = "static class More { extension(int n) { public int Fee() => n * 2; } } public sealed record Approval";
+        string[] first = ["public sealed record Approval", More, before, after];
+        CodeStamp stamp = CodeStamp.Of(Edited(first).Outline, []);
+        BuiltWorkflow edited = Edited([.. first, .. second]);
+
+        Assert.Equal((changes.Length == 0, changes), (stamp.IsKeptBy(edited.Outline), string.Join("; ", stamp.FindChanges(edited.Outline!))));
     }
 
     /// <summary>The patch has the old code while it is skipped, and the last code once it is taken.</summary>
@@ -204,6 +260,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     [InlineData("catch (OverflowException)", "catch (FormatException)")]
     [InlineData("if (part > small)", "if (!(part > small))")]
     [InlineData("Count > 1", "Count > 0")]
+    [InlineData("cents + 6", "cents + 6 + 6")]
     public void SubtleEditOfALibrary_IsAnEdit_InEachConfiguration(string before, string after)
     {
         Assert.Contains(before, Rules, StringComparison.Ordinal);

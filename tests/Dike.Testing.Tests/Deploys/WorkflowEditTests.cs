@@ -47,7 +47,8 @@ public sealed class WorkflowEditTests
         await StartAsync(run, "new");
         await BoardAsync(run, "before");
         await BoardAsync(run, "after");
-        Assert.Matches("'before' is running.*the patch \"tip\", which the instance has taken", await RefusalAsync<Tour, PatchedTour>(run));
+        string refusal = await RefusalAsync<Tour, PatchedTour>(run);
+        Assert.Matches("'before' is running.*the patch \"tip\", which the instance has taken.*Keep that patch", refusal);
 
         Assert.Equal(220, await FinishAsync(run, "before"));
         await DeployAsync<Tour>(run);

@@ -5,7 +5,7 @@ namespace Dike.Workflows;
 
 /// <summary>What a history keeps of the <see cref="WorkflowOutline"/> that it last ran on, so that another build can recognize that code.</summary>
 /// <param name="Variants">The hashes of the variants that agree with the patches. The first takes each patch that is still ahead.</param>
-/// <param name="Marks">The hashes of the outline's marks and libraries, in ascending order.</param>
+/// <param name="Marks">The hashes of the outline's marks, libraries and default values, in ascending order.</param>
 /// <param name="Patches">The patches that the round has reached, in that order.</param>
 internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, bool IsTaken)[] Patches)
 {
@@ -20,8 +20,12 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
         }
 
         OutlineVariant[] variants = [.. Agreeing(outline, patches).Reverse().Select(index => outline.Variants[index])];
-        LibraryMark[] libraries = [.. variants.SelectMany(variant => variant.Libraries)];
-        uint[] marks = [.. outline.Marks.Select(mark => mark.Hash), .. libraries.Select(one => one.Exact), .. libraries.Select(one => one.Summary)];
+        uint[] marks =
+        [
+            .. outline.Marks.Select(mark => mark.Hash),
+            .. variants.SelectMany(variant => variant.Libraries).SelectMany(library => (uint[])[library.Exact, library.Summary]),
+            .. variants.SelectMany(variant => variant.Defaults).SelectMany(one => (uint[])[one.Parameter, one.Value]),
+        ];
         return new([.. variants.Select(variant => variant.Hash).Distinct()], [.. marks.Distinct().Order()], patches);
     }
 
@@ -79,14 +83,14 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
 
     /// <summary>Whether an outline has the instance's code, apart from packages.</summary>
     /// <remarks>No command may ask this, because builds that share a log can differ in which libraries are packages.</remarks>
-    public bool IsKeptBy(WorkflowOutline? outline) => Matching(outline).Any(index => !ChangedLibraries(outline!.Variants[index]).Any());
+    public bool IsKeptBy(WorkflowOutline? outline) => Matching(outline).Any(index => !ChangesOutside(outline!.Variants[index]).Any());
 
     /// <summary>Names what an outline has that the instance's code did not.</summary>
     public string[] FindChanges(WorkflowOutline outline)
     {
         if (Matching(outline).ToArray() is [var first, ..])
         {
-            return [.. ChangedLibraries(outline.Variants[first])];
+            return [.. ChangesOutside(outline.Variants[first])];
         }
 
         return
@@ -103,9 +107,13 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
     private static IEnumerable<int> Agreeing(WorkflowOutline outline, (string Name, bool IsTaken)[] patches) =>
         Enumerable.Range(0, outline.Variants.Count).Where(index => patches.All(patch => outline.Takes(index, patch.Name) != !patch.IsTaken));
 
-    /// <summary>A summary misses some edits, so it counts only if the instance ran on the other configuration.</summary>
-    private IEnumerable<string> ChangedLibraries(OutlineVariant variant) =>
-        from library in variant.Libraries
-        where library.MustMatch && !Marks.Contains(library.Exact) && !Marks.Contains(library.OtherSummary)
-        select library.Label;
+    /// <summary>What has changed although the source has not.</summary>
+    /// <remarks>A library's summary misses some edits, so it counts only if the instance ran on the other configuration.</remarks>
+    private IEnumerable<string> ChangesOutside(OutlineVariant variant) =>
+    [
+        .. from library in variant.Libraries
+           where library.MustMatch && !Marks.Contains(library.Exact) && !Marks.Contains(library.OtherSummary)
+           select library.Label,
+        .. variant.Defaults.Where(one => Marks.Contains(one.Parameter) && !Marks.Contains(one.Value)).Select(one => one.Label),
+    ];
 }

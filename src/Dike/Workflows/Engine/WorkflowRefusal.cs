@@ -37,7 +37,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
 
     private string? FindMismatch(WorkflowMethod<T> method) => _code.FindMismatch(method, machine, key);
 
-    /// <summary>A method that has the instance's source may still call other code in a library.</summary>
+    /// <summary>A method that has the instance's source may still call other code in a library, or pass another default value.</summary>
     private bool HasItsCode(WorkflowMethod<T> method) => method.Pin == _history.Pin || _history.Stamp?.IsKeptBy(method.Outline) == true;
 
     private bool MayRun(WorkflowMethod<T> method) => HasItsCode(method) || (method.Continues(_history) && FindUnchecked(method) is null);
@@ -62,7 +62,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         if (Array.Find(_code.Methods, HasItsCode) is { } same)
         {
             return opening + $"{same.Name} has its code, but takes other steps: {FindMismatch(same)}. "
-                + "A package, a migrated value or the default value of a step's parameter has changed. Revert that until the instance has ended.";
+                + "A package or a migrated value has changed, or a step has gained a parameter. Revert that until the instance has ended.";
         }
 
         WorkflowMethod<T>? copy = _code.Methods.Skip(1).Where(method => FindMismatch(method) is null).MinBy(method => ChangesOf(method).Length);
@@ -80,7 +80,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         string continues = WorkflowPins.AttributeFor(current.Continued, CodeFor(current));
         opening += _history.Stamp is null
             ? "It has taken no step at feature level 7, so every edit counts, and Dike cannot name it. "
-            : $"{current.Name} differs from that code{WorkflowPins.List(ChangesOf(current))}. {WorkflowPins.Patch}";
+            : $"{current.Name} differs from that code{WorkflowPins.List(ChangesOf(current))}. {AdviseOnPatches(current)}";
         opening += WorkflowPins.KeepRetired;
         if (FindMismatch(current) is { } mismatch)
         {
@@ -96,6 +96,12 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
             + $"this instance's recorded steps match it. {WarnOfUncompared(current)}".TrimEnd();
     }
 
+    /// <summary>An instance that has taken no step since a patch came has no record of it, and still needs its old branch.</summary>
+    private string AdviseOnPatches(WorkflowMethod<T> method) =>
+        Array.Exists(_history.Stamp!.Patches, patch => method.Outline?.Patches.Contains(patch.Name) != true)
+            ? "Keep that patch until 'dike workflows unused' says that it can go, or until its instances have ended, if this is a rollback. "
+            : WorkflowPins.Patch + "If this build removes a patch, keep that until 'dike workflows unused' says that it can go. ";
+
     private string ExplainUnchecked(WorkflowMethod<T> method) =>
         $"Continues does not take this instance: the argument types of {FindUnchecked(method)} have changed, and its round began below "
         + "feature level 7, so Dike cannot compare the values. A refund could then differ from its charge. "
@@ -104,7 +110,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
 
     private string[] ChangesOf(WorkflowMethod<T> method) => method.Outline is { } outline ? _history.Stamp?.FindChanges(outline) ?? [] : [];
 
-    /// <summary>If only a library has changed, the method's own code in its <c>Continues</c> would accept every later change of it too.</summary>
+    /// <summary>If only a library or a default has changed, the method's own code in its <c>Continues</c> would accept later changes too.</summary>
     private string CodeFor(WorkflowMethod<T> method) =>
         WorkflowPins.Shorten(_history.Stamp?.Matching(method.Outline).Any() == true ? _history.Pin : _history.Code);
 
