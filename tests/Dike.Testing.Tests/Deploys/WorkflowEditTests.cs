@@ -47,7 +47,8 @@ public sealed class WorkflowEditTests
         await StartAsync(run, "new");
         await BoardAsync(run, "before");
         await BoardAsync(run, "after");
-        Assert.Matches("'before' is running.*the patch \"tip\", which the instance has taken", await RefusalAsync<Tour, PatchedTour>(run));
+        string refusal = await RefusalAsync<Tour, PatchedTour>(run);
+        Assert.Matches("'before' is running.*the patch \"tip\", which the instance has taken.*Keep that patch", refusal);
 
         Assert.Equal(220, await FinishAsync(run, "before"));
         await DeployAsync<Tour>(run);
@@ -102,6 +103,29 @@ public sealed class WorkflowEditTests
         await DeployAsync<NotedSale>(run);
         Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
     });
+
+    [Fact]
+    public Task ArgumentWithANewMember_InARoundFromBeforeLevel7_NeedsAWord() => RunAsync(
+        3,
+        async run =>
+        {
+            await DeployAsync<Sale>(run);
+            await run.WaitAsync(3);
+            await run.Client.Sale("sale").StartSellAsync();
+            await run.WaitAsync(1);
+            run.Configure = null;
+            await DeployAsync<Sale>(run);
+            await run.WaitAsync(3);
+
+            string unclaimed = await RefusalAsync<UnclaimedSale, Sale>(run);
+            Assert.Matches("Retired = true.*cannot compare the values", unclaimed);
+            Assert.DoesNotContain("steps match it", unclaimed, StringComparison.Ordinal);
+            Assert.Matches("argument types of effect Charge have changed.*AcceptsUncomparedArguments", await RefusalAsync<TaxedSale, Sale>(run));
+
+            await DeployAsync<CheckedSale>(run);
+            Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
+        },
+        configure: (_, node) => node.Cluster.MaxFeatureLevel = 6);
 
     [Fact]
     public Task FailedRefund_HoldsUpAnEditThatCouldNotFinishIt() => WithSaleAsync(async run =>
