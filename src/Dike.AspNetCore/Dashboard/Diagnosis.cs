@@ -1,3 +1,5 @@
+using Dike.Client;
+
 namespace Dike.AspNetCore.Dashboard;
 
 /// <summary>Lists what is wrong and what to do, worst first. A thousand groups with one fault make one problem. Pure.</summary>
@@ -102,6 +104,11 @@ internal static class Diagnosis
             "Needs attention",
             "These do not make 'dike status' fail, so you can deploy a fix.",
             reading.Nodes.SelectMany(node => node.Warnings, (node, text) => $"{node.Name}: {text}")),
+        Make(
+            Severity.Info,
+            "Split in progress",
+            "It ends by itself. 'dike rings split RING --cancel' cancels it.",
+            SplitText.Describe(reading.Layout?.Split) is { } split ? [split] : []),
         Make(
             Severity.Info,
             "Rebalancing paused",

@@ -15,6 +15,9 @@ internal sealed class ClusterCommands(Terminal terminal)
     private const string ReseedHelp = "Deletes one replica and copies it again from the others. Meanwhile a group of three needs both others: "
         + "it is unavailable while one is down, and needs a forced recovery if one loses its disk.";
 
+    private const string SplitHelp = "Gives a ring more partitions while the cluster runs. Its calls wait while its keys are copied. "
+        + "Partitions cannot be merged again.";
+
     private readonly Argument<string> _node = Name("NODE", "A node's name, as 'nodes list' shows it.");
     private readonly Argument<string> _ring = Name("RING", "A ring's name, as 'rings list' shows it.");
 
@@ -38,6 +41,11 @@ internal sealed class ClusterCommands(Terminal terminal)
         });
         return argument;
     }
+
+    private static Option<bool> NoWait() =>
+        new("--no-wait") { Description = "Returns when the order is committed. The cluster carries it out by itself." };
+
+    private static Option<bool> Json() => new("--json") { Description = "Writes the result as a JSON document." };
 
     private static Command Destructive(Command command)
     {
@@ -73,12 +81,12 @@ internal sealed class ClusterCommands(Terminal terminal)
         Argument<string> name = Name("RING", "The ring's name. By default the machine's.");
         name.Arity = ArgumentArity.ZeroOrOne;
         Argument<int> count = Checked<int>("COUNT", "1, 3 or 5.", text => text is "1" or "3" or "5", "1, 3 or 5");
-        var partitions = new Option<int>("--partitions") { HelpName = "COUNT", Description = "Only a restore raises it.", Required = true };
+        var partitions = new Option<int>("--partitions") { HelpName = "COUNT", Description = "'rings split' raises it later.", Required = true };
         var replicas = new Option<int>("--replicas") { Description = "Replicas of each partition.", DefaultValueFactory = _ => 3 };
         var force = new Option<bool>("--force") { Description = "Drops pending messages, effects and events. Transactions may apply in part." };
         OptionNumbers.Require(partitions, 1, FrameLimits.MaxPartitions);
         replicas.AcceptOnlyFromAmong("1", "3", "5");
-        return new("rings", "Lists, creates, resizes and deletes rings.")
+        return new("rings", "Lists, creates, splits, resizes and deletes rings.")
         {
             Runs(new("list", "Lists the rings."), (job, _) => job.ListRingsAsync()),
             Runs(
@@ -94,7 +102,48 @@ internal sealed class ClusterCommands(Terminal terminal)
             Orders(
                 new("set-replicas", "Changes a ring's replica count.") { _ring, count },
                 parsed => Order.SetReplicas(parsed.GetRequiredValue(_ring), parsed.GetValue(count))),
+            Split(),
         };
+    }
+
+    private Command Split()
+    {
+        Argument<int?> count = Checked<int?>(
+            "COUNT",
+            "The new number of partitions: the current one times 2 to 64.",
+            text => OptionNumbers.TryRead(text, out long number) && number is >= 1 and <= FrameLimits.MaxPartitions,
+            $"a whole number from 1 to {FrameLimits.MaxPartitions}");
+        count.Arity = ArgumentArity.ZeroOrOne;
+        var estimate = new Option<bool>("--estimate") { Description = "Only shows how long the ring's calls would wait." };
+        var cancel = new Option<bool>("--cancel") { Description = "Cancels the ring's split, unless it is done. Needs no COUNT." };
+        var yes = new Option<bool>("--yes") { Description = "Confirms a pause that outlasts the default timeout of calls." };
+        Option<bool> noWait = NoWait();
+        Option<bool> json = Json();
+        var command = new Command("split", SplitHelp) { _ring, count, estimate, cancel, yes, noWait, json };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(cancel) && result.GetValue(estimate))
+            {
+                result.AddError("Give either --estimate or --cancel.");
+            }
+            else if (!result.GetValue(cancel) && result.GetResult(count) is not { Tokens.Count: > 0 })
+            {
+                result.AddError("Give the new number of partitions, as in 'dike rings split Account 4'.");
+            }
+        });
+        return command.Connected(terminal, TimeoutSeconds, (parsed, client, token) =>
+        {
+            var job = new SplitJob(terminal, client.Admin, parsed.GetRequiredValue(_ring), parsed.GetValue(json), token);
+            if (parsed.GetValue(cancel))
+            {
+                return job.CancelAsync();
+            }
+
+            int partitions = parsed.GetValue(count)!.Value;
+            return parsed.GetValue(estimate)
+                ? job.EstimateAsync(partitions)
+                : job.SplitAsync(partitions, parsed.GetValue(yes), waits: !parsed.GetValue(noWait));
+        });
     }
 
     private Command[] Replicas()
@@ -150,14 +199,14 @@ internal sealed class ClusterCommands(Terminal terminal)
 
     private Command Orders(Command command, Func<ClusterJob, ParseResult, bool, Task<int>> run)
     {
-        var noWait = new Option<bool>("--no-wait") { Description = "Returns when the order is committed. The cluster carries it out by itself." };
+        Option<bool> noWait = NoWait();
         command.Add(noWait);
         return Runs(command, (job, parsed) => run(job, parsed, !parsed.GetValue(noWait)));
     }
 
     private Command Runs(Command command, Func<ClusterJob, ParseResult, Task<int>> run)
     {
-        var json = new Option<bool>("--json") { Description = "Writes the result as a JSON document." };
+        Option<bool> json = Json();
         command.Add(json);
         return command.Connected(
             terminal, TimeoutSeconds, (parsed, client, token) => run(new ClusterJob(terminal, client.Admin, parsed.GetValue(json), token), parsed));

@@ -16,6 +16,7 @@ internal static class ExitCodeText
         "watch" or "events" => "Done, or ended by Ctrl+C.",
         "log verify" => "No damage. A torn last write does not count as damage.",
         "recover" or "recover-partition" or "go-on" => "Done, or the preview was printed.",
+        "rings split" => "Done, or the estimate was printed.",
         _ => "Done.",
     };
 
@@ -28,6 +29,7 @@ internal static class ExitCodeText
         "status" => "A node is down or full, a group has no leader, or a replica has a problem.",
         "check" => "Replicas differ, or some could not be compared.",
         "snapshot" => "Not every replica has saved a snapshot.",
+        "rings split" => "The split was refused or cancelled, needs --yes, or continues after Ctrl+C.",
         "purge" => "The purge is incomplete.",
         "contract diff" => "A change is incompatible. With --deploy: nodes may refuse the deploy.",
         "outbox list" or "consumers list" or "workflows list" or "transactions" => "The list is incomplete.",

@@ -33,6 +33,7 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(PartitionCheck[]))]
 [JsonSerializable(typeof(PartitionRecovery))]
 [JsonSerializable(typeof(OrderDocument))]
+[JsonSerializable(typeof(SplitDocument))]
 [JsonSerializable(typeof(RingDocument[]))]
 [JsonSerializable(typeof(SnapshotDocument))]
 internal sealed partial class ReportJson : JsonSerializerContext
@@ -44,7 +45,7 @@ internal sealed partial class ReportJson : JsonSerializerContext
         Converters =
         {
             new JsonStringEnumConverter<GroupRole>(), new JsonStringEnumConverter<NodeState>(), new JsonStringEnumConverter<OutboxEntryKind>(),
-            new JsonStringEnumConverter<DikeConsumerState>(),
+            new JsonStringEnumConverter<DikeConsumerState>(), new JsonStringEnumConverter<DikeSplitPhase>(),
         },
         WriteIndented = true,
         NewLine = "\n",

@@ -34,6 +34,9 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>
     public int MovesLeft { get; init; }
 
+    /// <summary>The split that is under way, or null. It is no finding, because it ends by itself.</summary>
+    public DikeRingSplit? Split { get; init; }
+
     /// <summary>Judges a cluster whose directory holds the placement. Replicas on their way in or out, and drained nodes, serve no calls.</summary>
     public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes, ClusterStatus cluster)
     {
@@ -55,7 +58,11 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
         IEnumerable<string> undersized = groups.Values.Where(one => one.Members.Length < one.Desired.Length)
             .Select(one => $"{Name(one)} has {one.Members.Length} of {one.Desired.Length} members. {Remedies.TooFewMembers}");
         string[] findings = [.. WithoutQuorum(groups.Values, nodes), .. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized];
-        return new StatusDocument(findings, nodes) { MovesLeft = cluster.MovesLeft };
+        return new StatusDocument(findings, nodes)
+        {
+            MovesLeft = cluster.MovesLeft,
+            Split = cluster.Split is { Phase: < DikeSplitPhase.Done } ? cluster.Split : null,
+        };
 
         bool Counts(NodeStatus node, GroupStatus replica) => replica is { Role: GroupRole.Leader } or { Problem: not null }
             || groups.GetValueOrDefault(replica.Group)?.Members.Contains(node.Name) == true;

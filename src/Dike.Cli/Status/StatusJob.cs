@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Dike.Cli.Log;
 using Dike.Cli.Simulation;
+using Dike.Client;
 using Dike.Wire;
 
 namespace Dike.Cli.Status;
@@ -133,6 +134,11 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         if (status.MovesLeft > 0)
         {
             terminal.Output.WriteLine($"Moves left: {Number(status.MovesLeft)}. 'dike rebalance status' lists them.");
+        }
+
+        if (SplitText.Describe(status.Split) is { } split)
+        {
+            terminal.Output.WriteLine(PlainText.Escape(split));
         }
 
         IEnumerable<string> notes = status.Deploys.SelectMany(deploy => deploy.Lines()).Concat(status.Outboxes.Select(OutboxText.LineOf))

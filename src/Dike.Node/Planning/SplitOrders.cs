@@ -46,7 +46,7 @@ internal static class SplitOrders
             return new(null);
         }
 
-        if (FindBadCount(ring, count) is { } wrong)
+        if (FindBadCount(ring.Name, ring.Partitions, count) is { } wrong)
         {
             return new(null, "bad-count", wrong);
         }
@@ -59,12 +59,13 @@ internal static class SplitOrders
         return new(new RingSplit(map.Version + 1, ring.Name, ring.FirstGroup, ring.Partitions, map.Directory.LastGroup + 1, count));
     }
 
-    private static string? FindBadCount(LayoutRing ring, int count)
+    /// <summary>Why a ring with so many partitions cannot be split into another count, or null.</summary>
+    public static string? FindBadCount(string ring, int partitions, int count)
     {
-        string has = Invariant($"Ring '{ring.Name}' has {ring.Partitions} partitions");
-        if (count < ring.Partitions)
+        string has = Invariant($"Ring '{ring}' has {partitions} partitions");
+        if (count < partitions)
         {
-            return Invariant($"{has}, and partitions cannot be merged. Give the new count, such as {2 * ring.Partitions}, and not a factor.");
+            return Invariant($"{has}, and partitions cannot be merged. Give the new count, such as {2 * partitions}, and not a factor.");
         }
 
         if (count > RingRule.MaxPartitions)
@@ -72,12 +73,12 @@ internal static class SplitOrders
             return Invariant($"A ring has at most {RingRule.MaxPartitions} partitions, not {count}.");
         }
 
-        if (count % ring.Partitions != 0)
+        if (count % partitions != 0)
         {
-            return Invariant($"{has}, so the new count must be a multiple of that, such as {count - (count % ring.Partitions) + ring.Partitions}.");
+            return Invariant($"{has}, so the new count must be a multiple of that, such as {count - (count % partitions) + partitions}.");
         }
 
-        return count / ring.Partitions > MostChildren ? Invariant($"{has}, and one split multiplies them by at most {MostChildren}. Split it twice.") : null;
+        return count / partitions > MostChildren ? Invariant($"{has}, and one split multiplies them by at most {MostChildren}. Split it twice.") : null;
     }
 
     private static string? FindDelay(LayoutRing ring, ClusterMap map, ClusterFacts facts)

@@ -56,11 +56,15 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
     public async Task SplitRingAsync(
         string ring, int partitions, IProgress<DikeRingSplit>? progress = null, CancellationToken cancellationToken = default)
     {
-        await OrderAsync(new(ClusterAction.Split) { Ring = Name(ring), Number = partitions }, cancellationToken).ConfigureAwait(false);
+        await OrderSplitAsync(ring, partitions, cancellationToken).ConfigureAwait(false);
         ClusterStatus end = await WaitAsync(status => SplitOutcome.HasEnded(status, ring, partitions, progress), null, cancellationToken)
             .ConfigureAwait(false);
         SplitOutcome.RequireDone(end, ring, partitions);
     }
+
+    /// <summary>Ends when the order is committed.</summary>
+    public Task OrderSplitAsync(string ring, int partitions, CancellationToken cancellationToken) =>
+        OrderAsync(new(ClusterAction.Split) { Ring = Name(ring), Number = partitions }, cancellationToken);
 
     public async Task<TimeSpan> EstimateSplitPauseAsync(string ring, int partitions, CancellationToken cancellationToken = default)
     {

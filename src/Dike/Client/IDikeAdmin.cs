@@ -8,7 +8,7 @@ public interface IDikeAdmin
 
     /// <summary>Creates a ring of a machine: a fixed number of partitions, each a group of replicas. Idempotent by name.</summary>
     /// <param name="machine">The wire name of a machine registered on the nodes.</param>
-    /// <param name="partitions">The number of partitions, 1 to 4096. Only a restore can raise it.</param>
+    /// <param name="partitions">The number of partitions, 1 to 4096. <see cref="IDikeClusterAdmin.SplitRingAsync"/> raises it later.</param>
     /// <param name="replicas">Replicas per partition: 1, 3 or 5, at most the number of nodes.</param>
     /// <param name="name">The ring's name. Default: the machine's.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>

@@ -21,12 +21,22 @@ internal static class SplitOutcome
     /// <exception cref="CommandRejectedException">The ring lacks the partitions.</exception>
     public static void RequireDone(ClusterStatus status, string ring, int partitions)
     {
-        int count = status.Partitions.Count(one => one.Ring == ring);
-        if (count < partitions)
+        if (FindFailure(status, ring, partitions) is { } failure)
         {
-            string reason = Find(status, ring, partitions)?.Reason ?? "Another split has begun since.";
-            throw Refuse(CancelledCode, $"Ring '{ring}' was not split, and keeps its partitions. {reason}");
+            throw Refuse(CancelledCode, failure);
         }
+    }
+
+    /// <summary>Why the ring lacks the partitions after the end of its split, or null.</summary>
+    public static string? FindFailure(ClusterStatus status, string ring, int partitions)
+    {
+        if (status.Partitions.Count(one => one.Ring == ring) >= partitions)
+        {
+            return null;
+        }
+
+        string reason = Find(status, ring, partitions)?.Reason ?? "Another split has begun since.";
+        return $"Ring '{ring}' was not split, and keeps its partitions. {reason}";
     }
 
     public static CommandRejectedException Refuse(string code, string reason) => new(code, reason, CommandId.None, "The split");

@@ -21,6 +21,7 @@ namespace Dike.Benchmarks.Figures;
 [JsonSerializable(typeof(GeneratedOptions))]
 [JsonSerializable(typeof(ScaleOptions))]
 [JsonSerializable(typeof(DeployOptions))]
+[JsonSerializable(typeof(Splits.SplitOptions))]
 [JsonSerializable(typeof(ManyKeys.KeysOptions))]
 [JsonSerializable(typeof(Outbox.OutboxOptions))]
 [JsonSerializable(typeof(Indexes.IndexesOptions))]

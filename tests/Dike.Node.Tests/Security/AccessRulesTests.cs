@@ -132,6 +132,25 @@ public sealed class AccessRulesTests : IDisposable
     }
 
     [Fact]
+    public async Task SplitOrders_NeedTheAdminRole_AndAreLogged()
+    {
+        await using TestCluster cluster = await _ca.StartAsync(1);
+        await using DikeClient shop = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.ClientToken));
+        await using DikeClient ops = await DikeClient.ConnectAsync(cluster.Addresses, _ca.WithToken(TestAuthority.AdminToken));
+
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Admin.Cluster.SplitRingAsync("absent", 4));
+        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.Admin.Cluster.CancelSplitAsync("absent"));
+        await Assert.ThrowsAsync<CommandRejectedException>(() => ops.Admin.Cluster.SplitRingAsync("absent", 4));
+        await Assert.ThrowsAsync<CommandRejectedException>(() => ops.Admin.Cluster.CancelSplitAsync("absent"));
+
+        IEnumerable<LogLine> actions = cluster.Logs[0].Lines.Where(line => line is { EventId: 2713, Level: LogLevel.Information });
+        string audit = string.Join('\n', actions.Select(line => line.Text));
+        Assert.Matches("'ops'.* requests Split absent 4", audit);
+        Assert.Matches("'ops'.* requests CancelSplit absent", audit);
+        Assert.DoesNotContain("'shop'", audit, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task OutboxOrder_NeedsTheAdminRole_SkipsTheHostRule_AndIsLogged()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = _ => false);

@@ -134,6 +134,23 @@ public sealed class DashboardTests
     }
 
     [Fact]
+    public async Task Split_IsShownOnlyWhileItIsUnderWay()
+    {
+        var split = new DikeRingSplit { Ring = "R", FromPartitions = 1, ToPartitions = 4, Replicas = 3, CopiedReplicas = 1 };
+        var cluster = new ScriptedCluster("R", 1) { Split = split with { Phase = DikeSplitPhase.Copying } };
+        await using WebApplication app = await StartAsync(cluster);
+
+        JsonNode copying = await PollAsync(app);
+        cluster.Split = split with { Phase = DikeSplitPhase.Done };
+
+        Assert.Equal(["Split in progress"], Titles(copying));
+        Assert.Equal(
+            "Ring 'R' is being split from 1 into 4 partitions. Copying: calls wait, and 1 of 3 replicas have copied their keys.",
+            (string?)copying["problems"]![0]!["cases"]![0]);
+        Assert.Empty(Titles(await PollAsync(app)));
+    }
+
+    [Fact]
     public async Task Deploy_RefusedInEveryPartition_IsOneCase()
     {
         var cluster = new ScriptedCluster("R", 1000)

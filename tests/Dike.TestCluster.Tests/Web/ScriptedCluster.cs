@@ -18,6 +18,8 @@ internal sealed class ScriptedCluster(string ring, int partitions) : IDikeClient
 
     public Func<PartitionPlacement, PartitionPlacement> Placement { get; set; } = placement => placement;
 
+    public DikeRingSplit? Split { get; set; }
+
     public IDikeAdmin Admin => Stub.Of<IDikeAdmin>(
         new() { ["GetStatusAsync"] = NodesAsync, ["get_Cluster"] = () => Stub.Of<IDikeClusterAdmin>(new() { ["GetStatusAsync"] = LayoutAsync }) });
 
@@ -35,7 +37,7 @@ internal sealed class ScriptedCluster(string ring, int partitions) : IDikeClient
         where TClient : class => throw new NotSupportedException();
 
     private Task<ClusterStatus> LayoutAsync() =>
-        Task.FromResult(new ClusterStatus { Nodes = [], Directory = Groups.First(), Partitions = [.. Groups.Skip(1)] });
+        Task.FromResult(new ClusterStatus { Nodes = [], Directory = Groups.First(), Partitions = [.. Groups.Skip(1)], Split = Split });
 
     private Task<IReadOnlyList<NodeStatus>> NodesAsync()
     {

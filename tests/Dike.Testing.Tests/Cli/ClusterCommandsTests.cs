@@ -117,6 +117,90 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Split_ShowsThePauseFirst_AndWaitsForTheNewPartitions()
+    {
+        await StartAsync("a");
+        await RunAsync("rings create simulated r --partitions 2 --replicas 1");
+        await RunAsync("rebalance wait");
+
+        await RunAsync("rings split r 4 --estimate", "from 2 into 4 partitions makes its calls wait for about");
+        await RunAsync("rings split r 4 --estimate --json", "\"expectedPauseSeconds\"");
+        await RunAsync("rings split r 3 --estimate", "a multiple of that, such as 4", ExitCode.Failed);
+        await RunAsync("rings split r 1", "cannot be merged", ExitCode.Failed);
+        await RunAsync("rings split nothing 4", "no ring 'nothing'", ExitCode.Failed);
+        await RunAsync("rings split r --cancel", "is not being split", ExitCode.Failed);
+        Assert.Equal("2", await ColumnAsync("rings list", "partitions"));
+
+        Assert.StartsWith("Ring 'r' has 4 partitions.", await RunAsync("rings split r 4", "wait for about"), StringComparison.Ordinal);
+        Assert.Equal("4", await ColumnAsync("rings list", "partitions"));
+        await RunAsync("rings split r 4", "is 4 already");
+        await RunAsync("rebalance wait");
+        await RunAsync("rings split r 8 --json", "\"isDone\": true");
+        await RunAsync("rebalance status --json", "\"phase\": \"Done\"");
+        await RunAsync("status --json", "\"split\": null");
+    }
+
+    [Fact]
+    public async Task Split_PauseOutlastsTheDefaultTimeout_NeedsYes()
+    {
+        await StartAsync("a");
+        await RunAsync("rings create simulated r --partitions 32 --replicas 1");
+        await RunAsync("rebalance wait");
+
+        await RunAsync("rings split r 2048", "would fail meanwhile. Nothing was changed: add --yes", ExitCode.Failed);
+
+        Assert.Null((await _nodes[0].Client.Admin.Cluster.GetStatusAsync(Token)).Split);
+    }
+
+    [Fact]
+    public async Task Split_InterruptedOrCancelled_SaysWhatBecomesOfIt()
+    {
+        await StartAsync("a", configure: options =>
+        {
+            // A split waits this long for a running consumer.
+            options.MaxStopDelay = Bound;
+            options.StateMachines.Add<Kiosk>(machine => machine.Partitions = 1)
+                .AddConsumer<Kiosk, EndlessConsumer>("endless", consumer => consumer.Timeout = Bound);
+        });
+        await _nodes[0].Client.Kiosk("k").StockAsync(1, Token);
+        await EndlessConsumer.Started.Task.WaitAsync(Bound, Token);
+        await RunAsync("rebalance wait");
+
+        // The first line is the estimate, and the second is the progress of the committed split.
+        using var interrupt = new CancellationTokenSource();
+        await RunAsync(
+            "rings split Kiosk 4",
+            "Interrupted. The split continues in the cluster. 'dike status' shows it, and 'dike rings split Kiosk --cancel' cancels it.",
+            ExitCode.Failed,
+            AtSecondLine(interrupt.Cancel),
+            interrupt);
+        await RunAsync("status", "Ring 'Kiosk' is being split from 1 into 4 partitions. Preparing: calls are served");
+        await RunAsync("status --json", "\"phase\": \"Preparing\"");
+        await RunAsync("rings split Kiosk 8", "one split at a time", ExitCode.Failed);
+        await RunAsync("rings split Kiosk 4 --no-wait --json", "\"isDone\": false");
+
+        Task? cancel = null;
+        Action startCancel = AtSecondLine(() => cancel = RunAsync("rings split Kiosk --cancel", "is cancelled"));
+        await RunAsync("rings split Kiosk 4", "keeps its partitions. An operator has cancelled", ExitCode.Failed, startCancel);
+        await cancel!;
+        Assert.Equal("1", await ColumnAsync("rings list", "partitions"));
+        Assert.DoesNotContain("split", await RunAsync("status"), StringComparison.Ordinal);
+        await _nodes[0].AbortAsync();
+
+        static Action AtSecondLine(Action action)
+        {
+            int lines = 0;
+            return () =>
+            {
+                if (++lines == 2)
+                {
+                    action();
+                }
+            };
+        }
+    }
+
+    [Fact]
     public async Task Lists_AtFeatureLevelOne_Work()
     {
         await StartAsync("a", maxFeatureLevel: 1);
@@ -137,6 +221,8 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
             ("nodes remove a", "Add --yes"), ("rings delete r --yes false", "Add --yes"), ("reseed r 0 a", "Add --yes"),
             ("rings set-replicas r 2", "1, 3 or 5"), ("move r -1 a b", "from 0"), ("transfer r x a", "from 0"), ("nodes drain a\tb", "a name"),
             ("rings create m", "--partitions"), ("rings create m --partitions 0", "from 1"), ("reseed dike.directory 1 a --yes", "partition 0"),
+            ("rings split r", "Give the new number"), ("rings split r 0", "from 1 to 4096"), ("rings split r x", "from 1 to 4096"),
+            ("rings split r 4 --estimate --cancel", "either"),
         ];
 
         await Task.WhenAll(cases.Select(one => RunAsync(one.Line, one.Message, ExitCode.WrongUsage)));
@@ -158,7 +244,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("rebalance wait");
     }
 
-    private async Task StartAsync(string name, int? maxFeatureLevel = null)
+    private async Task StartAsync(string name, int? maxFeatureLevel = null, Action<DikeNodeOptions>? configure = null)
     {
         var options = new DikeNodeOptions
         {
@@ -169,6 +255,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         };
         _nodes.ForEach(node => options.Cluster.Seeds.Add(node.Address));
         options.StateMachines.Add<SimulatedMachine>();
+        configure?.Invoke(options);
         _nodes.Add(await DikeNode.StartAsync(options, Token));
         await _nodes[^1].Ready.WaitAsync(Bound, Token);
     }
@@ -196,6 +283,17 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         TestContext.Current.TestOutputHelper?.WriteLine($"$ dike {line}\n{text}");
         Assert.True(actual == code && text.Contains(expected, StringComparison.Ordinal), $"'{line}' exited with {actual}: {text}");
         return output.ToString();
+    }
+
+    internal sealed class EndlessConsumer : IDikeConsumer
+    {
+        public static TaskCompletionSource Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public Task ConsumeAsync(IReadOnlyList<DikeEvent> events, CancellationToken cancellationToken)
+        {
+            Started.TrySetResult();
+            return new TaskCompletionSource().Task.WaitAsync(cancellationToken);
+        }
     }
 
     private sealed class WatchedWriter(Action? onLine) : StringWriter

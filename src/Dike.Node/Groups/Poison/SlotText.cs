@@ -39,6 +39,11 @@ internal static class SlotText
             return $"{NameOf(applier.Contract, item.Method, item.Key, default)}, run by a message or an effect";
         }
 
+        if (entry is { Kind: LogEntryKind.Leader } own && SystemCommand.Decode(own.Arguments.Span) is SealCommand seal)
+        {
+            return seal is SealGroup ? "the seal of the partition for a split" : "the reopening of the partition after a cancelled split";
+        }
+
         return entry is { Kind: LogEntryKind.FireTimer } due && applier.Timers.Find(due.Timer) is { } timer
             ? $"{NameOf(applier.Contract, timer.Method, timer.Key, default)}, run by a timer"
             : $"the entry of kind {entry?.Kind.ToString() ?? batch.Kind.ToString()}";
