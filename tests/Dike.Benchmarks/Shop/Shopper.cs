@@ -6,14 +6,18 @@ namespace Dike.Benchmarks.Shop;
 internal sealed class Shopper(Uri url, int number) : IDisposable
 {
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = url };
-    private int _orders;
+
+    /// <summary>How many orders it has placed. Their numbers begin with 1.</summary>
+    public int Orders { get; private set; }
+
+    public Task<string> ReadAsync(string path) => _http.GetStringAsync(path);
 
     public Task SignUpAsync() => PostAsync("account/sign-up", new { email = $"shopper-{number}@example.org" });
 
     /// <summary>Places an order, and watches it until its stock is reserved and its card is charged.</summary>
     public async ValueTask OrderAsync()
     {
-        string order = $"my/orders/{++_orders}";
+        string order = $"my/orders/{++Orders}";
         await PostAsync($"{order}/place", new { product = ShopCluster.ProductOf(number), count = 1 });
         using var watch = new HttpRequestMessage(HttpMethod.Get, $"{order}/read") { Headers = { Accept = { new("text/event-stream") } } };
         using HttpResponseMessage response = await _http.SendAsync(watch, HttpCompletionOption.ResponseHeadersRead);
