@@ -5,7 +5,7 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
 {
     private const int Attempts = 3;
 
-    private readonly List<(byte[] File, int WritesBefore)> _backups = [];
+    private readonly List<(byte[] File, int Partitions, int WritesBefore)> _backups = [];
     private Dictionary<string, int[]> _source = [];
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(4);
@@ -13,9 +13,9 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
     public override async Task RunAsync()
     {
         await base.RunAsync().ConfigureAwait(false);
-        foreach ((int index, (byte[] file, int writesBefore)) in _backups.Index())
+        foreach ((int index, (byte[] file, int partitions, int writesBefore)) in _backups.Index())
         {
-            PartitionFactor = 1 + (int)((uint)(Seed + index) % 3);
+            RestoredPartitions = partitions * (1 + (int)((uint)(Seed + index) % 3));
             var options = new RestoreOptions { Partitions = { [Machine] = Partitions } };
 
             // One node is enough to see what a backup holds, and costs far less.
@@ -67,8 +67,8 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
         int writesBefore = History.Writes.Count;
         using var file = new MemoryStream();
         BackupOptions options = run.Random.Next(3) == 0 ? new() { Rings = { nameof(Logbook) } } : new();
-        await DikeBackup.CreateAsync(run.Client, file, options).ConfigureAwait(true);
-        _backups.Add((file.ToArray(), writesBefore));
+        BackupInfo backup = await DikeBackup.CreateAsync(run.Client, file, options).ConfigureAwait(true);
+        _backups.Add((file.ToArray(), PartitionsIn(backup), writesBefore));
     }
 
     private async Task CheckRestoredAsync(SimulationContext run, int writesBefore)

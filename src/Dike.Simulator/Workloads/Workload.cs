@@ -114,10 +114,10 @@ internal abstract class Workload
     /// <summary>Called when the cluster has healed, and last after all replicas were restored from snapshots.</summary>
     protected virtual Task CheckAsync(SimulationContext run, bool isLast) => History.CheckAsync(run);
 
-    /// <summary>Multiplies the partition count of the clusters that start from now on.</summary>
-    protected int PartitionFactor { get; set; } = 1;
+    /// <summary>The partition count of the clusters that start from now on, which a backup must fit.</summary>
+    protected int? RestoredPartitions { get; set; }
 
-    protected int Partitions => (Grows ? 1 : _partitions) * PartitionFactor;
+    protected int Partitions => RestoredPartitions ?? (Grows ? 1 : _partitions);
 
     /// <summary>Whether an operator doubles the partitions of some ring.</summary>
     protected virtual bool Splits => Seed % 7 < 2;
@@ -135,6 +135,8 @@ internal abstract class Workload
             .Configure(node => (node.HeartbeatInterval, node.Cluster.MaxMoves, node.SnapshotEverySlots) = (heartbeat, moves, snapshotEvery))
             .Configure(DrawStart);
     }
+
+    protected int PartitionsIn(BackupInfo backup) => backup.Rings.Single(ring => ring.Name == Machine).Partitions;
 
     protected virtual void AddMachine(StateMachineCollection machines) => machines.Add<Logbook>();
 

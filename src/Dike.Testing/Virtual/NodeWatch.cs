@@ -11,6 +11,7 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
 {
     private readonly Dictionary<int, DiskView> _disks = [];
     private readonly Dictionary<int, (GroupCore Core, ReplicaWatch Watch)> _replicas = [];
+    private readonly HashSet<int> _written = [];
     private (LogRecord[] Records, long Position) _writing = ([], 0);
     private long _synced;
     private long _starts;
@@ -35,7 +36,7 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
         foreach (LogRecord record in _writing.Records)
         {
             int group = record.Group.Value;
-            bool isFirst = !_disks.ContainsKey(group);
+            bool isFirst = _written.Add(group);
             DiskView disk = DiskOf(group);
             if (isFirst && record.Write is CheckpointWrite { State: { Snapshot: { } inherited } child })
             {

@@ -93,12 +93,11 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         RingRoute? gone = null;
         foreach (string member in members)
         {
-            gone = links.ReadyTo(member) is { Routes.IsComplete: true } link && call.Notes.ContainsKey(member)
-                ? Unconfirmed(call.Request, link)
-                : null;
-            if (gone is null)
+            NodeLink? link = links.ReadyTo(member);
+            gone = link is { Routes.IsComplete: true } && call.Notes.ContainsKey(member) ? Unconfirmed(call.Request, link) : null;
+            if (gone is null || link!.Routes.LagsBehindSplit(gone))
             {
-                break;
+                return null;
             }
         }
 

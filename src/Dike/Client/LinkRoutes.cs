@@ -29,4 +29,7 @@ internal sealed class LinkRoutes
 
     public bool Confirms(RingRoute ring) =>
         _rings.TryGetValue(ring.Name, out RingRoute? named) && (ring.HasLayoutOf(named) || named.WasSplitFrom(ring));
+
+    /// <summary>Whether the node has last named the ring as it was before a split.</summary>
+    public bool LagsBehindSplit(RingRoute ring) => _rings.TryGetValue(ring.Name, out RingRoute? named) && ring.WasSplitFrom(named);
 }

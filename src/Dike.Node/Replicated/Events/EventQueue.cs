@@ -63,7 +63,7 @@ internal sealed class EventQueue
         {
             ref StoredEvent erased = ref At(at).Event;
             Bytes -= erased.Bytes;
-            erased = erased with { Key = "", Type = 0, Data = default };
+            erased = erased.ToPlace();
             Bytes += erased.Bytes;
         }
     }

@@ -72,6 +72,10 @@ internal sealed class SnapshotSplit
                 Skip(reader, count);
                 Rewrite(section, children, writers);
             }
+            else if (count > 0 && section == SnapshotSection.Events && Seal.MayHaveLostEvents)
+            {
+                DivideEvents(reader, count, writers);
+            }
             else if (count >= 0)
             {
                 Divide(reader, section, count, writers, flush);
@@ -196,6 +200,23 @@ internal sealed class SnapshotSplit
             {
                 flush();
                 unflushed = 0;
+            }
+        }
+    }
+
+    /// <summary>After a forced recovery a cursor counts only if its event is there, so each child keeps the places of its siblings' events.</summary>
+    private void DivideEvents(ContentReader reader, int items, ContentWriter[] writers)
+    {
+        Array.ForEach(writers, writer => writer.Section(SnapshotSection.Events, items));
+        for (; items > 0; items--)
+        {
+            ReadOnlySpan<byte> item = reader.Item();
+            int home = _place.ChildOf(SnapshotSection.Events, item);
+            StoredEvent whole = Payloads.Decode(item.ToArray(), StoredEvent.Read);
+            foreach ((int child, ContentWriter writer) in writers.Index())
+            {
+                (child == home ? whole : whole.ToPlace()).Write(writer.Item);
+                writer.EndItem();
             }
         }
     }

@@ -34,6 +34,7 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
             9 => new SessionWorkload(seed),
             10 => new ErasureWorkload(seed),
             11 => new IdempotencyWorkload(seed),
+            12 => new BackupWorkload(seed),
             _ => new GrowthWorkload(seed),
         };
         workload.Grows = true;
@@ -44,9 +45,10 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
     {
         var process = new VirtualProcess("reader", run.Cluster.Loop, run.Cluster.Network);
         _reader = new DikeClient(run.Cluster.CreateShell(process), process.Time);
+        int replicas = run.Cluster.Nodes.Length < 3 ? 1 : 3;
         await RetryAsync(run, async _ =>
         {
-            await run.Client.Admin.CreateRingAsync(nameof(Logbook), 2, Math.Min(3, run.Cluster.Nodes.Length | 1), Other).ConfigureAwait(true);
+            await run.Client.Admin.CreateRingAsync(nameof(Logbook), 2, replicas, Other).ConfigureAwait(true);
             return true;
         }).ConfigureAwait(true);
         _hasOther = true;

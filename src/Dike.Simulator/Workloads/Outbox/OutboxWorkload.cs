@@ -15,7 +15,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     private readonly List<(int[] Entries, Outcome Outcome)> _calls = [];
     private readonly List<(int Entry, Guid Id)> _requests = [];
     private readonly List<(int Entry, Guid Id)> _mails = [];
-    private (byte[] File, int CallsBefore)? _backup;
+    private (byte[] File, int Partitions, int CallsBefore)? _backup;
     private int _lastEntry;
 
     public override int Acknowledged => _calls.Count(call => call.Outcome == Outcome.Applied);
@@ -31,8 +31,9 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     public override async Task RunAsync()
     {
         await base.RunAsync().ConfigureAwait(false);
-        if (_backup is var (file, callsBefore))
+        if (_backup is var (file, partitions, callsBefore))
         {
+            RestoredPartitions = partitions;
             int first = _requests.Count;
             await SeededRun.RunAsync(DrawOptions(1), Seed, run => RestoreAsync(run, file), run => AuditAsync(run, callsBefore, first))
                 .ConfigureAwait(false);
@@ -59,8 +60,9 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
             {
                 int callsBefore = _calls.Count;
                 using var file = new MemoryStream();
-                await DikeBackup.CreateAsync(run.Client, file, run.Random.Next(3) == 0 ? new() { Rings = { Machine } } : new()).ConfigureAwait(true);
-                _backup = (file.ToArray(), callsBefore);
+                BackupOptions options = run.Random.Next(3) == 0 ? new() { Rings = { Machine } } : new();
+                BackupInfo backup = await DikeBackup.CreateAsync(run.Client, file, options).ConfigureAwait(true);
+                _backup = (file.ToArray(), PartitionsIn(backup), callsBefore);
             }
             catch (DikeException error) when (error.IsTransient)
             {

@@ -35,6 +35,9 @@ internal readonly record struct StoredEvent(long Sequence, ulong Salt, long Time
     public static StoredEvent Read(ref WireReader reader) =>
         new(reader.Int64(), reader.UInt64(), reader.Int64(), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
 
+    /// <summary>The form that <see cref="IsErased"/>.</summary>
+    public StoredEvent ToPlace() => this with { Key = "", Type = 0, Data = default };
+
     public void Write(WireWriter writer)
     {
         writer.Int64(Sequence);
