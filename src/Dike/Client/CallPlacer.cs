@@ -199,7 +199,8 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
         if (index >= ring.Partitions.Length)
         {
-            return new Placement(PlacementKind.Fail, Error: Fail.NoPartition(ring, index));
+            // The ring may have been split since this table was made.
+            return IsProvenMissing(call) ? new Placement(PlacementKind.Fail, Error: Fail.NoPartition(ring, index)) : new(PlacementKind.WantRoutes);
         }
 
         PartitionRoute partition = ring.Partitions[index];
@@ -227,7 +228,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         return Missing(call, ring, machine);
     }
 
-    private Placement Missing(PendingCall call, string ring, string machine)
+    private bool IsProvenMissing(PendingCall call)
     {
         (long tables, int times) = call.Missing;
         if (routes.Complete > tables)
@@ -236,7 +237,12 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
             call.Missing = (routes.Complete, tables < 0 ? 0 : times + 1);
         }
 
-        return call.Missing.Times >= TablesToProveMissing && !settings.DeclaredRings.Contains(ring)
+        return call.Missing.Times >= TablesToProveMissing;
+    }
+
+    private Placement Missing(PendingCall call, string ring, string machine)
+    {
+        return IsProvenMissing(call) && !settings.DeclaredRings.Contains(ring)
             ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(
                 ring, machine, settings.ClusterName, call.RetryId, call.OutcomeIfNotNow, LostRing.Find(machine, routes.Table, links)))
             : new Placement(PlacementKind.WantRoutes);

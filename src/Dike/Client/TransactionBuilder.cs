@@ -202,6 +202,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     /// </summary>
     private async Task<(Frame Answer, Part[] Sent)?> FindEarlierAsync(Part[] parts, CancellationToken cancellationToken)
     {
+        Part[]? aborted = null;
         foreach (Part[] then in FormsOf(parts.Select(part => part.Value[0].Ring).Distinct()).Skip(1).Take(MaxForms).Where(WasPossible))
         {
             var answer = (CallResult)await shell.CallAsync(RequestOf(then) with { SkipsOtherForms = true }, cancellationToken).ConfigureAwait(false);
@@ -209,9 +210,15 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             {
                 return (answer, then);
             }
+
+            if (answer.Status == CallStatus.Aborted)
+            {
+                aborted = then;
+            }
         }
 
-        return null;
+        // No form has committed, so the split has aborted the first call. Its stored answer tells the caller.
+        return aborted is null ? null : (await shell.CallAsync(RequestOf(aborted), cancellationToken).ConfigureAwait(false), aborted);
 
         // Only the child of a split aborts foreign keys.
         bool WasPossible(Part[] form) => form.GroupBy(part => part.Value[0].Ring)
