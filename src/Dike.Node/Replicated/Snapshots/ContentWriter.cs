@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -47,6 +48,7 @@ internal sealed class ContentWriter
     }
 
     /// <summary>Writes a whole item of another snapshot.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Copy(ReadOnlySpan<byte> item)
     {
         AppendCount(item.Length);
@@ -65,6 +67,7 @@ internal sealed class ContentWriter
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void AppendCount(int count)
     {
         Span<byte> bytes = stackalloc byte[sizeof(uint)];
