@@ -6,11 +6,13 @@ namespace Dike.Client;
 internal static class SplitPause
 {
     /// <summary>The rounds through the directory, and the elections of the new partitions.</summary>
-    private const double LeastSeconds = 0.5;
+    private const double LeastSeconds = 1.3;
 
-    private const double SecondsPerChild = 0.01;
-    private const double RecordsPerSecondInMemory = 1_000_000;
-    private const double RecordsPerSecondOnDisk = 150_000;
+    private const double SecondsPerChild = 0.023;
+    private const double RecordsPerSecondInMemory = 310_000;
+    private const double RecordsPerSecondOnDisk = 95_000;
+
+    /// <summary>Assumed: the benchmark has only small states.</summary>
     private const double BytesPerSecond = 50 << 20;
 
     /// <param name="replicas">The running replicas of the ring.</param>
