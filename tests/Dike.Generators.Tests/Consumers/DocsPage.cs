@@ -6,7 +6,10 @@ namespace Dike.Generators.Tests.Consumers;
 internal static class DocsPage
 {
     public static IEnumerable<string> All =>
-        ["README.md", "docs/errors.md", "docs/reference/types.md", "docs/reference/migration.md", .. In("docs/start"), .. In("docs/guides")];
+    [
+        "README.md", "docs/errors.md", "docs/operations/backup.md", "docs/operations/import.md", "docs/operations/monitor.md",
+        "docs/operations/postgresql.md", "docs/operations/secure.md", .. In("docs/reference"), .. In("docs/start"), .. In("docs/guides"),
+    ];
 
     public static string[] Blocks(string page, string language = "csharp") =>
         [.. File.ReadAllText(PathOf(page)).ReplaceLineEndings("\n").Split($"```{language}\n").Skip(1).Select(part => part.Split("```")[0])];
