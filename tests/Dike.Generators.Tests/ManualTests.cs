@@ -67,7 +67,7 @@ public sealed class ManualTests
     [Fact]
     public async Task Examples_OfTheTestingGuide_Pass()
     {
-        MethodInfo[] tests = Consumer.Trusting(ProjectOf("docs/guides/testing.md")).Load().GetType("Examples")!
+        MethodInfo[] tests = Consumer.WithWorkflows(ProjectOf("docs/guides/testing.md")).Load().GetType("Examples")!
             .GetMethods(BindingFlags.Public | BindingFlags.Static);
 
         Assert.NotEmpty(tests);

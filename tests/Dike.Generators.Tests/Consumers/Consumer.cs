@@ -80,12 +80,16 @@ internal sealed class Consumer
     /// <summary>The project as a build has it that runs the analyzers, in which commands that are marked as proven count as such.</summary>
     public static Consumer Trusting(CSharpCompilation project) => Built(project, "DIKE_PROOFS");
 
+    /// <summary>As <see cref="Trusting"/>, with the code hashes and the blocks that a workflow needs to run.</summary>
+    public static Consumer WithWorkflows(CSharpCompilation project) =>
+        Built(project, "DIKE_PROOFS", new IdentityGenerator().AsSourceGenerator(), new BlockGenerator().AsSourceGenerator());
+
     /// <summary>The project with both generators, under a symbol of <c>Dike.targets</c>.</summary>
-    public static Consumer Built(CSharpCompilation project, string symbol)
+    public static Consumer Built(CSharpCompilation project, string symbol, params ISourceGenerator[] others)
     {
         CSharpParseOptions options = ParseOptions.WithPreprocessorSymbols(symbol);
         return Run(
-            Driver().AddGenerators([new Analysis::Dike.Analyzers.GuardsGenerator().AsSourceGenerator()]).WithUpdatedParseOptions(options),
+            Driver().AddGenerators([new Analysis::Dike.Analyzers.GuardsGenerator().AsSourceGenerator(), .. others]).WithUpdatedParseOptions(options),
             ParsedWith(options, project));
     }
 
