@@ -184,7 +184,7 @@ internal abstract class Workload
         }
 
         await PauseAsync(run, 3000).ConfigureAwait(true);
-        var splitter = new Splitter(run);
+        var splitter = new Splitter(run) { AimsFaults = !_isCalm };
         if (!Grows)
         {
             await splitter.DoubleAnyAsync().ConfigureAwait(true);

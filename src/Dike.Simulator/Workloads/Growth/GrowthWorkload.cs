@@ -1,19 +1,20 @@
 using Dike.Client;
+using Dike.Node;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;
 
 /// <summary>
-/// A ring grows from one partition to four and to eight, under transactions with a second ring, retries, deferred replies and scans. A
-/// second client reads, because its routes go stale at another time.
+/// A ring grows from one partition to four and to eight, under retries, deferred replies, scans, and the transactions and messages of a
+/// second ring. A second client reads, because its routes go stale at another time.
 /// </summary>
 internal sealed class GrowthWorkload(int seed) : Workload(seed)
 {
-    private const string Other = "other";
+    private const int Readers = 2;
 
     private readonly HashSet<string> _listed = [];
+    private readonly List<string> _sent = [];
     private IDikeClient? _reader;
-    private bool _hasOther;
     private int _lastKey;
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(4);
@@ -41,33 +42,29 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
         return workload;
     }
 
-    protected override async Task OperateAsync(SimulationContext run)
+    /// <summary>Rings are created in the order of their names, so the couriers coordinate the transactions of both.</summary>
+    protected override void AddMachine(StateMachineCollection machines) => machines.Add<Logbook>().Add<Courier>(ring =>
+    {
+        ring.Partitions = 2;
+        ring.Replicas = 3;
+    });
+
+    protected override Task OperateAsync(SimulationContext run)
     {
         var process = new VirtualProcess("reader", run.Cluster.Loop, run.Cluster.Network);
         _reader = new DikeClient(run.Cluster.CreateShell(process), process.Time);
-        int replicas = run.Cluster.Nodes.Length < 3 ? 1 : 3;
-        await RetryAsync(run, async _ =>
-        {
-            await run.Client.Admin.CreateRingAsync(nameof(Logbook), 2, replicas, Other).ConfigureAwait(true);
-            return true;
-        }).ConfigureAwait(true);
-        _hasOther = true;
+        return Task.WhenAll(Enumerable.Range(0, Readers).Select(_ => ReadAsync(run)));
     }
 
     protected override Task CallAsync(SimulationContext run)
     {
-        LogbookCall call = History.Draw(run, Enum.GetValues<CallKind>());
-        if (call.Kind == CallKind.Count)
+        LogbookCall call = History.Draw(run, CallKind.Transaction, CallKind.AppendLater, CallKind.AppendAndCompute, CallKind.Append, CallKind.Append);
+        return run.Random.Next(10) switch
         {
-            return History.CallAsync(run, call with { Client = _reader });
-        }
-
-        return run.Random.Next(8) switch
-        {
-            0 => AddKeysAsync(run),
-            1 => ScanAsync(run),
-            2 or 3 when call.Kind != CallKind.AppendAndCompute => SendUntilAnsweredAsync(run, call with { IdempotencyKey = $"entry-{call.Entry}" }),
-            4 when _hasOther => History.CallAsync(run, History.Draw(run, CallKind.Transaction) with { OtherRing = Other }),
+            0 or 1 => AddKeysAsync(run),
+            2 => ScanAsync(run),
+            3 or 4 when call.Kind != CallKind.AppendAndCompute => SendUntilAnsweredAsync(run, call with { IdempotencyKey = $"entry-{call.Entry}" }),
+            5 => SendKeysAsync(run),
             _ => History.CallAsync(run, call),
         };
     }
@@ -81,7 +78,36 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
         }
 
         await History.CheckAsync(run).ConfigureAwait(true);
+        await run.RunUntilIdleAsync().ConfigureAwait(true);
+        _listed.UnionWith(_sent);
         await ScanAsync(run).ConfigureAwait(true);
+    }
+
+    /// <summary>It hurries while a partition is sealed, which is when a stale answer is possible.</summary>
+    private async Task ReadAsync(SimulationContext run)
+    {
+        for (int left = 60; left > 0; left--)
+        {
+            bool isSplitting = run.Cluster.Replicas.Any(replica => replica.Applier.Tables.Seal is not null);
+            await PauseAsync(run, isSplitting ? 30 : 600).ConfigureAwait(true);
+            await History.CallAsync(run, History.Draw(run, CallKind.Count) with { Client = _reader }).ConfigureAwait(true);
+        }
+    }
+
+    private string[] DrawKeys() => [.. Enumerable.Range(0, 5).Select(_ => $"listed {++_lastKey}")];
+
+    private async Task SendKeysAsync(SimulationContext run)
+    {
+        string[] keys = DrawKeys();
+        try
+        {
+            await run.Client.Courier(keys[0]).DeliverAsync(keys).ConfigureAwait(true);
+            _sent.AddRange(keys);
+        }
+        catch (DikeException error) when (error.IsTransient)
+        {
+            run.Cluster.Note($"Key {keys[0]}: {error.Message}");
+        }
     }
 
     private Task SendUntilAnsweredAsync(SimulationContext run, LogbookCall call) => History.CallAsync(run, call, () =>
@@ -90,10 +116,18 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
     /// <summary>One transaction, which was planned for one partition and may find several.</summary>
     private async Task AddKeysAsync(SimulationContext run)
     {
-        string[] keys = [.. Enumerable.Range(0, 5).Select(_ => $"listed {++_lastKey}")];
+        string[] keys = DrawKeys();
+        bool spansRings = run.Random.Next(2) == 0;
         try
         {
-            await run.Client.TransactAsync(all => Array.ForEach(keys, key => all.Logbook(key).Append(0))).ConfigureAwait(true);
+            await run.Client.TransactAsync(all =>
+            {
+                Array.ForEach(keys, key => all.Logbook(key).Append(0));
+                if (spansRings)
+                {
+                    all.Courier(keys[0]).Witness();
+                }
+            }).ConfigureAwait(true);
             _listed.UnionWith(keys);
         }
         catch (DikeException error) when (error.IsTransient)
@@ -113,7 +147,7 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
             {
                 run.Require(entries == 1 || !key.StartsWith("listed", StringComparison.Ordinal), $"The key '{key}' has {entries} entries.");
                 found.Add(key);
-                await PauseAsync(run, 60).ConfigureAwait(true);
+                await PauseAsync(run, 20).ConfigureAwait(true);
             }
         }
         catch (DikeException error) when (error.IsTransient)

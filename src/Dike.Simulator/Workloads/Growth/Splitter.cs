@@ -7,6 +7,8 @@ internal sealed class Splitter(SimulationContext run)
 {
     private static readonly string[] Refusals = ["busy", "feature-level", "split-cancelled", "no-split", "unknown-ring"];
 
+    public bool AimsFaults { get; init; }
+
     /// <summary>Doubles the partitions of any ring, unless the cluster refuses.</summary>
     public async Task DoubleAnyAsync()
     {
@@ -53,8 +55,10 @@ internal sealed class Splitter(SimulationContext run)
     private async Task<string?> TrySplitAsync(string ring, int partitions)
     {
         Task cancel = run.Random.Next(4) == 0 ? CancelAsync(ring) : Task.CompletedTask;
-        string? refusal = await TryAsync(run.Client.Admin.Cluster.SplitRingAsync(ring, partitions)).ConfigureAwait(true);
-        await cancel.ConfigureAwait(true);
+        Task<string?> split = TryAsync(run.Client.Admin.Cluster.SplitRingAsync(ring, partitions));
+        Task fault = AimsFaults && run.Random.Next(3) > 0 ? new SplitFaults(run, ring).RunAsync(split) : Task.CompletedTask;
+        await Task.WhenAll(split, cancel, fault).ConfigureAwait(true);
+        string? refusal = await split.ConfigureAwait(true);
         run.Cluster.NoteFault(refusal is null ? "split a ring" : "fail to split a ring");
         return refusal;
     }
