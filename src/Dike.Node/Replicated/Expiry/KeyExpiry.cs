@@ -129,7 +129,8 @@ internal sealed class KeyExpiry
     private bool HasEarlierTimer(string key, long time, long deadline)
     {
         // After a shortened period, or a last command that has kept the key, the key lives until its expiry timer is due.
-        long due = FirstDue(key, NotFinal) ?? long.MaxValue;
+        // The timer that is set together with a final one counts only if that keeps the key.
+        long due = FirstDue(key, Final) is null ? FirstDue(key, NotFinal) ?? long.MaxValue : long.MaxValue;
         long end = due <= time ? Math.Max(deadline, due) : deadline;
         return _applier.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= end).Any(timer => timer.Method != Method);
     }

@@ -78,6 +78,18 @@ public sealed class LateExpiryTests
     }
 
     [Fact]
+    public void TimerAfterTheDeadline_DoesNotKeepAKey_WhoseLastCommandIsAPeriodLate()
+    {
+        OpenAndWait(1, minutes: 0);
+        _visits.Command("RenewLater", 45);
+        _visits.Now += TimeSpan.FromMinutes(31);
+        _visits.Fire(1);
+        _visits.Now += TimeSpan.FromMinutes(60);
+
+        Assert.Equal("not-found", _visits.Command("Renew").Code);
+    }
+
+    [Fact]
     public void KeyThatWasRenewed_Lives_AlthoughItsTimerIsDue()
     {
         OpenAndWait(1, minutes: 29);
