@@ -107,7 +107,7 @@ internal sealed class SplitJob(Terminal terminal, IDikeAdmin admin, string ring,
             return plan with { Message = failure };
         }
 
-        string spread = end.Nodes.Length > 1 ? " They spread over the nodes by themselves: see 'dike rebalance status'." : "";
+        string spread = end.MovesLeft > 0 ? " They spread over the nodes by themselves: see 'dike rebalance status'." : "";
         return plan with { IsDone = true, Message = Invariant($"Ring '{ring}' has {count} partitions.{spread}") };
     }
 

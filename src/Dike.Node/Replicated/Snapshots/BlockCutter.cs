@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.IO.Hashing;
-using System.Runtime.CompilerServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -22,7 +21,6 @@ internal sealed class BlockCutter(int blockBytes)
     /// <summary>How many bytes were taken.</summary>
     public long Bytes { get; private set; }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Append(ReadOnlySpan<byte> piece)
     {
         Bytes += piece.Length;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.Runtime.CompilerServices;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -48,7 +47,6 @@ internal sealed class ContentWriter
     }
 
     /// <summary>Writes a whole item of another snapshot.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Copy(ReadOnlySpan<byte> item)
     {
         AppendCount(item.Length);
@@ -67,7 +65,6 @@ internal sealed class ContentWriter
         }
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void AppendCount(int count)
     {
         Span<byte> bytes = stackalloc byte[sizeof(uint)];

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -130,7 +129,6 @@ internal sealed class SnapshotSplit
         return reader;
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Survey(ContentReader reader, SnapshotSection section)
     {
         if (Rewritten.Contains(section))
@@ -175,7 +173,6 @@ internal sealed class SnapshotSplit
         writer.Section(SnapshotSection.Skipped, 0);
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void Divide(ContentReader reader, SnapshotSection section, int items, ContentWriter[] writers, Action flush)
     {
         const int FlushBytes = 1 << 20;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -14,7 +13,6 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
 
     /// <summary>The child that gets a key, from 0.</summary>
     /// <exception cref="InvalidFrameException">The key is not the parent's.</exception>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int ChildOf(ReadOnlySpan<byte> utf8Key)
     {
         int child = KeyRing.PartitionOf(utf8Key, Partitions) - First;
@@ -23,18 +21,12 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
 
     /// <summary>The child that gets an item of a snapshot, or <see cref="All"/>.</summary>
     /// <exception cref="InvalidFrameException">The item cannot be given to a child.</exception>
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int ChildOf(SnapshotSection section, ReadOnlySpan<byte> item)
-    {
-        // This runs twice for every key while callers wait, and the other sections' readers would slow it down.
-        return section == SnapshotSection.States ? ChildOf(new WireReader(item).Span()) : ChildOfOther(section, item);
-    }
-
-    private int ChildOfOther(SnapshotSection section, ReadOnlySpan<byte> item)
     {
         var reader = new WireReader(item);
         return section switch
         {
+            SnapshotSection.States => ChildOf(reader.Span()),
             SnapshotSection.Timers => ChildOf(TimerCodec.Read(ref reader).Key),
             SnapshotSection.Outbox => ChildOf(OutboxItem.Read(ref reader)),
 
