@@ -26,6 +26,7 @@ internal sealed class ClusterPump : IAsyncDisposable
     private static readonly TimeSpan LongAttempt = TimeSpan.FromSeconds(3);
 
     private readonly VirtualCluster _cluster;
+    private readonly VirtualProcess _process;
     private readonly ClientShell _shell;
     private readonly Task _running;
     private readonly ConcurrentQueue<Action> _continuations = new();
@@ -44,7 +45,8 @@ internal sealed class ClusterPump : IAsyncDisposable
     public ClusterPump(VirtualCluster cluster)
     {
         _cluster = cluster;
-        _shell = cluster.CreateShell(new VirtualProcess("client", cluster.Loop, cluster.Network) { OnResume = Resume }, Signal);
+        _process = new VirtualProcess("client", cluster.Loop, cluster.Network) { OnResume = Resume };
+        _shell = cluster.CreateShell(_process, Signal);
         Client = new DikeClient(_shell, new VirtualClock(cluster.Loop, isWork: true));
         cluster.Loop.OnForeignEvent = Signal;
         _running = cluster.Loop.RunAsync(Run);
@@ -186,7 +188,7 @@ internal sealed class ClusterPump : IAsyncDisposable
 
         // A deferred reply waits for the test's next command, and a delegate for real time: neither may see its deadline rush by.
         // But the reply may come from a message or a retried effect, so those get up to half of that deadline at full speed.
-        int calls = _shell.Pending;
+        int calls = _shell.Pending + _process.DelayedCallers;
         TimeSpan pause = calls == 0 ? PauseWithoutCalls()
             : _cluster.RunsDelegates ? Slice
             : calls <= _cluster.Replicas.Sum(replica => replica.View.Answers) ? (Hurries(now) ? TimeSpan.Zero : Slice)

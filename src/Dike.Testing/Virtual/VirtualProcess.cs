@@ -9,6 +9,7 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     : NodePlatform(new VirtualClock(loop) { Host = clock })
 {
     private readonly TaskCompletionSource _ended = new();
+    private int _delayedCallers;
 
     public string Host => host;
 
@@ -35,6 +36,9 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     /// <summary>Ends the process of a node that the cluster has refused.</summary>
     public Action? Exit { get; init; }
+
+    /// <summary>How many callers are pausing between two calls.</summary>
+    public int DelayedCallers => Volatile.Read(ref _delayedCallers);
 
     public IHeap? FakeHeap { get; set; }
 
@@ -75,6 +79,13 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
         {
             Post(TimeSpan.Zero, caller.Execute);
         }
+    }
+
+    public override async Task DelayCallerAsync(TimeSpan pause)
+    {
+        Interlocked.Increment(ref _delayedCallers);
+        await base.DelayCallerAsync(pause).ConfigureAwait(false);
+        Interlocked.Decrement(ref _delayedCallers);
     }
 
     public void Post(TimeSpan delay, Action work) => loop.Add(delay, () =>

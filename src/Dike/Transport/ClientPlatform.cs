@@ -20,6 +20,9 @@ internal class ClientPlatform(TimeProvider time)
     public virtual async Task<IConnection> ConnectAsync(string address, TransportLimits limits, CancellationToken cancellationToken) =>
         await TcpConnection.ConnectAsync(address, limits, cancellationToken).ConfigureAwait(false);
 
+    /// <summary>A pause between the calls of one operation. A test cluster keeps its clock running meanwhile, as it does for a call.</summary>
+    public virtual Task DelayCallerAsync(TimeSpan pause) => Task.Delay(pause, time, CancellationToken.None);
+
     /// <summary>Starts background work, never on the current stack.</summary>
     public Task RunAsync(Func<Task> work) =>
         Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.DenyChildAttach | TaskCreationOptions.HideScheduler, Scheduler)

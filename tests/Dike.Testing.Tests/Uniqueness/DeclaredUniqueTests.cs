@@ -31,6 +31,17 @@ public sealed class DeclaredUniqueTests
     }
 
     [Fact]
+    public async Task LookUps_AtOnce_AllEnd()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        await cluster.Client.Member("a").SetEmailAsync("a@b");
+
+        string?[] owners = await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => cluster.Client.MemberPartitions().OwnerOfEmailAsync("a@b")));
+
+        Assert.All(owners, owner => Assert.Equal("a", owner));
+    }
+
+    [Fact]
     public async Task NullAndEmpty_AreNoValue_AndChangingTheCaseKeepsTheValue()
     {
         await using DikeTestCluster cluster = await StartAsync();

@@ -49,7 +49,7 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
         }
 
         _pauseMs = Math.Min(2 * _pauseMs, LongestPauseMs);
-        await Task.Delay(pause, shell.Platform.Time, CancellationToken.None).ConfigureAwait(false);
+        await shell.Platform.DelayCallerAsync(pause).ConfigureAwait(false);
     }
 
     public async ValueTask<RingRoute> RingAsync(string ring, string machine) => shell.Ring(ring) is { } known && known.Machine == machine
