@@ -52,7 +52,8 @@ internal static class RingRule
 
         if (known.Groups.Count != partitions)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"Ring '{known.Name}' exists with {known.Groups.Count} partitions, asked for were {partitions}.");
+            return string.Create(
+                CultureInfo.InvariantCulture, $"Ring '{known.Name}' exists with {known.Groups.Count} partitions, asked for were {partitions}.");
         }
 
         return known.Replicas != replicas

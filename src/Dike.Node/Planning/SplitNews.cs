@@ -12,7 +12,10 @@ namespace Dike.Node.Planning;
 internal sealed record SplitNews(long Split, string Obstacle, long Index, ImmutableArray<(int Group, SplitStep Step)> Steps)
 {
     public static SplitNews Read(ref WireReader reader) => new(
-        reader.Int64(), reader.String(FrameLimits.MaxMessageBytes), reader.Int64(), reader.List(static (ref one) => (one.Int32(), (SplitStep)one.Byte())));
+        reader.Int64(),
+        reader.String(FrameLimits.MaxMessageBytes),
+        reader.Int64(),
+        reader.List(static (ref one) => (one.Int32(), (SplitStep)one.Byte())));
 
     public bool IsSameAs(SplitNews? other) =>
         other is not null && (Split, Obstacle, Index) == (other.Split, other.Obstacle, other.Index) && Steps.SequenceEqual(other.Steps);

@@ -78,7 +78,9 @@ internal static class SplitOrders
             return Invariant($"{has}, so the new count must be a multiple of that, such as {count - (count % partitions) + partitions}.");
         }
 
-        return count / partitions > MostChildren ? Invariant($"{has}, and one split multiplies them by at most {MostChildren}. Split it twice.") : null;
+        return count / partitions > MostChildren
+            ? Invariant($"{has}, and one split multiplies them by at most {MostChildren}. Split it twice.")
+            : null;
     }
 
     private static string? FindDelay(LayoutRing ring, ClusterMap map, ClusterFacts facts)

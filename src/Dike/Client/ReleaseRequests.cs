@@ -12,7 +12,7 @@ internal static class ReleaseRequests
     /// <summary>Outlasts a restart of the cluster.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>One request for the group, or for each of its children after a split, which all have its sessions. None if its ring is gone.</summary>
+    /// <summary>One request for the group, or for each child after a split, because all have its sessions. None if its ring is gone.</summary>
     /// <param name="group">The group.</param>
     /// <param name="releases">One or more.</param>
     /// <param name="number">Tells it apart from the client's other releases; 1 or more.</param>

@@ -78,7 +78,8 @@ internal static class CallCheck
         int partition = KeyRing.PartitionOf(call.Key, group.Partitions);
         return partition == group.Partition
             ? null
-            : $"The key '{ErrorText.ShortKey(call.Key)}' belongs to partition {partition} of ring '{group.Ring}', not to partition {group.Partition}.";
+            : $"The key '{ErrorText.ShortKey(call.Key)}' belongs to partition {partition} of ring '{group.Ring}', "
+                + $"not to partition {group.Partition}.";
     }
 
     /// <summary>The commands that a call has this group run: itself, or those of its part of a transaction.</summary>

@@ -93,15 +93,7 @@ internal sealed class GroupCore
         _transactions = new TransactionJob(_replica, _applier, _proposer, _commands, options);
         Outbox = new OutboxJob(_replica, _applier, _proposer, _leadership, _hold, options);
         Split = new SplitJob(_replica, _applier, _proposer, _commands, options) { Drain = Drain, Outbox = Outbox, Transactions = _transactions };
-        _admission = new CallAdmission(_commands, _responder, _reader, _leadership)
-        {
-            Clock = _proposer.Clock,
-            Deploy = Deploy,
-            Revisions = _proposer.Revisions,
-            Outbox = new OutboxLimit(_applier, options),
-            Transactions = _transactions,
-            Split = Split,
-        };
+        _admission = MakeAdmission();
         _progress = new Progress(_replica, _loop, Members, _leadership, _responder, _redirects, _versions, _snapshots, _reader)
         {
             Deploy = Deploy,
@@ -620,6 +612,16 @@ internal sealed class GroupCore
     }
 
     private void Leave() => _isInside = false;
+
+    private CallAdmission MakeAdmission() => new(_commands, _responder, _reader, _leadership)
+    {
+        Clock = _proposer.Clock,
+        Deploy = Deploy,
+        Revisions = _proposer.Revisions,
+        Outbox = new OutboxLimit(_applier, _options),
+        Transactions = _transactions,
+        Split = Split,
+    };
 
     private Reader MakeReader() => new(_replica, _applier, _leadership, _proposer.Clock)
     {

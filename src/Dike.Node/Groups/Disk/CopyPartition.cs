@@ -14,15 +14,17 @@ namespace Dike.Node.Groups.Snapshots;
 /// <param name="Failure">Why there are no children, or null.</param>
 internal sealed record PartitionCopied(long Split, ImmutableArray<(GroupId Group, SavedSnapshot Saved)> Children, string? Failure) : SnapshotAnswer;
 
-/// <summary>Makes the snapshots of a sealed group's children from its own. Each is loaded before it counts, because the parent is deleted next.</summary>
+/// <summary>
+/// Makes the snapshots of a sealed group's children from its own. Each is loaded before it counts, because the parent is deleted next.
+/// </summary>
 /// <param name="Split">The split.</param>
 /// <param name="Parent">A snapshot under its seal.</param>
 /// <param name="Machine">The ring's machine.</param>
 /// <param name="Place">Which partitions the parent becomes.</param>
 /// <param name="FirstGroup">The group of its first child.</param>
 /// <param name="Founding">The configuration in which the children start.</param>
-internal sealed record CopyPartition(long Split, SnapshotInfo Parent, MachineType Machine, SplitPlace Place, int FirstGroup, LogConfiguration Founding)
-    : SnapshotRequest
+internal sealed record CopyPartition(
+    long Split, SnapshotInfo Parent, MachineType Machine, SplitPlace Place, int FirstGroup, LogConfiguration Founding) : SnapshotRequest
 {
     public override bool IsLong => true;
 

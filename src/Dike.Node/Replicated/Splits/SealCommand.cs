@@ -31,7 +31,8 @@ internal sealed record SealGroup(long Split, long After, long Index) : SealComma
             return false;
         }
 
-        Invariant.Require(applier.Tables is { Seal: null, Level: >= FeatureLevels.Splits }, $"a seal at level {applier.Tables.Level}, or a second one");
+        Invariant.Require(
+            applier.Tables is { Seal: null, Level: >= FeatureLevels.Splits }, $"a seal at level {applier.Tables.Level}, or a second one");
 
         // A replay by other code may leave work. It must still seal, because other replicas may have made their copies.
         bool isSpoiled = !SealRules.IsDrained(applier);

@@ -35,7 +35,7 @@ internal sealed class RingLimits(LimitOptions limits, StateMachineCollection mac
     /// <param name="options">The node's.</param>
     /// <param name="machine">The ring's machine.</param>
     /// <param name="partitions">The ring's count.</param>
-    /// <param name="firstPartitions">Its count before any split. A child starts with all idempotency keys of its parent, so it keeps that limit.</param>
+    /// <param name="firstPartitions">Its count before any split. A child gets all idempotency keys of its parent, so it keeps that limit.</param>
     public GroupOptions Apply(GroupOptions options, string machine, int partitions, int? firstPartitions = null)
     {
         if (!limits.SetsMaxIdempotencyBytes && machines.Disk is { MovesToMemory: false })

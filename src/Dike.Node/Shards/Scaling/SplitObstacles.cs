@@ -46,7 +46,8 @@ internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
         {
             { Keys: < 0 } => "Its machine has one state for each partition (StateScope.Partition), which cannot be divided.",
             _ when host.Records.Durability != Durability.Synced =>
-                $"Node '{Node}' keeps the ring as {host.Records.Durability}, and could forget its seal in a crash. Set its Durability to Synced first.",
+                $"Node '{Node}' keeps the ring as {host.Records.Durability}, and could forget its seal in a crash. "
+                + "Set its Durability to Synced first.",
             { IsClosed: true } => "It is being restored from a backup. Finish the restore first.",
             { Deploy: not null } => $"{replica} waits for a deploy. Finish the deploy, and split the ring then.",
             { Fault: not null } => $"{replica} does not apply its log. See 'dike status'.",

@@ -1,4 +1,3 @@
-using Dike.Client;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;
