@@ -26,7 +26,7 @@ public sealed class SessionModelTests
         }
 
         Assert.All(
-            Enum.GetValues<Admission>().Except([Admission.InProgress]),
+            Enum.GetValues<Admission>().Except([Admission.InProgress, Admission.Sealed]),
             admission => Assert.True(
                 _admissions.GetValueOrDefault(admission) > Histories / 10, $"{admission}: {_admissions.GetValueOrDefault(admission)}"));
     }

@@ -67,7 +67,7 @@ public sealed class ConnectionBudgetTests
         Assert.NotNull(budget.Queue(turn: 1, 1));
     }
 
-    private Call Command(int group, uint method = Ledger.Add) => _caller.Command(method, 1) with { Group = group };
+    private Call Command(int group, uint method = Ledger.Add) => _cluster.AddressTo(group, _caller.Command(method, 1));
 
     /// <summary>All in one turn; then lets time pass until everybody is answered.</summary>
     private void Submit(params (Connection From, Call Call)[] calls)

@@ -22,6 +22,6 @@ public sealed class GrowthAdviceTests
         string? advice = GrowthAdvice.Of("Account", 4, new(keys, memoryMiB << 20, diskMiB << 20, IsBottleneck: false, hasSpareNode), 512 << 20);
 
         Assert.Equal(reason is null, advice is null);
-        Assert.Matches(reason is null ? "^$" : $"{reason}.*--partitions Account=16", advice ?? "");
+        Assert.Matches(reason is null ? "^$" : $"{reason}.*'dike rings split Account 16'", advice ?? "");
     }
 }

@@ -71,7 +71,7 @@ public sealed class InFlightBudgetTests
         Assert.Equal([CallStatus.Done, CallStatus.Done], Statuses());
     }
 
-    private Call Command(int group, uint method = Ledger.Add) => _caller.Command(method, 1) with { Group = group };
+    private Call Command(int group, uint method = Ledger.Add) => _cluster.AddressTo(group, _caller.Command(method, 1));
 
     private CallStatus[] Statuses() => [.. _sink.Answers.Select(answer => answer.Status).Order()];
 

@@ -96,7 +96,8 @@ public sealed class LongLogTests
         var caller = new Caller(DateTime.UnixEpoch.Ticks, (ulong)commands);
         for (int command = 0; command < commands; command++)
         {
-            Assert.Equal(CallStatus.Done, cluster.CallAt(cluster.LeaderOf(new GroupId(group)), caller.Command(Ledger.Add, 1) with { Group = group }).Status);
+            Call call = cluster.AddressTo(group, caller.Command(Ledger.Add, 1));
+            Assert.Equal(CallStatus.Done, cluster.CallAt(cluster.LeaderOf(new GroupId(group)), call).Status);
         }
     }
 }

@@ -122,6 +122,14 @@ internal sealed class ShardCluster
     /// <summary>The routing table of a node that is up.</summary>
     public RoutingTable RoutesOf(int node) => _shards[node]!.Routes;
 
+    /// <summary>The call for a group, with a key of that group's partition, because a node refuses any other.</summary>
+    public Call AddressTo(int group, Call call)
+    {
+        RingRoute ring = _shards.OfType<Shard>().SelectMany(shard => shard.Routes.Rings).First(route => route.PartitionsOf(group).Any());
+        IEnumerable<string> keys = Enumerable.Range(0, int.MaxValue).Select(number => $"{call.Key}{number}").Prepend(call.Key);
+        return call with { Group = group, Key = keys.First(key => ring.Partitions[ring.PartitionOf(key)].Group == group) };
+    }
+
     /// <summary>Has a group run on these nodes, the first of them preferred as leader, and waits until all know.</summary>
     public void ChangeMembers(GroupId group, params int[] nodes)
     {

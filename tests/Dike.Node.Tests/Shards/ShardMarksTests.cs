@@ -36,7 +36,8 @@ public sealed class ShardMarksTests
         var caller = new Caller(DateTime.UnixEpoch.Ticks, 7);
         for (int command = 0; command < 40; command++)
         {
-            Assert.Equal(CallStatus.Done, _cluster.CallAt(_cluster.LeaderOf(Second), caller.Command(Ledger.Add, 1) with { Group = Second.Value }).Status);
+            Call call = _cluster.AddressTo(Second.Value, caller.Command(Ledger.Add, 1));
+            Assert.Equal(CallStatus.Done, _cluster.CallAt(_cluster.LeaderOf(Second), call).Status);
         }
 
         _disks[killed].IsUnclean = true;

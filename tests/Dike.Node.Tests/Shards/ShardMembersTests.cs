@@ -363,7 +363,7 @@ public sealed class ShardMembersTests
     private void Add(ShardCluster cluster)
     {
         _sum++;
-        Call command = _caller.Command(Ledger.Add, 1);
+        Call command = cluster.AddressTo(Ring.Value, _caller.Command(Ledger.Add, 1));
         CallResult result = cluster.CallAt(cluster.LeaderOf(Ring), command);
         for (int attempt = 0; attempt < 20 && result.Status is CallStatus.LeadershipLost or CallStatus.NotLeader or CallStatus.NoQuorum; attempt++)
         {

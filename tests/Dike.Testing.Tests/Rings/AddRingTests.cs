@@ -168,7 +168,7 @@ public sealed class AddRingTests
         await FillAsync(70, 70);
 
         string warning = Assert.Single(await cluster.WarningsAsync());
-        Assert.Matches(@"'Page' should have more partitions: a partition has 1\d MiB.*--partitions Page=4", warning);
+        Assert.Matches(@"'Page' should have more partitions: a partition has 1\d MiB.*'dike rings split Page 4'", warning);
         Assert.Empty((await cluster.Client.Admin.GetStatusAsync())[0].Findings);
 
         async Task FillAsync(int first, int count)

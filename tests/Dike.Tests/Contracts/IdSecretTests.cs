@@ -45,7 +45,7 @@ public sealed class IdSecretTests
         byte[] keyed = [.. HistoryCodec.Write(history)];
 
         Assert.Equal(1, plain[0]);
-        Assert.Equal([.. Convert.FromHexString("020201000000000000000200000000000000000000"), .. plain[1..]], keyed);
+        Assert.Equal([.. Convert.FromHexString("02020100000000000000020000000000000000000000"), .. plain[1..]], keyed);
         Assert.Equal(history.Secret, HistoryCodec.Read([.. keyed]).Secret);
         Assert.Equal(WorkflowRules.Initial, HistoryCodec.Read([.. plain]).Rules);
         Assert.Throws<Dike.Wire.InvalidFrameException>(() => HistoryCodec.Read([2, 3, .. keyed[2..]]));

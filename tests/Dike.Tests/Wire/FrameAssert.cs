@@ -41,6 +41,7 @@ internal static class FrameAssert
                 Assert.Equal((x.Correlation, x.Table.Version), (y.Correlation, y.Table.Version));
                 Assert.Equal(x.Table.Nodes, y.Table.Nodes);
                 Assert.Equal(Flat(x.Table), Flat(y.Table));
+                Assert.Equal(x.Table.Rings.Select(ring => ring.Earlier.ToArray()), y.Table.Rings.Select(ring => ring.Earlier.ToArray()));
                 break;
             default:
                 Assert.Equal(expected, actual);

@@ -64,6 +64,35 @@ public sealed class FrameCodecGoldenTests
     }
 
     [Fact]
+    public void Routes_OfProtocol6_EndWithEarlierLayouts()
+    {
+        var routes = (Routes)SampleFrames.Of(FrameKind.Routes);
+        routes = routes with { Table = routes.Table with { Rings = [routes.Table.Rings[0] with { Earlier = [new(7, 1)] }] } };
+
+        Assert.Equal(Golden("Routes6"), Convert.ToHexStringLower(Encode(routes.ForProtocol(6))));
+        Assert.Equal(Golden("Routes"), Convert.ToHexStringLower(Encode(routes.ForProtocol(5))));
+        FrameAssert.Same(routes, FrameCodec.Read(routes.Kind, Convert.FromHexString(Golden("Routes6"))));
+    }
+
+    [Fact]
+    public void Orders_AboutASplit_MatchTheGoldenBytes_AndNeedProtocol6()
+    {
+        ClusterOrder[] orders =
+        [
+            new(ClusterAction.Split) { Correlation = 14, TimeoutMs = 1000, Ring = "r", Number = 4 },
+            new(ClusterAction.CancelSplit) { Correlation = 14, TimeoutMs = 1000, Ring = "r" },
+        ];
+
+        foreach (ClusterOrder order in orders)
+        {
+            string golden = Golden($"ClusterOrder{order.Action}");
+            Assert.Equal(golden, Convert.ToHexStringLower(Encode(order)));
+            FrameAssert.Same(order, FrameCodec.Read(order.Kind, Convert.FromHexString(golden)));
+            Assert.Equal(6, order.LeastProtocol);
+        }
+    }
+
+    [Fact]
     public void Kinds_EveryKindBetweenClientsAndNodes_HasASample() =>
         Assert.Equal(Enum.GetValues<FrameKind>().Where(kind => kind < FrameKind.PeerMessages), SampleFrames.All.Select(frame => frame.Kind));
 
