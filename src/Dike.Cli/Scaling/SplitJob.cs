@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Dike.Cli.Simulation;
 using Dike.Client;
-using Dike.Node.Planning;
 using static System.FormattableString;
 
 namespace Dike.Cli.Scaling;
@@ -66,12 +65,6 @@ internal sealed class SplitJob(Terminal terminal, IDikeAdmin admin, string ring,
         if (before == count)
         {
             return new(true, Invariant($"The partition count of ring '{ring}' is {count} already."), ring, before, count, 0);
-        }
-
-        // An estimate for a count that the cluster refuses would mislead. The estimate itself refuses an unknown ring.
-        if (before > 0 && SplitOrders.FindBadCount(ring, before, count) is { } wrong)
-        {
-            throw SplitOutcome.Refuse("bad-count", wrong);
         }
 
         double seconds = Math.Round((await admin.Cluster.EstimateSplitPauseAsync(ring, count, cancellationToken)).TotalSeconds, 1);

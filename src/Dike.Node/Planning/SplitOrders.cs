@@ -10,9 +10,6 @@ internal sealed record SplitRuling(RingSplit? Step, string Code = "", string Rea
 /// <summary>Judges an operator's orders about splits. Pure. The nodes then check what only they know, and may still cancel one.</summary>
 internal static class SplitOrders
 {
-    /// <summary>A replica writes all its children side by side, each with a file and a buffer.</summary>
-    public const int MostChildren = 64;
-
     public static SplitRuling Judge(ClusterOrder order, ClusterMap map, ClusterFacts facts)
     {
         if (map.Layout.FindRing(order.Ring) is not { } ring)
@@ -46,7 +43,7 @@ internal static class SplitOrders
             return new(null);
         }
 
-        if (FindBadCount(ring.Name, ring.Partitions, count) is { } wrong)
+        if (SplitRules.FindBadCount(ring.Name, ring.Partitions, count) is { } wrong)
         {
             return new(null, "bad-count", wrong);
         }
@@ -57,30 +54,6 @@ internal static class SplitOrders
         }
 
         return new(new RingSplit(map.Version + 1, ring.Name, ring.FirstGroup, ring.Partitions, map.Directory.LastGroup + 1, count));
-    }
-
-    /// <summary>Why a ring with so many partitions cannot be split into another count, or null.</summary>
-    public static string? FindBadCount(string ring, int partitions, int count)
-    {
-        string has = Invariant($"Ring '{ring}' has {partitions} partitions");
-        if (count < partitions)
-        {
-            return Invariant($"{has}, and partitions cannot be merged. Give the new count, such as {2 * partitions}, and not a factor.");
-        }
-
-        if (count > RingRule.MaxPartitions)
-        {
-            return Invariant($"A ring has at most {RingRule.MaxPartitions} partitions, not {count}.");
-        }
-
-        if (count % partitions != 0)
-        {
-            return Invariant($"{has}, so the new count must be a multiple of that, such as {count - (count % partitions) + partitions}.");
-        }
-
-        return count / partitions > MostChildren
-            ? Invariant($"{has}, and one split multiplies them by at most {MostChildren}. Split it twice.")
-            : null;
     }
 
     private static string? FindDelay(LayoutRing ring, ClusterMap map, ClusterFacts facts)

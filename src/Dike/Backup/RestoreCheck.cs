@@ -64,11 +64,14 @@ internal static class RestoreCheck
             string raise = existing.Machine == ring.Machine && existing.Partitions.Length % ring.Partitions.Length == 0
                 ? $" To raise the count, restore with --partitions {ring.Name}={existing.Partitions.Length} (in code: RestoreOptions.Partitions)."
                 : "";
+            string split = existing.Machine == ring.Machine && ring.Partitions.Length % existing.Partitions.Length == 0
+                ? $" Or run 'dike rings split {ring.Name} {ring.Partitions.Length}' in this cluster, and restore again."
+                : "";
             throw Refusal(
                 $"Ring '{ring.Name}' has {existing.Partitions.Length} partitions of {existing.Machine}, and the restore needs "
                 + $"{ring.Partitions.Length} of {ring.Machine}. "
                 + $"Start a new cluster that lacks the ring, or declares it with Partitions = {ring.Partitions.Length}. "
-                + $"With Dike:Cluster:WaitForRestore, a ring from AddRing takes the backup's count.{raise}");
+                + $"With Dike:Cluster:WaitForRestore, a ring from AddRing takes the backup's count.{raise}{split}");
         }
     }
 

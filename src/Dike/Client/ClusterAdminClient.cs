@@ -63,8 +63,11 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
     }
 
     /// <summary>Ends when the order is committed.</summary>
-    public Task OrderSplitAsync(string ring, int partitions, CancellationToken cancellationToken) =>
-        OrderAsync(new(ClusterAction.Split) { Ring = Name(ring), Number = partitions }, cancellationToken);
+    public Task OrderSplitAsync(string ring, int partitions, CancellationToken cancellationToken)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(partitions);
+        return OrderAsync(new(ClusterAction.Split) { Ring = Name(ring), Number = partitions }, cancellationToken);
+    }
 
     public async Task<TimeSpan> EstimateSplitPauseAsync(string ring, int partitions, CancellationToken cancellationToken = default)
     {
@@ -73,6 +76,11 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
         if (parents.Length == 0)
         {
             throw SplitOutcome.Refuse("unknown-ring", $"There is no ring '{ring}'. See 'dike rings list'.");
+        }
+
+        if (SplitRules.FindBadCount(ring, parents.Length, partitions) is { } wrong)
+        {
+            throw SplitOutcome.Refuse("bad-count", wrong);
         }
 
         (string Node, int Group)[] replicas =
@@ -84,7 +92,12 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
         ];
         ReplicaPosition?[] sizes = await admin.Tools.ForEachAsync(replicas, one => InspectAsync(one.Node, one.Group, cancellationToken))
             .ConfigureAwait(false);
-        return SplitPause.Estimate(sizes.OfType<ReplicaPosition>(), Math.Max(1, partitions / parents.Length));
+        if (sizes.Any(size => size is { HasOneState: true }))
+        {
+            throw SplitOutcome.Refuse(SplitOutcome.CancelledCode, $"Ring '{ring}' cannot be split. {SplitRules.HasNoKeys}");
+        }
+
+        return SplitPause.Estimate(sizes.OfType<ReplicaPosition>(), partitions / parents.Length);
     }
 
     public Task CancelSplitAsync(string ring, CancellationToken cancellationToken = default) =>

@@ -71,6 +71,7 @@ public interface IDikeClusterAdmin
     /// <param name="partitions">The new count.</param>
     /// <param name="cancellationToken">Stops the waiting.</param>
     /// <returns>The pause on slow cores. A call with a shorter timeout may fail.</returns>
+    /// <exception cref="CommandRejectedException">The ring cannot get this count.</exception>
     Task<TimeSpan> EstimateSplitPauseAsync(string ring, int partitions, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(EstimateSplitPauseAsync)}.");
 

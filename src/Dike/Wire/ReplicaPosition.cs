@@ -40,4 +40,7 @@ internal sealed record ReplicaPosition
     public long Bytes { get; init; }
 
     public bool IsOnDisk { get; init; }
+
+    /// <summary>Whether its machine has <see cref="StateScope.Partition"/>.</summary>
+    public bool HasOneState { get; init; }
 }

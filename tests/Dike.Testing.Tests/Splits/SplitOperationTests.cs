@@ -109,6 +109,44 @@ public sealed class SplitOperationTests : SplitCluster
     }
 
     [Fact]
+    public async Task RunningEffectWithMaxAttempts_IsNotCutOff()
+    {
+        await StartAsync();
+        await BalanceAsync();
+        Outside.Hold = new TaskCompletionSource();
+        Guid id = await Client.Stall("a").OrderOnceAsync(7);
+        await SettleAsync();
+
+        await AssertRefusedAsync("split-cancelled", "MaxAttempts");
+        Outside.Hold.SetResult();
+        await SettleAsync();
+
+        Assert.Equal([id], Outside.Sales);
+        await SplitAsync();
+        Assert.Equal(7, await Client.Stall("a").StockAsync());
+    }
+
+    [Fact]
+    public async Task BackupOfASplitRing_NamesTheSplitThatItsRestoreNeeds()
+    {
+        await StartAsync();
+        await AddToAllAsync(1);
+        await SplitAsync();
+        using var backup = new MemoryStream();
+        await DikeBackup.CreateAsync(Client, backup);
+        await StartAsync(new DikeTestClusterOptions { Seed = 2 }.AddStateMachine<Stall>(ring => ring.Partitions = 1));
+
+        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => DikeBackup.RestoreAsync(Client, new MemoryStream(backup.ToArray())));
+        await SplitAsync();
+        await DikeBackup.RestoreAsync(Client, new MemoryStream(backup.ToArray()));
+
+        Assert.Contains("dike rings split Stall 4", refusal.Message, StringComparison.Ordinal);
+        await AddToAllAsync(1);
+        await SplitAsync(8);
+        await AssertStocksAsync(2);
+    }
+
+    [Fact]
     public async Task BadCountsAndUnknownRings_AreRefused()
     {
         await StartAsync();
@@ -116,10 +154,11 @@ public sealed class SplitOperationTests : SplitCluster
 
         foreach (int count in (int[])[0, 1, 3, 130, 8192, int.MaxValue])
         {
-            await AssertRefusedAsync("bad-count", "partitions", count);
+            await AssertRefusedAsync("bad-count", "partition", count);
+            Assert.Equal("bad-count", (await RejectionAsync(Admin.Cluster.EstimateSplitPauseAsync(nameof(Stall), count))).RejectionCode);
         }
 
-        await Assert.ThrowsAsync<ArgumentException>(() => Admin.Cluster.SplitRingAsync(nameof(Stall), -4));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => Admin.Cluster.SplitRingAsync(nameof(Stall), -4));
         Assert.Equal("unknown-ring", (await RejectionAsync(Admin.Cluster.SplitRingAsync("stall", 4))).RejectionCode);
         Assert.Equal("unknown-ring", (await RejectionAsync(Admin.Cluster.CancelSplitAsync("stall"))).RejectionCode);
         Assert.Equal("unknown-ring", (await RejectionAsync(Admin.Cluster.EstimateSplitPauseAsync("stall", 4))).RejectionCode);
@@ -133,7 +172,9 @@ public sealed class SplitOperationTests : SplitCluster
         await BalanceAsync();
 
         await AssertRefusedAsync("split-cancelled", @"StateScope\.Partition", ring: nameof(Headcount));
+        CommandRejectedException estimate = await RejectionAsync(Admin.Cluster.EstimateSplitPauseAsync(nameof(Headcount), 4));
 
+        Assert.Contains("StateScope.Partition", estimate.Message, StringComparison.Ordinal);
         Assert.Equal(2, await Client.Headcount("b").AddAsync());
     }
 

@@ -48,6 +48,10 @@ internal sealed partial class Stall
     public Guid Order(int count, CommandContext context) => context.Start(this).Buy(count);
 
     [Command]
+    public Guid OrderOnce(int count, CommandContext context) =>
+        context.Start(this, new() { MaxAttempts = 1, Timeout = TimeSpan.FromHours(1) }).Buy(count);
+
+    [Command]
     public Reply<int> Wait()
     {
         Reply<int> later = Reply.Defer(out Deferred<int> ticket);

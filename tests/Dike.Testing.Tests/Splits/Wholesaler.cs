@@ -5,6 +5,9 @@ internal sealed class Wholesaler : IDikeConsumer, IServiceProvider
 {
     public bool IsDown { get; set; }
 
+    /// <summary>While it is open, a sale does not end.</summary>
+    public TaskCompletionSource? Hold { get; set; }
+
     public List<Guid> Sales { get; } = [];
 
     public List<DikeEvent> Heard { get; } = [];
@@ -14,15 +17,16 @@ internal sealed class Wholesaler : IDikeConsumer, IServiceProvider
 
     public object? GetService(Type serviceType) => serviceType == typeof(Wholesaler) ? this : null;
 
-    public Task<int> SellAsync(Guid id, int count)
+    public async Task<int> SellAsync(Guid id, int count)
     {
         if (IsDown)
         {
             throw new IOException("the wholesaler is down");
         }
 
+        await (Hold?.Task ?? Task.CompletedTask).ConfigureAwait(false);
         Sales.Add(id);
-        return Task.FromResult(count);
+        return count;
     }
 
     public Task ConsumeAsync(IReadOnlyList<DikeEvent> events, CancellationToken cancellationToken)

@@ -99,6 +99,7 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
             IdempotencyKeys = loop.Applier.Sessions.Idempotency.Count,
             Bytes = loop.Applier.Tables.Disk is null ? loop.Applier.States.StoredBytes : loop.Applier.Tables.DiskBytes,
             IsOnDisk = loop.Applier.Tables.Disk is not null,
+            HasOneState = loop.Applier.Contract.Scope == StateScope.Partition,
         };
     }
 

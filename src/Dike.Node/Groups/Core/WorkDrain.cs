@@ -32,8 +32,12 @@ internal sealed class WorkDrain(Replica replica, Leadership leadership, Proposer
     /// <summary>A leader that cannot log has nothing to wait for.</summary>
     private bool IsDrained => (_sent.Count == 0 && !Array.Exists(proposer.Jobs, static job => job.HasUnlogged)) || !leadership.CanServe;
 
-    /// <summary>Whether no attempt is running, or they were held for as long as a handover would wait.</summary>
-    public bool HasEnded(long heldMs) => host is null || _sent.Count == 0 || heldMs >= host.DrainMs;
+    /// <summary>
+    /// Whether no attempt is running, or they were held for as long as a handover would wait. A split can wait, so it never cuts off an
+    /// attempt that counts.
+    /// </summary>
+    public bool HasEnded(long heldMs) =>
+        host is null || _sent.Count == 0 || (heldMs >= host.DrainMs && !_sent.Keys.Any(static attempt => attempt.MaxAttempts > 0));
 
     public bool DelaysStop(long nowMs) => IsStopping && nowMs < host!.StopByMs && !IsDrained;
 

@@ -112,7 +112,8 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
         }
 
         return split.Cancel(progress.Unready is { } parent
-            ? $"The split waited in vain for {parent}, which has no leader or cannot deliver its messages. See 'dike status' and 'dike outbox list'."
+            ? $"The split waited in vain for {parent}. It has no leader, cannot deliver its messages, or runs an effect with MaxAttempts. "
+                + "See 'dike status' and 'dike outbox list'."
             : $"Node '{progress.Unaware ?? "?"}' does not follow the cluster map. See 'dike status'.");
     }
 

@@ -1,4 +1,5 @@
 using Dike.Node.Directory;
+using Dike.Wire;
 using static System.FormattableString;
 
 namespace Dike.Node.Shards.Scaling;
@@ -44,7 +45,7 @@ internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
         GroupSummary parent = host.Summary;
         return parent switch
         {
-            { Keys: < 0 } => "Its machine has one state for each partition (StateScope.Partition), which cannot be divided.",
+            { Keys: < 0 } => SplitRules.HasNoKeys,
             _ when host.Records.Durability != Durability.Synced =>
                 $"Node '{Node}' keeps the ring as {host.Records.Durability}, and could forget its seal in a crash. "
                 + "Set its Durability to Synced first.",

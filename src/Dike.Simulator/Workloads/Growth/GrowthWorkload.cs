@@ -1,4 +1,3 @@
-using Dike.Client;
 using Dike.Node;
 using Dike.Testing.Virtual;
 
