@@ -199,8 +199,10 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
         if (index >= ring.Partitions.Length)
         {
-            // The ring may have been split since this table was made.
-            return IsProvenMissing(call) ? new Placement(PlacementKind.Fail, Error: Fail.NoPartition(ring, index)) : new(PlacementKind.WantRoutes);
+            // A tool may have learned of a split by a call of its own, before this table.
+            return call.Request is ToolRequest && !IsProvenMissing(call)
+                ? new Placement(PlacementKind.WantRoutes)
+                : new Placement(PlacementKind.Fail, Error: Fail.NoPartition(ring, index));
         }
 
         PartitionRoute partition = ring.Partitions[index];
