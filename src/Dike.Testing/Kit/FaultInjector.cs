@@ -33,7 +33,8 @@ internal sealed class FaultInjector(VirtualCluster cluster) : FaultSource(cluste
             case 1 when isReplicated:
                 Note("replace", nodes[0]);
                 nodes[0].Wipe();
-                await Cluster.StartAsync(nodes[0]).ConfigureAwait(false);
+                await nodes[0].StartAsync().ConfigureAwait(false);
+                await AwaitHealingAsync().ConfigureAwait(false);
                 break;
             case 2 or 3 when nodes.Length > 1:
                 Note("cut off", minority);
@@ -51,6 +52,17 @@ internal sealed class FaultInjector(VirtualCluster cluster) : FaultSource(cluste
                 await Cluster.SnapshotAndRestoreAsync([nodes[0]]).ConfigureAwait(false);
                 break;
         }
+    }
+
+    /// <summary>Settling does not wait for replicas while a workload has cut the network, and a second lost disk would then lose data.</summary>
+    private async Task AwaitHealingAsync()
+    {
+        while (Cluster.Network.IsPartitioned)
+        {
+            await WaitAsync(LongestFault).ConfigureAwait(false);
+        }
+
+        await Cluster.SettleAsync().ConfigureAwait(false);
     }
 
     private async Task CrashAsync(VirtualNode[] nodes)

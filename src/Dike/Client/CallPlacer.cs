@@ -180,7 +180,8 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
         }
 
         // A transaction that may have run keeps its form. The child of its coordinator has its result, or aborts a form that no longer fits.
-        return call.MayBeApplied && request.Aim is null ? null : Fail.RingReplaced(call, mayPlanAgain: true);
+        // One with an idempotency key finds that result by the key, and must claim the key in its new home.
+        return call.MayBeApplied && request is { Aim: null, HasIdempotencyKey: false } ? null : Fail.RingReplaced(call, mayPlanAgain: true);
     }
 
     private bool IsReplaced(RingRoute ring) => routes.Ring(ring.Name) is { } current && !ring.HasLayoutOf(current);

@@ -119,6 +119,9 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
 
         // An abort for an old plan would be final under an id that the caller has chosen.
         bool needsRoutes = options is { IdempotencyKey: null, CommandId: not null };
+
+        // The error of an earlier plan that may have run. No later error may then say that nothing was applied.
+        DikeException? doubt = null;
         while (true)
         {
             try
@@ -130,6 +133,18 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             {
                 _spent = shell.Platform.Time.GetElapsedTime(start);
                 needsRoutes = error is DikeAbortedException;
+                if (error.Outcome == Outcome.Unknown)
+                {
+                    doubt = error;
+                }
+            }
+            catch (DikeException error) when (doubt is not null && error.Outcome == Outcome.NotApplied)
+            {
+                throw doubt;
+            }
+            catch (DikeCanceledException error) when (doubt is not null)
+            {
+                throw new DikeCanceledException(error.CommandId, Outcome.Unknown, error.CancellationToken);
             }
         }
     }

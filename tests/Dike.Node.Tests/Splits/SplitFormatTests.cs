@@ -16,9 +16,9 @@ namespace Dike.Node.Tests.Splits;
 public sealed class SplitFormatTests
 {
     private const string SealBytes = "0807060504030201 1100000000000000 2200000000000000 3300000000000000 01 00";
-    private const string LineageBytes = "03000000 08000000 11000000 01";
+    private const string LineageBytes = "03000000 08000000 11000000 01 2200000000000000";
     private static readonly Seal Seal = new(0x0102030405060708, 0x11, 0x22, 0x33, MayHaveLostEvents: true, IsSpoiled: false);
-    private static readonly Lineage Lineage = new(3, 8, 0x11, MayHaveLostEvents: true);
+    private static readonly Lineage Lineage = new(3, 8, 0x11, MayHaveLostEvents: true, SureThrough: 0x22);
 
     [Fact]
     public void SystemCommands_HaveTheGoldenBytes()
@@ -42,7 +42,7 @@ public sealed class SplitFormatTests
         Assert.Single(new SealRecord().Save(tables, new StateHash(), new ContentWriter(cutter)));
         Assert.Single(new LineageRecord().Save(tables, new StateHash(), new ContentWriter(cutter)));
 
-        Assert.Equal(XxHash128.HashToUInt128(Bytes($"1700 01000000 22000000 {SealBytes} 1800 01000000 0d000000 {LineageBytes}")), cutter.End());
+        Assert.Equal(XxHash128.HashToUInt128(Bytes($"1700 01000000 22000000 {SealBytes} 1800 01000000 15000000 {LineageBytes}")), cutter.End());
         Assert.Equal(Seal, Payloads.Decode(Bytes(SealBytes), Seal.Read));
         Assert.Equal(Lineage, Payloads.Decode(Bytes(LineageBytes), Lineage.Read));
     }

@@ -55,7 +55,7 @@ internal sealed class EventReads(Applier applier, Guid cluster, Durability durab
         (EventLog log, EventRange range) = (applier.Events, Payloads.Decode(call.Arguments, EventRange.Read));
         long wanted = range.Origin == FeedOrigin.Position ? range.After.Sequence : range.Origin == FeedOrigin.End ? log.Last : log.Trimmed;
         var start = new FeedPosition(Epoch, Math.Clamp(wanted, call.Scan!.IsForKey ? log.TrimmedOf(call.Key) : log.Trimmed, log.Last));
-        if (range.Origin == FeedOrigin.Position && MayHaveLostEvents && !log.HasPassed(wanted))
+        if (range.Origin == FeedOrigin.Position && MayHaveLostEvents && !log.HasPassed(wanted) && !IsInherited(wanted))
         {
             // A start before the reader's position tells it of another history, and one after it of expiry.
             start = start with { Sequence = log.Trimmed };
@@ -85,6 +85,9 @@ internal sealed class EventReads(Applier applier, Guid cluster, Durability durab
             writer.Bytes(result.Value.Span);
         }));
     }
+
+    /// <summary>Such a position may be that of an event which a split gave to another child.</summary>
+    private bool IsInherited(long sequence) => sequence <= applier.Tables.Lineage?.SureThrough;
 
     private EventLayout Of(StoredEvent one) => applier.Contract.Find(one.Type) is { } method
         ? new(one.Type, method.Name, Signature.Of(applier.Contract, method).Schema)

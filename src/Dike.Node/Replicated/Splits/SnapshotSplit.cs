@@ -21,6 +21,7 @@ internal sealed class SnapshotSplit
 
     // How many items of each section each child gets. A section starts with its count, so this takes a pass of its own.
     private readonly Dictionary<SnapshotSection, int[]> _counts = [];
+    private long _lastEvent;
 
     /// <exception cref="InvalidFrameException">The snapshot is damaged, or cannot be divided.</exception>
     public SnapshotSplit(SnapshotContent parent, int parentGroup, SplitPlace place)
@@ -148,7 +149,14 @@ internal sealed class SnapshotSplit
         int shared = 0;
         for (; items > 0; items--)
         {
-            int child = _place.ChildOf(section, reader.Item());
+            ReadOnlySpan<byte> item = reader.Item();
+            if (section == SnapshotSection.FeedHead)
+            {
+                var head = new WireReader(item);
+                _lastEvent = FeedHead.Read(ref head).Last;
+            }
+
+            int child = _place.ChildOf(section, item);
             if (child == SplitPlace.All)
             {
                 shared++;
@@ -229,8 +237,7 @@ internal sealed class SnapshotSplit
             switch (section)
             {
                 case SnapshotSection.Lineage:
-                    int origin = own is null ? _parentGroup : Payloads.Decode(own, Lineage.Read).Origin;
-                    WriteSingle(writers[child], section, new Lineage(_place.First + child, _place.Partitions, origin, Seal.MayHaveLostEvents).Write);
+                    WriteSingle(writers[child], section, LineageOf(child, own is null ? null : Payloads.Decode(own, Lineage.Read)).Write);
                     break;
                 case SnapshotSection.Restore:
                     WriteSingle(writers[child], section, item => WriteRestore(item, own));
@@ -246,6 +253,12 @@ internal sealed class SnapshotSplit
                     break;
             }
         }
+    }
+
+    private Lineage LineageOf(int child, Lineage? parent)
+    {
+        long sureThrough = Seal.MayHaveLostEvents ? parent?.SureThrough ?? 0 : _lastEvent;
+        return new Lineage(_place.First + child, _place.Partitions, parent?.Origin ?? _parentGroup, Seal.MayHaveLostEvents, sureThrough);
     }
 
     /// <summary>The record that has the offset of <see cref="CommandContext.Index"/>.</summary>
