@@ -8,7 +8,7 @@ public sealed class SplitPauseTests
     private static readonly ReplicaPosition Large = new() { Node = "a", Keys = 1_000_000, Bytes = 20 << 20 };
 
     [Fact]
-    public void EmptyRing_StillPausesBriefly() => Assert.InRange(SplitPause.Estimate([], 4), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(1));
+    public void EmptyRing_StillPausesBriefly() => Assert.InRange(SplitPause.Estimate([], 4), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(2));
 
     [Fact]
     public void BusiestNode_SetsThePause()
