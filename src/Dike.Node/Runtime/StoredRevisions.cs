@@ -128,8 +128,15 @@ internal sealed class StoredRevisions
         && log.Log.Any(batch => batch.First > (log.Snapshot?.Slot ?? Slot.None) && HasCommands(batch));
 
     private static bool HasCommands(EntryBatch batch) => batch.Kind == EntryKind.Commands
-        && (batch.Lost is not null
-            || BatchCodec.Decode(batch.Payload).Entries.Any(entry => entry.Kind is not (LogEntryKind.StateCheck or LogEntryKind.TakeSnapshot)));
+        && (batch.Lost is not null || !BatchCodec.Decode(batch.Payload).Entries.All(LeavesGroupUnused));
+
+    /// <summary>An operator's check, snapshot or split logs such entries even in a group that has never had a command.</summary>
+    private static bool LeavesGroupUnused(LogEntry entry) => entry.Kind switch
+    {
+        LogEntryKind.StateCheck or LogEntryKind.TakeSnapshot or LogEntryKind.RaiseLevel => true,
+        LogEntryKind.Leader => entry.Arguments.Span is [(byte)SystemCommandKind.Seal or (byte)SystemCommandKind.Unseal, ..],
+        _ => false,
+    };
 
     private T? Read<T>(GroupId group, SnapshotInfo? snapshot, Func<SnapshotContent, T?> read)
     {
