@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Dike.Node.Directory;
 
-/// <summary>What the directory keeps of splits. Part of its state from the first one, which needs <see cref="Dike.Wire.FeatureLevels.Splits"/>.</summary>
+/// <summary>
+/// What the directory keeps of splits. Part of its state from the first one, which needs <see cref="Dike.Wire.FeatureLevels.Splits"/>.
+/// </summary>
 /// <param name="Last">The one that is under way, or else the last one. A cluster splits one ring at a time.</param>
 /// <param name="Earlier">The layouts that the existing rings had before their splits, oldest first.</param>
 internal sealed record RingSplits(RingSplit Last, ImmutableArray<EarlierLayout> Earlier);
