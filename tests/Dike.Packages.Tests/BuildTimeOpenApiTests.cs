@@ -7,18 +7,18 @@ public sealed class BuildTimeOpenApiTests(LocalFeed feed)
     public async Task Build_WritesTheDocument_AndStartsNoNode()
     {
         Tier.FullOnly();
-        const string Settings = """
+        string settings = $"""
             <PropertyGroup>
               <OutputType>Exe</OutputType><AnalysisLevel>latest</AnalysisLevel>
               <InterceptorsNamespaces>Microsoft.AspNetCore.OpenApi.Generated</InterceptorsNamespaces>
             </PropertyGroup>
             <ItemGroup>
               <FrameworkReference Include="Microsoft.AspNetCore.App" />
-              <PackageReference Include="Microsoft.AspNetCore.OpenApi" Version="10.0.12" />
-              <PackageReference Include="Microsoft.Extensions.ApiDescription.Server" Version="10.0.12" />
+              <PackageReference Include="Microsoft.AspNetCore.OpenApi" Version="{ThisBuild.ExtensionsVersion}" />
+              <PackageReference Include="Microsoft.Extensions.ApiDescription.Server" Version="{ThisBuild.ExtensionsVersion}" />
             </ItemGroup>
             """;
-        string project = feed.MakeProject("Described", "Dike.Node", Settings, "Described.cs");
+        string project = feed.MakeProject("Described", "Dike.Node", settings, "Described.cs");
 
         await feed.DotnetAsync(project, 0, "build");
 

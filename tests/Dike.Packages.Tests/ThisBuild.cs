@@ -9,6 +9,9 @@ internal static class ThisBuild
 
     public static string Configuration => ValueOf(nameof(Configuration));
 
+    /// <summary>The current patch of .NET's packages.</summary>
+    public static string ExtensionsVersion => ValueOf(nameof(ExtensionsVersion));
+
     /// <summary>Where the packages lie that it has restored, separated by semicolons.</summary>
     public static string PackageFolders => ValueOf(nameof(PackageFolders));
 
