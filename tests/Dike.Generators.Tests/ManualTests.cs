@@ -35,7 +35,7 @@ public sealed class ManualTests
     private static readonly string[] Libraries =
     [
         "Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.AspNetCore.", "Dike.Node.", "Dike.OpenApi.", "Dike.Storage.", "Dike.Testing.",
-        "xunit.v3.assert.",
+        "Dike.Backup.S3.", "Dike.Paxos.", "xunit.v3.assert.",
     ];
 
     private static readonly MetadataReference[] References =
@@ -47,7 +47,7 @@ public sealed class ManualTests
 
     /// <summary>An AppHost's code needs Aspire, which the solution does not download.</summary>
     public static TheoryData<string> Pages { get; } =
-        [.. DocsPage.All.Where(page => page != "docs/guides/aspire.md" && DocsPage.Blocks(page).Length > 0)];
+        [.. DocsPage.All.Where(page => !page.Contains("aspire", StringComparison.OrdinalIgnoreCase) && DocsPage.Blocks(page).Length > 0)];
 
     [Theory]
     [MemberData(nameof(Pages))]

@@ -9,6 +9,7 @@ internal static class DocsPage
     [
         "README.md", "docs/errors.md", "docs/operations/backup.md", "docs/operations/import.md", "docs/operations/monitor.md",
         "docs/operations/postgresql.md", "docs/operations/secure.md", .. In("docs/reference"), .. In("docs/start"), .. In("docs/guides"),
+        .. PackageReadmesIn("src"), .. PackageReadmesIn("generators"),
     ];
 
     public static string[] Blocks(string page, string language = "csharp") =>
@@ -20,6 +21,10 @@ internal static class DocsPage
 
     private static IEnumerable<string> In(string folder) =>
         Directory.GetFiles(PathOf(folder), "*.md").Select(path => $"{folder}/{Path.GetFileName(path)}");
+
+    private static IEnumerable<string> PackageReadmesIn(string folder) =>
+        Directory.GetDirectories(PathOf(folder)).Select(project => $"{folder}/{Path.GetFileName(project)}/PACKAGE.md")
+            .Where(page => File.Exists(PathOf(page)));
 
     private static string PathOf(string path, [CallerFilePath] string file = "") => Path.Combine(Path.GetDirectoryName(file)!, "../../..", path);
 }
