@@ -34,6 +34,8 @@ internal sealed class FilePurge(DataDirectory directory, ILogStore log, Snapshot
             yield return $"Older data of group {left[0]} is being merged or deleted, or is read by a backup or another replica.";
         }
 
+        // A crash must not bring a layer's history back, because this node could send it to one that has rewritten its files.
+        disk?.Flush(disk.Mark());
         foreach (string wait in hasSharedFiles ? RewriteSharedFiles() : [])
         {
             yield return wait;

@@ -1,5 +1,8 @@
+using Dike.Client;
 using Dike.Node;
+using Dike.Node.Groups;
 using Dike.Node.Replicated;
+using Dike.Node.Stored;
 using Dike.Testing.Workloads;
 using Dike.Wire;
 
@@ -242,6 +245,37 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Admin.PurgeAsync();
         await Cluster.Nodes[2].KillAsync();
         Assert.Empty(DiskSearch.Find(Cluster.Nodes[2].Node, "secret"));
+    }
+
+    /// <summary>Otherwise a restarted node could send the key's name to one that has ended the second round.</summary>
+    [Fact]
+    public async Task Purge_FirstRound_DropsTheHistoryOfRecordsDurably()
+    {
+        _cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions
+        {
+            Nodes = 1,
+            ConfigureNode = (node, options) => options.RecordStore = new RecordStoreSetup(_ => node.Disk.OpenRecords(), false),
+        }.AddStateMachine<Guest>(ring => ring.Partitions = 1));
+        await Client.Guest("<ann>").SayAsync("secret");
+        await Cluster.SnapshotAndRestoreAsync();
+        await Client.Guest("<ann>").EraseAsync();
+        await Cluster.SnapshotAndRestoreAsync();
+        Assert.True(KeepsNameAfterAnyCrash());
+        GroupCore replica = Cluster.Nodes[0].Node.Replicas.Single(one => one.Machine == nameof(Guest));
+        var order = new ClusterOrder(ClusterAction.Purge) { Node = "node-1", Barriers = [(replica.Description.Group.Value, replica.Applied.Value)] };
+        var request = new ClusterRequest(order) { Timeout = TimeSpan.FromSeconds(5) };
+
+        for (int polls = 0; !(await ToolChannel.Of(Client.Admin).CallAsync(request, default)).Value.IsEmpty; polls++)
+        {
+            Assert.InRange(polls, 0, 100);
+            await Cluster.AdvanceTimeAsync(TimeSpan.FromMilliseconds(50));
+        }
+
+        Assert.False(KeepsNameAfterAnyCrash());
+
+        bool KeepsNameAfterAnyCrash() => Enumerable.Range(0, 50)
+            .SelectMany(seed => Cluster.Nodes[0].Node.Disk.Records!.AfterCrash(new((ulong)seed, 1)).Scan([], GroupKeys.End, int.MaxValue))
+            .Any(record => record.Key.Span.IndexOf("<ann>"u8) >= 0);
     }
 
     [Fact]
