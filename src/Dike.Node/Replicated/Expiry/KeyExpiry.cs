@@ -78,13 +78,26 @@ internal sealed class KeyExpiry
         return keys.Length > MostPerScan ? null : keys.Distinct(StringComparer.Ordinal).Count(key => IsGone(key, time));
     }
 
-    /// <summary>Until when a due expiry timer is put off because its key waits for work, or null if the timer runs now.</summary>
+    /// <summary>Until when a due expiry timer is put off because its key waits for work or a late timer, or null if it runs now.</summary>
     public long? FindPostponement(string key, long time)
     {
-        if (FindAwaited(key) is not { } awaited || _applier.States.Find(key, caches: false) is not { } machine
-            || Probe(machine, key, time).Deadline > time)
+        OutboxItem? awaited = FindAwaited(key);
+        long? lateDue = FindLateTimer(key, time);
+        if ((awaited is null && lateDue is null) || _applier.States.Find(key, caches: false) is not { } machine)
         {
             return null;
+        }
+
+        long deadline = Probe(machine, key, time).Deadline;
+        if (deadline > time)
+        {
+            return null;
+        }
+
+        if (awaited is null)
+        {
+            // The expiry timer was set before the key's last use, so it can come before a timer that was due while the key lived.
+            return lateDue <= deadline ? lateDue : null;
         }
 
         // Work that has waited for long is looked at less often, because an outage may hold up many keys.
@@ -95,6 +108,11 @@ internal sealed class KeyExpiry
     /// <remarks>Effects without a result command count too, because builds of one revision may differ in an effect's options.</remarks>
     private OutboxItem? FindAwaited(string key) => _applier.Tables.Level >= FeatureLevels.PatientExpiry
         ? Array.Find(_applier.Outbox.OwnedBy(key), item => item is { IsTimer: false, IsOrphan: false, Failure: null })
+        : null;
+
+    /// <summary>When the first of the key's own timers was due, if that has passed; or null.</summary>
+    private long? FindLateTimer(string key, long time) => _applier.Tables.Level >= FeatureLevels.PromptExpiry
+        ? _applier.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= time).FirstOrDefault(timer => timer.Method != Method)?.Id.Due
         : null;
 
     private ExpiryProbe Probe(object machine, string key, long time)

@@ -52,6 +52,9 @@ public sealed partial class Throttle
         ArgumentOutOfRangeException.ThrowIfNegative(hit);
     }
 
+    [Command]
+    public void HitLater(long minutes, CommandContext context) => context.After(this, TimeSpan.FromMinutes(minutes)).Hit(minutes);
+
     [Query]
     public int Hits() => _hits.Count;
 }
@@ -147,6 +150,21 @@ public sealed class LateExpiryTests
         Assert.Equal(lives, _visits.Query("Pages").Status == CallStatus.Done);
         _visits.Fire();
         Assert.Equal(lives ? 2 : null, _visits.State()?.Pages());
+    }
+
+    /// <summary>The expiry timer is due at minute 30, the key's own at minute 40, and the key lives until minute 50.</summary>
+    [Fact]
+    public void LateTimer_BehindAnEarlierExpiryTimer_StillRuns()
+    {
+        var throttle = new AppliedMachine<Throttle>();
+        throttle.Command("Hit");
+        throttle.Now += TimeSpan.FromMinutes(20);
+        throttle.Command("HitLater", 20);
+        throttle.Now += TimeSpan.FromDays(1);
+
+        throttle.Fire();
+
+        Assert.Equal(2, throttle.State()?.Hits());
     }
 
     [Theory]
