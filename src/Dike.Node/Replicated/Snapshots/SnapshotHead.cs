@@ -19,9 +19,10 @@ internal static class SnapshotHead
     public static bool Starts(ReadOnlySpan<byte> content) => content.StartsWith([.. SnapshotWriter.Magic, Format]);
 
     /// <summary>The part of the last section that is taken at the snapshot's slot.</summary>
-    public static ReadOnlyMemory<byte> Summarize(RecordTable table) => Payloads.Encode(writer =>
+    public static ReadOnlyMemory<byte> Summarize(RecordTable table, bool isUsed) => Payloads.Encode(writer =>
     {
-        writer.UInt32(table.Type.Layout);
+        // A split gives an unused group a level but no revision, so its replicas may run builds with different layouts.
+        writer.UInt32(isUsed ? table.Type.Layout : 0);
         table.Sessions.Idempotency.WriteSummary(writer);
     });
 

@@ -53,7 +53,7 @@ internal sealed class SnapshotWriter
         WriteRecords(until: blockBytes);
         if (_states.Dirty is { } dirty)
         {
-            (_summary, Frozen) = (SnapshotHead.Summarize(applier.Tables), dirty.Freeze(_slot));
+            (_summary, Frozen) = (SnapshotHead.Summarize(applier.Tables, isUsed: applier.Version.Number > 0), dirty.Freeze(_slot));
             return;
         }
 
