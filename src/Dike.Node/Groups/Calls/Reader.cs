@@ -235,6 +235,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
 
     private StoredResult Evaluate(Call call, Moment now, GroupOutputs outputs)
     {
+        // A child may have taken writes since the seal.
+        Invariant.Require(applier.Tables.Seal is null || call.Purpose == CallPurpose.GroupQuestion, $"a query under {applier.Tables.Seal}");
         long utcTicks = clock.TimeOfQuery(now);
         StoredResult result = call.Scan?.Keys is { } keys ? ChosenKeyReads.Run(call, keys, applier, utcTicks, outputs) : ResultOf(call, utcTicks);
         applier.MoveQueryLogs(outputs);

@@ -33,6 +33,7 @@ internal sealed record SealGroup(long Split, long After, long Index) : SealComma
 
         Invariant.Require(
             applier.Tables is { Seal: null, Level: >= FeatureLevels.Splits }, $"a seal at level {applier.Tables.Level}, or a second one");
+        Invariant.Require(Index >= context.At.Slot.Value + applier.States.IndexOffset, $"children would repeat indexes from {Index}");
 
         // A replay by other code may leave work. It must still seal, because other replicas may have made their copies.
         bool isSpoiled = !SealRules.IsDrained(applier);

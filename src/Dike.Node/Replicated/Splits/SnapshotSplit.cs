@@ -185,6 +185,7 @@ internal sealed class SnapshotSplit
     {
         const int FlushBytes = 1 << 20;
         int[] counts = _counts[section];
+        Invariant.Require(counts.Sum() >= items, $"the children get {counts.Sum()} of {items} items of {section}");
         for (int child = 0; child < writers.Length; child++)
         {
             // A replica that writes the same state leaves an empty section out, unless the format always has it.
@@ -257,6 +258,9 @@ internal sealed class SnapshotSplit
 
     private Lineage LineageOf(int child, Lineage? parent)
     {
+        Invariant.Require(
+            parent is null || (parent.Partition * _place.Children, parent.Partitions * _place.Children) == (_place.First, _place.Partitions),
+            $"{_place} does not divide {parent}");
         long sureThrough = Seal.MayHaveLostEvents ? parent?.SureThrough ?? 0 : _lastEvent;
         return new Lineage(_place.First + child, _place.Partitions, parent?.Origin ?? _parentGroup, Seal.MayHaveLostEvents, sureThrough);
     }
