@@ -88,7 +88,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
             }
             catch (DikeTestException error)
             {
-                failures[seed] = logs ? error.ToString() : error.Message;
+                // A checker's message says enough. Any other exception needs its stack, because it may not come again.
+                bool isExplained = error.InnerException is null or DikeTestException or DikeException;
+                failures[seed] = logs || !isExplained ? error.ToString() : error.Message;
             }
         });
         foreach ((int seed, string message) in failures.OrderBy(pair => pair.Key))

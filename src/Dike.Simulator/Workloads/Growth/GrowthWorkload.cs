@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Node.Replicated;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Workloads;
@@ -82,6 +83,10 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
         await ScanAsync(run).ConfigureAwait(true);
     }
 
+    /// <summary>A node whose clock is far ahead gives its clients sessions that every group refuses. No other session may be refused.</summary>
+    private static bool HasSessionOfWrongClock(SimulationContext run, DikeException error) =>
+        error is SessionExpiredException && error.CommandId.SessionStart > (run.Time.GetUtcNow() + SessionTable.MaxLead).UtcTicks;
+
     /// <summary>It hurries while a partition is sealed, which is when a stale answer is possible.</summary>
     private async Task ReadAsync(SimulationContext run)
     {
@@ -103,7 +108,7 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
             await run.Client.Courier(keys[0]).DeliverAsync(keys).ConfigureAwait(true);
             _sent.AddRange(keys);
         }
-        catch (DikeException error) when (error.IsTransient)
+        catch (DikeException error) when (error.IsTransient || HasSessionOfWrongClock(run, error))
         {
             run.Cluster.Note($"Key {keys[0]}: {error.Message}");
         }
@@ -129,7 +134,7 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
             }).ConfigureAwait(true);
             _listed.UnionWith(keys);
         }
-        catch (DikeException error) when (error.IsTransient)
+        catch (DikeException error) when (error.IsTransient || HasSessionOfWrongClock(run, error))
         {
             run.Cluster.Note($"Key {keys[0]}: {error.Message}");
         }

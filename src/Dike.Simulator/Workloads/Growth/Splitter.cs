@@ -26,7 +26,9 @@ internal sealed class Splitter(SimulationContext run)
         for (; attempts > 0 && CountOf(ring) < partitions; attempts--)
         {
             await PauseAsync(1000).ConfigureAwait(true);
+            var tombstones = new TombstoneCheck(run, ring);
             refusal = await TrySplitAsync(ring, partitions).ConfigureAwait(true);
+            tombstones.CheckDescendants();
         }
 
         return CountOf(ring) < partitions ? refusal : null;
