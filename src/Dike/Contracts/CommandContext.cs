@@ -153,6 +153,7 @@ public sealed partial class CommandContext
             return false;
         }
 
+        _desk?.NoteAnswer(ticket.CommandId, this);
         (_completions ??= []).Add(new Completion<T>(ticket, Reply.With(value), _desk?.Encode(value)));
         return true;
     }
@@ -178,6 +179,7 @@ public sealed partial class CommandContext
             return false;
         }
 
+        _desk?.NoteAnswer(ticket.CommandId, this);
         (_completions ??= []).Add(new Completion<T>(ticket, rejection, null));
         return true;
     }

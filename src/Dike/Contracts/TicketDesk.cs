@@ -6,6 +6,11 @@ internal abstract class TicketDesk
     /// <summary>Whether a caller may still be answered by this ticket.</summary>
     public abstract bool IsOpen(long slot, CommandId commandId);
 
+    /// <summary>The command that runs answers the open ticket of a call.</summary>
+    public virtual void NoteAnswer(CommandId commandId, CommandContext context)
+    {
+    }
+
     /// <summary>The command that runs wanted to set more timers than so many.</summary>
     public virtual void RanOutOfTimers(int allowed)
     {

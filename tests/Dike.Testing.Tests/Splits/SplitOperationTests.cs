@@ -178,6 +178,32 @@ public sealed class SplitOperationTests : SplitCluster
         Assert.Equal(2, await Client.Headcount("b").AddAsync());
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("once")]
+    public async Task RingWhoseKeysAnswerEachOthersTickets_IsNotSplit(string? idempotencyKey)
+    {
+        await StartAsync();
+        await BalanceAsync();
+        Assert.Equal(1, await WaitForAnswerOfAsync("a"));
+        await SplitAsync(2);
+        await BalanceAsync();
+
+        string neighbour = Keys.First(key => KeyRing.PartitionOf(key, 2) == KeyRing.PartitionOf("a", 2));
+        Assert.Equal(1, await WaitForAnswerOfAsync(neighbour));
+
+        await AssertRefusedAsync("split-cancelled", "deferred reply of another key");
+
+        async Task<int> WaitForAnswerOfAsync(string key)
+        {
+            var options = new DikeCallOptions { Timeout = TimeSpan.FromMinutes(1), IdempotencyKey = idempotencyKey is null ? null : key };
+            Task<int> reply = Client.Stall("a", options).WaitAsync();
+            await SettleAsync();
+            await Client.Stall("a").HandOverAsync(key, 1);
+            return await reply;
+        }
+    }
+
     [Fact]
     public async Task RingThatIsNotSynced_IsNotSplit()
     {

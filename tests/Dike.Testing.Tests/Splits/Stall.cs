@@ -63,6 +63,12 @@ internal sealed partial class Stall
     public bool Answer(int value, CommandContext context) => context.Complete(_waiting!.Value, value);
 
     [Command]
+    public void HandOver(string key, int value, CommandContext context) => context.Send<Stall>(key).AnswerFor(_waiting!.Value, value);
+
+    [Command(Internal = true)]
+    public void AnswerFor(Deferred<int> ticket, int value, CommandContext context) => context.Complete(ticket, value);
+
+    [Command]
     public long Stamp(CommandContext context) => context.Index;
 
     [Command]

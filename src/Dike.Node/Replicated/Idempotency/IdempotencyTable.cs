@@ -107,8 +107,10 @@ internal sealed class IdempotencyTable
     /// <summary>Frees the memory that <see cref="OwnedBy"/> takes.</summary>
     public void DropOwnerIndex() => _owners = null;
 
+    public StoredResult? FindUnfinished(CommandId origin) => _unfinished.GetValueOrDefault(origin)?.Result;
+
     public bool IsOpenTicket(long slot, CommandId origin) =>
-        _unfinished.GetValueOrDefault(origin)?.Result is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
+        FindUnfinished(origin) is { Status: CallStatus.Deferred } ticket && ticket.Slot == slot;
 
     /// <summary>The log time from which the records take less than <paramref name="maxBytes"/>; 0 if they do now.</summary>
     public long HasRoomFrom(long maxBytes)

@@ -24,6 +24,14 @@ internal sealed class GroupTickets(SessionTable sessions, MachineContract contra
         return isOpen;
     }
 
+    public override void NoteAnswer(CommandId commandId, CommandContext context)
+    {
+        if (sessions.FindTicket(commandId) is { Owner: > KeyTag.None } ticket && ticket.Owner != KeyTag.Of(context.Ring!, context.Key))
+        {
+            sessions.HasSharedTickets = true;
+        }
+    }
+
     public override void RanOutOfTimers(int allowed) => findings()?.TimersLeft = allowed;
 
     public override byte[] Encode<T>(T value)

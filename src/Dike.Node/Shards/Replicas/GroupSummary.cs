@@ -75,6 +75,9 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <inheritdoc cref="StateTable.StoredBytes"/>
     public long StateBytes { get; } = core.Applier.States.StoredBytes;
 
+    /// <inheritdoc cref="SessionTable.HasSharedTickets"/>
+    public bool HasSharedTickets { get; } = core.Applier.Sessions.HasSharedTickets;
+
     public long SessionBytes { get; } = core.Applier.Sessions.Bytes;
 
     /// <summary>-1 for a machine with one state per partition.</summary>
