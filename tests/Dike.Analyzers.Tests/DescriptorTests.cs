@@ -25,7 +25,7 @@ public sealed class DescriptorTests
         Assert.True(rule.IsEnabledByDefault);
         Assert.NotEmpty(rule.Description.ToString(null));
 
-        Assert.Matches($@"^(https?://\S+/)?analyzers/rules/{id}\.md$", rule.HelpLinkUri);
+        Assert.Equal($"{DocsAddress.Root}analyzers/rules/{id}{DocsAddress.Extension}", rule.HelpLinkUri);
         string page = File.ReadAllText(Repository.PathOf($"analyzers/rules/{id}.md"));
         Assert.StartsWith($"# {id}: {rule.Title}\n", page, StringComparison.Ordinal);
         Assert.All(["## Wrong", "## Why", "## Right", "## When to suppress"], heading => Assert.Contains(heading, page, StringComparison.Ordinal));
@@ -80,12 +80,6 @@ public sealed class DescriptorTests
     public void Pages_HaveARuleEach() => Assert.Equal(
         Descriptors.Select(descriptor => descriptor.Id + ".md").Order(StringComparer.Ordinal),
         Directory.GetFiles(Repository.PathOf("analyzers/rules")).Select(Path.GetFileName).Order(StringComparer.Ordinal));
-
-    [Theory]
-    [InlineData("https://example.org/dike", "https://example.org/dike/analyzers/rules/DIKE0001.md")]
-    [InlineData("https://example.org/dike/", "https://example.org/dike/analyzers/rules/DIKE0001.md")]
-    [InlineData(null, "analyzers/rules/DIKE0001.md")]
-    public void HelpLink_IsBelowTheAddressOfTheBuild(string? docsUrl, string expected) => Assert.Equal(expected, RuleCategory.HelpLink("DIKE0001", docsUrl));
 
     [Fact]
     public void Ids_AreUnique() => Assert.Distinct(Descriptors.Select(descriptor => descriptor.Id));

@@ -120,7 +120,7 @@ public sealed partial class DocsTests
     public void Index_EveryPage_IsLinked() =>
         Verdict.NoViolations(
             from path in Pages
-            where path.StartsWith("docs/", StringComparison.Ordinal) && path != "docs/README.md"
+            where SiteTests.IsManualPage(path) && path != "docs/README.md"
             where !Repository.Read("docs/README.md").Contains($"]({path["docs/".Length..]})", StringComparison.Ordinal)
             select $"docs/README.md: no link to {path}.");
 

@@ -1,5 +1,3 @@
-using System.Reflection;
-
 namespace Dike.Analyzers.Rules;
 
 /// <summary>The kinds of rules, and where a rule's page is.</summary>
@@ -17,11 +15,6 @@ internal static class RuleCategory
     /// <summary>What was stored and sent by earlier builds must still be understood.</summary>
     public const string Contract = "Dike.Contract";
 
-    private static readonly string? DocsUrl = typeof(RuleCategory).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(one => one.Key == "DikeDocsUrl")?.Value;
-
-    /// <summary>The page of a rule: its name is the rule's id.</summary>
-    public static string HelpLink(string id) => HelpLink(id, DocsUrl);
-
-    /// <summary>A build that knows no address of the repository names the path in it.</summary>
-    public static string HelpLink(string id, string? docsUrl) => $"{(docsUrl is null ? "" : docsUrl.TrimEnd('/') + "/")}analyzers/rules/{id}.md";
+    /// <summary>The page of a rule: its name is the rule's id. The target WriteDocsAddress supplies the address.</summary>
+    public static string HelpLink(string id) => $"{DocsAddress.Root}analyzers/rules/{id}{DocsAddress.Extension}";
 }

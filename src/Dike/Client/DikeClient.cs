@@ -49,6 +49,7 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    [EditorBrowsable(EditorBrowsableState.Advanced)]
     public TClient Get<TClient>(ClientContract<TClient> contract, string key, DikeCallOptions? options = null)
         where TClient : class
     {

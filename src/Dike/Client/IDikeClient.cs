@@ -18,6 +18,7 @@ public interface IDikeClient
     /// <returns>The typed client.</returns>
     /// <exception cref="ArgumentException"><paramref name="key"/> is not a legal key.</exception>
     /// <exception cref="DikeConfigurationException">The machine was built with faults, or one of its types has content here that the build has not seen.</exception>
+    [EditorBrowsable(EditorBrowsableState.Advanced)]
     TClient Get<TClient>(ClientContract<TClient> contract, string key, DikeCallOptions? options = null)
         where TClient : class;
 

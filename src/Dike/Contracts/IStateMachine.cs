@@ -9,6 +9,7 @@ namespace Dike;
 /// <c>partial</c> class; nobody writes it by hand, and without the generator <c>AddStateMachine&lt;T&gt;()</c> does not compile.
 /// </summary>
 /// <typeparam name="TSelf">The user's class.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Advanced)]
 public interface IStateMachine<TSelf>
     where TSelf : class, IStateMachine<TSelf>
 {

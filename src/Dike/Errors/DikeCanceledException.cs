@@ -8,7 +8,7 @@ public sealed class DikeCanceledException : OperationCanceledException
     {
         CommandId = commandId;
         Outcome = outcome;
-        HelpLink = "docs/errors.md#" + nameof(DikeErrorCode.Canceled).ToLowerInvariant();
+        HelpLink = DikeException.HelpLinkOf(DikeErrorCode.Canceled);
     }
 
     /// <summary>What became of the command, as far as known.</summary>

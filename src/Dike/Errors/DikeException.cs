@@ -10,7 +10,7 @@ public abstract class DikeException : Exception
         Outcome = outcome;
         IsTransient = isTransient;
         CommandId = commandId;
-        HelpLink = "docs/errors.md#" + code.ToString().ToLowerInvariant();
+        HelpLink = HelpLinkOf(code);
     }
 
     /// <summary>Dike's code of the error.</summary>
@@ -27,4 +27,8 @@ public abstract class DikeException : Exception
 
     /// <summary>The id of the command, or <see cref="CommandId.None"/> if the error belongs to none.</summary>
     public CommandId CommandId { get; }
+
+    /// <summary>The section of the manual about an error. The target WriteDocsAddress supplies the address.</summary>
+    internal static string HelpLinkOf(DikeErrorCode code) =>
+        $"{DocsAddress.Root}docs/errors{DocsAddress.Extension}#{code.ToString().ToLowerInvariant()}";
 }

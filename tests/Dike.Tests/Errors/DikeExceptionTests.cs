@@ -54,7 +54,8 @@ public sealed class DikeExceptionTests
         string[] sections = [.. File.ReadLines(Path.Combine(AppContext.BaseDirectory, "errors.md")).Where(line => line.StartsWith("## ", StringComparison.Ordinal)).Select(line => line[3..])];
 
         Assert.Equal(Enum.GetNames<DikeErrorCode>().Select(name => name.ToLowerInvariant()), sections);
-        Assert.All(All, item => Assert.Equal($"docs/errors.md#{item.Code.ToString().ToLowerInvariant()}", item.Error.HelpLink));
+        const string Page = DocsAddress.Root + "docs/errors" + DocsAddress.Extension;
+        Assert.All(All, item => Assert.Equal($"{Page}#{item.Code.ToString().ToLowerInvariant()}", item.Error.HelpLink));
     }
 
     [Fact]

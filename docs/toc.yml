@@ -1,0 +1,110 @@
+# The navigation of the site, in the order of README.md. A page is listed under its own title.
+- name: Contents
+  href: README.md
+- name: Your first application
+  expanded: true
+  items:
+  - href: start/tutorial.md
+  - href: start/concepts.md
+  - href: guides/machines.md
+  - href: guides/http.md
+  - href: guides/indexes.md
+  - href: guides/timers.md
+  - href: guides/effects.md
+  - href: guides/workflows.md
+  - href: guides/workflow-edits.md
+  - href: guides/testing.md
+  - href: guides/versions.md
+  - href: guides/recipes.md
+  - href: start/when-not-to-use.md
+  - href: start/coming-from-orleans.md
+- name: More guides
+  items:
+  - href: guides/transactions.md
+  - href: guides/unique.md
+  - href: guides/idempotency.md
+  - href: guides/replies.md
+  - href: guides/determinism.md
+  - href: guides/logging.md
+  - href: guides/settings.md
+  - href: guides/debugging.md
+  - href: guides/queries.md
+  - href: guides/watches.md
+  - href: guides/events.md
+  - href: guides/workflow-steps.md
+  - href: guides/workflow-state.md
+  - href: guides/workflow-starts.md
+  - href: guides/lifetimes.md
+  - href: guides/erasure.md
+  - href: guides/many-keys.md
+  - href: guides/large-state.md
+  - href: guides/hosting.md
+  - href: guides/aspire.md
+  - href: guides/web.md
+- name: Operations
+  items:
+  - href: operations/deploy.md
+  - href: operations/helm.md
+  - href: operations/upgrade.md
+  - href: operations/scale.md
+  - href: operations/memory.md
+  - href: operations/secure.md
+  - href: operations/certificates.md
+  - href: operations/backup.md
+  - href: operations/scheduled-backups.md
+  - href: operations/import.md
+  - href: operations/postgresql.md
+  - href: operations/dashboard.md
+  - href: operations/monitor.md
+  - href: operations/telemetry.md
+  - href: operations/runbooks.md
+  - href: operations/outbox.md
+  - href: operations/consumers.md
+  - href: operations/storage-errors.md
+- name: Reference
+  items:
+  - href: reference/options.md
+  - href: reference/cli.md
+  - href: errors.md
+  - href: reference/glossary.md
+  - href: reference/guarantees.md
+  - href: reference/limits.md
+  - href: reference/platforms.md
+  - href: reference/machines.md
+  - href: reference/http.md
+  - href: reference/background.md
+  - href: reference/testing.md
+  - href: reference/rollback.md
+  - href: reference/types.md
+  - href: reference/serialization.md
+  - href: reference/contracts.md
+  - href: reference/migration.md
+  - href: reference/diagnostics.md
+  - href: reference/analysis.md
+  - href: reference/benchmarks.md
+  - href: reference/benchmarks-bank.md
+  - href: reference/benchmarks-code.md
+- name: Internals
+  items:
+  - href: internals/architecture.md
+  - href: internals/consensus.md
+  - href: internals/membership.md
+  - href: internals/splits.md
+  - href: internals/apply.md
+  - href: internals/storage.md
+  - href: internals/log-stores.md
+  - href: internals/records.md
+  - href: internals/indexes.md
+  - href: internals/unique.md
+  - href: internals/formats.md
+  - href: internals/backup.md
+  - href: internals/deploys.md
+  - href: internals/outbox.md
+  - href: internals/transactions.md
+  - href: internals/workflows.md
+  - href: internals/erasure.md
+  - href: internals/watches.md
+  - href: internals/events.md
+  - href: internals/simulation.md
+  - href: internals/verification.md
+  - href: internals/faults.md
