@@ -37,12 +37,12 @@ public sealed class AddressTests : IDisposable
             """);
     }
 
-    [Theory]
+    [SampledTheory]
     [InlineData(null, "", "", ".md", "")]
     [InlineData(Remote, "", Commit, ".md", Commit)]
-    [InlineData(Remote, Site, Site, ".html", Commit)]
-    [InlineData(null, "https://example.org/dike", Site, ".html", "")]
     [InlineData(Remote, Branch, Branch, ".md", Branch)]
+    [InlineData(null, "https://example.org/dike", Site, ".html", "")]
+    [InlineData(Remote, Site, Site, ".html", Commit)]
     public async Task Links_FollowTheSettingOrElseTheRemote(string? remote, string setting, string pages, string extension, string sources)
     {
         await AddRemoteAsync(remote);
@@ -104,7 +104,7 @@ public sealed class AddressTests : IDisposable
     {
         if (remote is not null)
         {
-            await RunAsync(0, "git", "init");
+            await RunAsync(0, "git", "init", "--quiet");
             await RunAsync(0, "git", "remote", "add", "origin", remote);
         }
     }
