@@ -99,4 +99,5 @@ jobs:
       # The symbols go along with each package. A repeated run skips what the first one has published.
       - env:
           NUGET_API_KEY: ${{ steps.login.outputs.NUGET_API_KEY }}
-        run: dotnet nuget push '*.nupkg' --source https://api.nuget.org/v3/index.json --api-key "$NUGET_API_KEY" --skip-duplicate
+          NUGET_SOURCE: ${{ vars.NUGET_SOURCE }}
+        run: dotnet nuget push '*.nupkg' --source "$NUGET_SOURCE" --api-key "$NUGET_API_KEY" --skip-duplicate

@@ -49,7 +49,7 @@ public sealed partial class LayoutTests
     public void Texts_NoFile_NamesARegistryOrAMachine() =>
         Verdict.NoViolations(
             from path in Repository.Files.AsParallel().AsOrdered()
-            let text = WithoutReleaseTarget(path, Repository.Read(path))
+            let text = Repository.Read(path)
             let match = PlaceOfThisMachine().Match(text)
             where match.Success
             select $"{path}: '{match.Value}' holds only where this was written.");
@@ -65,13 +65,6 @@ public sealed partial class LayoutTests
     [InlineData("a network/work/flow")]
     [InlineData("the root of the tree")]
     public void PlaceOfThisMachine_OtherText_DoesNotMatch(string text) => Assert.DoesNotMatch(PlaceOfThisMachine(), text);
-
-    /// <summary>The release workflow must name the registry to which it publishes. No build restores from that address.</summary>
-    private static string WithoutReleaseTarget(string path, string text) =>
-        path == ".github/workflows/release.yml" ? ReleaseTarget().Replace(text, "") : text;
-
-    [GeneratedRegex(@"dotnet nuget push \S+ --source \S+")]
-    private static partial Regex ReleaseTarget();
 
     [GeneratedRegex(@"\[(Fact|Theory|SampledTheory)\b")]
     private static partial Regex TestAttribute();
