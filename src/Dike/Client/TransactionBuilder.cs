@@ -142,8 +142,14 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
             {
                 throw doubt;
             }
-            catch (DikeCanceledException error) when (doubt is not null)
+            catch (DikeCanceledException error)
             {
+                // Not a filter: here the optimizing JIT of .NET 10.0.12 would leave the handler's variable null.
+                if (doubt is null)
+                {
+                    throw;
+                }
+
                 throw new DikeCanceledException(error.CommandId, Outcome.Unknown, error.CancellationToken);
             }
         }
