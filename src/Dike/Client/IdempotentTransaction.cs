@@ -11,6 +11,7 @@ namespace Dike.Client;
 internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilder builder, CallExtras extras, CancellationToken cancellationToken)
 {
     private const int MaxForms = TransactionBuilder.MaxForms;
+    private const int MaxLateAttempts = 4;
 
     private readonly long _start = shell.Platform.Time.GetTimestamp();
     private readonly int _home = builder.First.Ring.PartitionOf(extras.IdempotencyKey!);
@@ -67,9 +68,31 @@ internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilde
         foreach ((Part[] then, Part[] now) in forms)
         {
             if (await ClaimAsync(then, lookup).ConfigureAwait(false)
-                && await TryAsync(builder.RequestOf(now), extras).ConfigureAwait(false) is { } answer)
+                && await TakeOverAsync(then, now).ConfigureAwait(false) is { } end)
+            {
+                return end;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>
+    /// Sends today's form of a call that has claimed the key in an earlier one. An attempt of that form may still be under way, and holds
+    /// the key at the coordinator until the split aborts it. A look-up waits for that.
+    /// </summary>
+    private async Task<(Frame Answer, Part[] Sent)?> TakeOverAsync(Part[] then, Part[] now)
+    {
+        for (int round = 0; round < MaxLateAttempts; round++)
+        {
+            if (await TryAsync(builder.RequestOf(now), extras).ConfigureAwait(false) is { } answer)
             {
                 return (answer, now);
+            }
+
+            if (await TryAsync(builder.RequestOf(then), extras with { IsLookup = true }).ConfigureAwait(false) is { } earlier)
+            {
+                return (earlier, then);
             }
         }
 

@@ -194,10 +194,16 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
             return call.RetryLater("it is still applying its log");
         }
 
-        if (call.Applier.Sessions.Idempotency.Find(call.Stamp!.Id)?.Result is not { IsDeferred: false } first
+        if (call.Applier.Sessions.Idempotency.Find(call.Stamp!.Id)?.Result is not { } first
             || !CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first))
         {
             return Answer.Unclaimed(call.Ticket);
+        }
+
+        // A form from before a split holds the key until it is aborted, and today's form would be refused as a reuse meanwhile.
+        if (first.IsDeferred)
+        {
+            return Answer.Of(call.Ticket, Admission.InProgress);
         }
 
         responder.AnswerOrJoin(call.Ticket, call.Call, first, call.DeadlineMs, call.Outputs);
