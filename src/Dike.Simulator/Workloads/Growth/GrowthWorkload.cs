@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Node.Groups;
 using Dike.Node.Replicated;
 using Dike.Testing.Virtual;
 
@@ -78,10 +79,16 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
         }
 
         await History.CheckAsync(run).ConfigureAwait(true);
+
+        // Idleness does not wait for timers, and a clock that was ahead has put them off by seconds.
+        await run.Cluster.UntilAsync("the couriers' timers", () => !run.Cluster.Replicas.Any(IsDelivering)).ConfigureAwait(true);
         await run.RunUntilIdleAsync().ConfigureAwait(true);
         _listed.UnionWith(_sent);
         await ScanAsync(run).ConfigureAwait(true);
     }
+
+    private static bool IsDelivering(GroupCore replica) =>
+        replica is { Machine: nameof(Courier), Members.Role: Paxos.ReplicaRole.Voter, Applier.Timers.Count: > 0 };
 
     /// <summary>A node whose clock is far ahead gives its clients sessions that every group refuses. No other session may be refused.</summary>
     private static bool HasSessionOfWrongClock(SimulationContext run, DikeException error) =>
