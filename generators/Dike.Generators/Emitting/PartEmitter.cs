@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Models;
 using Dike.Generators.Shapes;
 using static Dike.Generators.Emitting.GeneratedNames;
@@ -149,7 +150,7 @@ internal static class PartEmitter
         // Through the base class, because the machine may hide the method behind another one of its name.
         string receiver = handler.BaseClass.Length == 0 ? "machine" : $"(({handler.BaseClass})machine)";
         string invocation = $"{receiver}.{handler.Name}({string.Join(", ", arguments)})";
-        if (machine.Expires && !handler.IsQuery && handler.WireName != LifetimeShape.Timer)
+        if (machine.Expires && !handler.IsQuery && handler.WireName != GeneratedCommands.Expire)
         {
             invocation = EmitUse(writer, handler, invocation);
         }

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using static Dike.Generators.Emitting.GeneratedNames;
@@ -12,14 +13,14 @@ internal static class ExpiryMembers
         var writer = new MemberWriter(lifetime.Machine, hasBodies);
         string expiry = $"new global::Dike.DikeKeyExpiry<{TypeNames.ForCodec(lifetime.Machine)}>("
             + $"{DefaultValues.Literal((long)Durations.TicksOf(lifetime.ExpireAfter!))}, {DefaultValues.Literal(lifetime.OnExpiry is not null)}, "
-            + $"{MemberWriter.Beside(lifetime.Machine, "{0}ScheduleExtensions")}.{LifetimeShape.Timer})";
+            + $"{MemberWriter.Beside(lifetime.Machine, "{0}ScheduleExtensions")}.{GeneratedCommands.Expire})";
         writer.InMachine(() =>
         {
             writer.Code.Line(GeneratedCode).Line("private (long UsedAt, long DueAt) _dikeExpiry;").Line().Line(GeneratedCode);
             writer.Method(
                 $"private void {LifetimeShape.NoteUse}(global::Dike.CommandContext context)", $"{expiry}.NoteUse(this, context, ref _dikeExpiry)");
             writer.Code.Line(GeneratedCode).Line("[global::Dike.CommandAttribute(Internal = true)]");
-            writer.Code.Open($"private global::Dike.Reply {LifetimeShape.Timer}(bool isFinal, global::Dike.CommandContext context)");
+            writer.Code.Open($"private global::Dike.Reply {GeneratedCommands.Expire}(bool isFinal, global::Dike.CommandContext context)");
 
             // The user's command is called without bodies too, so that the timer's code hash follows it.
             writer.Code.Open(hasBodies ? $"if ({expiry}.Expires(this, context, ref _dikeExpiry, isFinal))" : "if (isFinal)");

@@ -95,8 +95,8 @@ internal sealed class RuleNotes(MachineShape machine)
     /// <summary>The generated start of a workflow has the parameters of its method, without their attributes.</summary>
     private IEnumerable<ISymbol> WorkflowInputs(HandlerShape handler, string name) =>
         from method in WorkflowShape.MethodsOf(machine.Type)
-        where handler.WireName == WorkflowShape.Prefix + "Start"
-            || handler.WireName.StartsWith(WorkflowShape.Prefix + "SignalOrStart", StringComparison.Ordinal)
+        where handler.WireName == GeneratedCommands.Start
+            || handler.WireName.StartsWith(GeneratedCommands.SignalOrStartPrefix, StringComparison.Ordinal)
         where !WorkflowShape.IsRetired(method)
         from input in method.Parameters
         where input.Name == name

@@ -5,8 +5,8 @@ namespace Dike.Generators.Shapes;
 /// <summary>How the keys of a machine begin and end: <c>Creates</c>, <c>ExpireAfter</c> and <c>OnExpiry</c>.</summary>
 internal sealed class LifetimeShape(MachineShape machine)
 {
-    /// <summary>The generated command of the timer, and the method that follows every other command.</summary>
-    public const string Timer = "DikeExpire", NoteUse = "DikeNoteUse";
+    /// <summary>The generated method that follows every command but the timer.</summary>
+    public const string NoteUse = "DikeNoteUse";
 
     public INamedTypeSymbol Machine => machine.Type;
 

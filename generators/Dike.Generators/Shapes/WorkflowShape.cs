@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
@@ -6,7 +7,7 @@ namespace Dike.Generators.Shapes;
 /// <summary>The workflow of a machine as the user has declared it, and what is wrong with that.</summary>
 internal sealed class WorkflowShape
 {
-    /// <summary>What the names of the generated internal commands begin with.</summary>
+    /// <summary>What the names of a workflow's attribute and types begin with, for quick searches in source text.</summary>
     public const string Prefix = "Workflow";
 
     private static readonly string[] PublicNames = ["Signal", "Cancel", "Retry", "Status", "Steps", "Result"];
@@ -82,7 +83,7 @@ internal sealed class WorkflowShape
     public static string IdOf(string step) => string.Concat(step.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
 
     /// <summary>The command that brings the outcome of a step, such as <c>effect Charge</c>.</summary>
-    public static string CommandOf(string step) => $"{Prefix}_{IdOf(step)}";
+    public static string CommandOf(string step) => GeneratedCommands.StepPrefix + IdOf(step);
 
     /// <summary>The parameter under whose name an argument is stored: the current method's, also if that was renamed.</summary>
     public IParameterSymbol StoredAs(IParameterSymbol parameter) => Methods.SelectMany(InputOf).First(one => one.Name == parameter.Name

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Expansion;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -78,11 +79,11 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
         string values = $"[{List(NamesOf(input))}]";
         string refused = Interaction.Reuse == 0 ? "A second start" : "A start that its <c>Reuse</c> does not allow";
         Summary($"Starts <c>{workflow.Name}</c> on this key. {refused} is rejected with <c>already-started</c>.");
-        Command("\"WorkflowStart\"", access, "Start" + workflow.Name, parameters, "Start", values);
+        Command(Text(GeneratedCommands.Start), access, "Start" + workflow.Name, parameters, "Start", values);
         Command(
-            $"{Text(StepShape.RunAsChild)}, Internal = true",
+            $"{Text(GeneratedCommands.RunAsChild)}, Internal = true",
             access,
-            StepShape.RunAsChild + workflow.Current.Name,
+            GeneratedCommands.RunAsChild + workflow.Current.Name,
             ["string __parent", $"{Guid} __step", .. parameters],
             "StartChild",
             $"__parent, __step, {values}");
@@ -94,19 +95,20 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
         {
             Summary("Sends the workflow a signal. It is kept until the workflow reads it, also before the start.");
             string[] parameters = [$"{TypeNames.ForClient(type)} signal"];
-            Command(Text("WorkflowSignal" + name), AccessOf(type), "Signal", parameters, "Signal", $"{Text("signal " + name)}, signal");
+            string command = GeneratedCommands.SignalPrefix + name;
+            Command(Text(command), AccessOf(type), "Signal", parameters, "Signal", $"{Text("signal " + name)}, signal");
         }
 
         Summary("Cancels the workflow. It may still be compensating when this returns.");
-        Command("\"WorkflowCancel\"", "public", "Cancel", [$"{Space}.WorkflowCancelMode mode = default"], "Cancel", "mode");
+        Command(Text(GeneratedCommands.Cancel), "public", "Cancel", [$"{Space}.WorkflowCancelMode mode = default"], "Cancel", "mode");
         Summary("Resumes a failed workflow. From its start, all steps run again.");
-        Command("\"WorkflowRetry\"", "public", "Retry", ["bool fromStart = false"], "Retry", "fromStart");
-        Command("Internal = true", "private", "WorkflowTimer", ["int step"], "Wake", "step");
+        Command(Text(GeneratedCommands.Retry), "public", "Retry", ["bool fromStart = false"], "Retry", "fromStart");
+        Command("Internal = true", "private", GeneratedCommands.Timer, ["int step"], "Wake", "step");
         string[] notice = [$"{Guid} step", $"{Space}.WorkflowCancelMode? cancel", "bool isWaiting"];
-        Command("Internal = true", "private", "WorkflowNotify", notice, "FollowParent", "step, cancel, isWaiting");
-        Command("Internal = true", "private", "WorkflowDiscarded", [$"{Guid} step"], "FailDiscarded", "step");
+        Command("Internal = true", "private", GeneratedCommands.Notify, notice, "FollowParent", "step, cancel, isWaiting");
+        Command("Internal = true", "private", GeneratedCommands.Discarded, [$"{Guid} step"], "FailDiscarded", "step");
         writer.Code.Line(GeneratedCode).Line("[global::Dike.CommandAttribute(Internal = true)]");
-        writer.Method("private void WorkflowFailed(global::Dike.CommandContext context)", $"{Engine}.RaiseAlarm(this, context)");
+        writer.Method($"private void {GeneratedCommands.Failed}(global::Dike.CommandContext context)", $"{Engine}.RaiseAlarm(this, context)");
     }
 
     private void WriteOutcomes()
@@ -130,19 +132,22 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
     private void WriteQueries()
     {
         const string Status = $"{Engine}.StatusOf(this, context.Key)";
-        Query("Status", "Where the workflow stands, and what it waits for.", $"public {Space}.WorkflowStatus", Status);
-        Query("Steps", "The workflow's steps since it last started.", $"public {Array}<{Space}.WorkflowStep>", $"{Engine}.StepsOf(this)");
+        Query(GeneratedCommands.StatusQuery, "Where the workflow stands, and what it waits for.", $"public {Space}.WorkflowStatus", Status);
+        const string Steps = $"{Engine}.StepsOf(this)";
+        Query(GeneratedCommands.StepsQuery, "The workflow's steps since it last started.", $"public {Array}<{Space}.WorkflowStep>", Steps);
         if (workflow.Result is { } result)
         {
             string value = TypeNames.ForClient(result).TrimEnd('?') + "?";
             string type = $"{AccessOf(result)} ({Space}.WorkflowStatus Status, {value} Value)";
-            Query("Result", "The status, and the value of a workflow that has completed.", type, $"({Status}, ({value}){Engine}.ResultOf(this))");
+            string body = $"({Status}, ({value}){Engine}.ResultOf(this))";
+            Query(GeneratedCommands.ResultQuery, "The status, and the value of a workflow that has completed.", type, body);
         }
 
-        void Query(string name, string summary, string type, string body)
+        void Query(string wireName, string summary, string type, string body)
         {
+            string name = wireName.Substring(GeneratedCommands.WorkflowPrefix.Length);
             Summary(summary);
-            writer.Code.Line(GeneratedCode).Line($"[global::Dike.QueryAttribute({Text(WorkflowShape.Prefix + name)})]");
+            writer.Code.Line(GeneratedCode).Line($"[global::Dike.QueryAttribute({Text(wireName)})]");
             writer.Method($"{type} {name}(global::Dike.QueryContext context)", body);
         }
     }
@@ -165,7 +170,7 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
             .. steps.Select(step => StepType(step.Name, step.Shape, step.IsCompensation, step.Value)
                 + (step.HasPlainArguments ? " { HasPlainArguments = true }," : ",")),
             $"]){CatalogOptions()},",
-            $"new({calls}.WorkflowTimer, {calls}.WorkflowFailed, {calls}.WorkflowNotify,",
+            $"new({calls}.{GeneratedCommands.Timer}, {calls}.{GeneratedCommands.Failed}, {calls}.{GeneratedCommands.Notify},",
             $"    static (to, outcome, value) => {calls}.{WorkflowShape.CommandOf(AsStep)}(to, {answer})),",
             "[",
             .. workflow.Methods.Select(MethodOf),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dike.Compatibility;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -16,9 +17,7 @@ namespace Dike.Generators.Workflows;
 internal sealed record StepShape(
     string Name, string Alias, INamedTypeSymbol Target, HandlerShape Handler, IParameterSymbol[] Parameters, ITypeSymbol? Value)
 {
-    public const string RunAsChild = WorkflowShape.Prefix + "Run";
-
-    public bool IsChild => Handler.WireName == RunAsChild;
+    public bool IsChild => Handler.WireName == GeneratedCommands.RunAsChild;
 
     /// <summary>Whether the class names it. The others are only there for the editor to offer, and add nothing to the machine.</summary>
     public bool IsUsed { get; init; }
@@ -83,11 +82,11 @@ internal static class WorkflowSteps
         foreach (HandlerShape command in HandlersOf(target, compilation).Where(one => one is { IsCommand: true, Problem: HandlerProblem.None }))
         {
             string name = command.Method.Name;
-            if (command.WireName == StepShape.RunAsChild
+            if (command.WireName == GeneratedCommands.RunAsChild
                 && target.GetMembers(WorkflowShape.CommandOf("workflow " + machine)).FirstOrDefault() is IMethodSymbol answer)
             {
                 ITypeSymbol? result = WorkflowShape.ValueOf(answer.Parameters.Last().Type);
-                string alias = name.Substring(StepShape.RunAsChild.Length);
+                string alias = name.Substring(GeneratedCommands.RunAsChild.Length);
                 yield return new StepShape("workflow " + machine, alias, target, command, [.. command.WireParameters.Skip(2)], result);
             }
             else if (!(command.IsInternal && SymbolNames.HasAttribute(command.Method, KnownNames.GeneratedCode))

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Claims;
 using Dike.AspNetCore.Errors;
 using Dike.Client;
+using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;
 using Microsoft.AspNetCore.Http;
@@ -111,8 +112,8 @@ internal sealed class ApiMachine
     }
 
     /// <summary>Whether the generator has written the method for a workflow.</summary>
-    public bool IsOfWorkflow(MethodContract method) => method.Name.StartsWith(ApiMethod.Workflow, StringComparison.Ordinal)
-        && Json.DeclarationOf(method.Name) is not null && Contract.Methods.Any(one => one is { Name: "WorkflowTimer", IsInternal: true });
+    public bool IsOfWorkflow(MethodContract method) => method.Name.StartsWith(GeneratedCommands.WorkflowPrefix, StringComparison.Ordinal)
+        && Json.DeclarationOf(method.Name) is not null && Contract.Methods.Any(one => one is { Name: GeneratedCommands.Timer, IsInternal: true });
 
     /// <summary>Returns the layout, if all its values have a form in JSON.</summary>
     public Layout Checked(Layout root, string user)

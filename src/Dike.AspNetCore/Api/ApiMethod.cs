@@ -13,8 +13,6 @@ namespace Dike.AspNetCore.Api;
 /// <summary>A command or query whose arguments and result pass through the client as bytes.</summary>
 internal sealed class ApiMethod
 {
-    public const string Workflow = "Workflow";
-
     public static readonly Encode<byte[]> Encode = static (ref writer, bytes) =>
     {
         bytes.CopyTo(MemoryMarshal.CreateSpan(ref writer.GetSpanReference(bytes.Length), bytes.Length));
@@ -35,7 +33,8 @@ internal sealed class ApiMethod
 
         // A strict client's check needs typed arguments, and the writer refuses the same nulls.
         Contract = method with { FindFault = null };
-        Segment = JsonNamingPolicy.KebabCaseLower.ConvertName(machine.IsOfWorkflow(method) ? method.Name[Workflow.Length..] : method.Name);
+        string name = machine.IsOfWorkflow(method) ? method.Name[GeneratedCommands.WorkflowPrefix.Length..] : method.Name;
+        Segment = JsonNamingPolicy.KebabCaseLower.ConvertName(name);
         Arguments = machine.Checked(new LayoutReader(schema, schema).Arguments(line), method.Name);
         IsCancel = machine.IsOfWorkflow(method) && Segment == "cancel";
         WebMember[] all = machine.Json.MembersOf(Arguments);

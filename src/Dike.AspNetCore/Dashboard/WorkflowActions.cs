@@ -40,7 +40,7 @@ internal sealed class WorkflowActions(IDikeClient client, ILogger logger)
         IEnumerable<SignalView> signals =
             from line in GeneratedMembers.SignalsOf(sheet)
             let members = LayoutReader.For(sheet).Arguments(line).Members[0].Layout.Members.Select(one => $"\"{one.Name}\": {one.Layout.Type}")
-            select new SignalView(line.Name[GeneratedMembers.SignalPrefix.Length..], $"{{{string.Join(", ", members)}}}");
+            select new SignalView(line.Name[GeneratedCommands.SignalPrefix.Length..], $"{{{string.Join(", ", members)}}}");
         return new ActionsView(
             phase == WorkflowPhase.Failed && await AllowsAsync(Retry).ConfigureAwait(false),
             await AllowsAsync(Cancel).ConfigureAwait(false),
@@ -116,11 +116,11 @@ internal sealed class WorkflowActions(IDikeClient client, ILogger logger)
     /// <summary>A retry continues at the failed step, and a cancel compensates. The riskier modes are left to the tool.</summary>
     private static (ContractLine Command, byte[] Arguments) Encode(ActionRequest request, MachineSchema schema)
     {
-        string signalCommand = GeneratedMembers.SignalPrefix + request.Signal;
+        string signalCommand = GeneratedCommands.SignalPrefix + request.Signal;
         (ContractLine? command, string json) = request.Action switch
         {
-            Retry => (schema.Sheet.Find(LineKind.Command, "WorkflowRetry"), "false"),
-            Cancel => (schema.Sheet.Find(LineKind.Command, "WorkflowCancel"), $"\"{nameof(WorkflowCancelMode.Wait)}\""),
+            Retry => (schema.Sheet.Find(LineKind.Command, GeneratedCommands.Retry), "false"),
+            Cancel => (schema.Sheet.Find(LineKind.Command, GeneratedCommands.Cancel), $"\"{nameof(WorkflowCancelMode.Wait)}\""),
             _ => (GeneratedMembers.SignalsOf(schema.Sheet).FirstOrDefault(line => line.Name == signalCommand), request.Value ?? ""),
         };
         if (command is null)

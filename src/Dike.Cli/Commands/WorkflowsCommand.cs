@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dike.Cli.Workflows;
+using Dike.Compatibility;
 using Dike.Workflows;
 
 namespace Dike.Cli.Commands;
@@ -57,7 +58,7 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
         var fromStart = new Option<bool>("--from-start") { Description = "Runs all steps again, also those that have succeeded." };
         return ForInstance(
             new("retry", "Resumes a failed instance.") { fromStart },
-            (parsed, ring, key) => OrderAsync(parsed, ring, key, "WorkflowRetry", parsed.GetValue(fromStart) ? "true" : "false"));
+            (parsed, ring, key) => OrderAsync(parsed, ring, key, GeneratedCommands.Retry, parsed.GetValue(fromStart) ? "true" : "false"));
     }
 
     private Command Cancel()
@@ -66,7 +67,7 @@ internal sealed class WorkflowsCommand(Terminal terminal) : ICliVerb
             "--mode", "wait, the default, compensates when the calls under way have ended. abandon compensates at once. terminate runs no code.");
         return ForInstance(
             new("cancel", "Cancels an instance. It may still be compensating afterwards.") { mode },
-            (parsed, ring, key) => OrderAsync(parsed, ring, key, "WorkflowCancel", $"{parsed.GetValue(mode) ?? WorkflowCancelMode.Wait}"));
+            (parsed, ring, key) => OrderAsync(parsed, ring, key, GeneratedCommands.Cancel, $"{parsed.GetValue(mode) ?? WorkflowCancelMode.Wait}"));
     }
 
     private Command Expire()

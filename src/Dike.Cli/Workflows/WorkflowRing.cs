@@ -16,15 +16,13 @@ namespace Dike.Cli.Workflows;
 /// <summary>Calls the generated methods of a ring's workflow, by the contract that a node publishes.</summary>
 internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine, CancellationToken cancellationToken)
 {
-    private const string StatusQuery = "WorkflowStatus";
-
     public string Name => machine.Ring;
 
     public string Machine => machine.Sheet.Machine;
 
     public WorkflowListing Listing => new(machine.Open("*"), machine.Sheet, cancellationToken);
 
-    public static bool HasWorkflow(MachineSchema schema) => schema.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker) is not null;
+    public static bool HasWorkflow(MachineSchema schema) => schema.Sheet.Find(LineKind.Command, GeneratedCommands.Timer) is not null;
 
     /// <exception cref="UsageException">There is no such ring, or it has no workflow.</exception>
     public static async Task<WorkflowRing> FindAsync(IDikeClient client, string ring, CancellationToken cancellationToken)
@@ -40,10 +38,14 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
 
     public IAsyncEnumerable<WorkflowRow> ScanAsync() => machine.Open("*").Ring
         .ReadKeysAsync<byte[], WorkflowStatus>(
-            MethodOf(StatusQuery), [], CallJob.WriteRaw, DecoderOf(StatusQuery, WorkflowJson.Readable.WorkflowStatus), cancellationToken)
+            MethodOf(GeneratedCommands.StatusQuery),
+            [],
+            CallJob.WriteRaw,
+            DecoderOf(GeneratedCommands.StatusQuery, WorkflowJson.Readable.WorkflowStatus),
+            cancellationToken)
         .Select(one => new WorkflowRow(Name, one.Key, one.Result));
 
-    public Task<WorkflowStatus> GetStatusAsync(string key) => QueryAsync(key, StatusQuery, WorkflowJson.Readable.WorkflowStatus);
+    public Task<WorkflowStatus> GetStatusAsync(string key) => QueryAsync(key, GeneratedCommands.StatusQuery, WorkflowJson.Readable.WorkflowStatus);
 
     public Task OrderAsync(string key, string command, string value)
     {
@@ -55,7 +57,7 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
     {
         byte[] arguments = new byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(arguments, WorkflowCatalog.RetentionStep);
-        MethodContract timer = PublishedMachine.ContractOf(machine.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker)!);
+        MethodContract timer = PublishedMachine.ContractOf(machine.Sheet.Find(LineKind.Command, GeneratedCommands.Timer)!);
         return machine.Open(key).CallAsync(timer, arguments, CallJob.WriteRaw, cancellationToken);
     }
 
@@ -63,7 +65,7 @@ internal sealed class WorkflowRing(IDikeClient client, PublishedMachine machine,
     public async Task<WorkflowDetails> DescribeAsync(string key)
     {
         WorkflowStatus status = await GetStatusAsync(key);
-        WorkflowStep[] steps = await QueryAsync(key, "WorkflowSteps", WorkflowJson.Readable.WorkflowStepArray);
+        WorkflowStep[] steps = await QueryAsync(key, GeneratedCommands.StepsQuery, WorkflowJson.Readable.WorkflowStepArray);
         try
         {
             RingRoute route = (await client.Admin.GetCompleteRoutesAsync(Name, cancellationToken)).Rings.First(ring => ring.Name == Name);

@@ -8,7 +8,6 @@ namespace Dike.Backup;
 internal sealed class IdleTimes
 {
     public const string Member = "_dikeExpiry";
-    public const string Command = "DikeExpire";
 
     private readonly Dictionary<int, (string Ring, LayoutMember[] Before)> _groups = [];
 

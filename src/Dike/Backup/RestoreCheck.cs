@@ -78,7 +78,7 @@ internal static class RestoreCheck
     private static bool NeedsConversion(MachineSchema writer, MachineSchema reader, PartitionSummary[] partitions)
     {
         // The conversion also checks that the build has the code of each running workflow.
-        if (writer.Sheet.Find(LineKind.Command, Workflows.WorkflowCatalog.Marker) is not null)
+        if (writer.Sheet.Find(LineKind.Command, GeneratedCommands.Timer) is not null)
         {
             return true;
         }

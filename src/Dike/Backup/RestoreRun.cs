@@ -113,7 +113,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         ManifestRing[] expiring =
         [
             .. manifest.Rings.Where(ring => ring.Partitions.Any(partition => source.Idle.Covers(partition.Group))
-                && contracts.Find(ring.Machine)?.Find(LineKind.Command, IdleTimes.Command) is not null),
+                && contracts.Find(ring.Machine)?.Find(LineKind.Command, GeneratedCommands.Expire) is not null),
         ];
         if (expiring.Length > 0)
         {

@@ -24,7 +24,7 @@ internal sealed class RestoreSurvey
         _byGroup = manifest.RingsByGroup().ToDictionary(pair => pair.Key, pair => _byRing[pair.Value]);
         foreach ((_, MachineSchema schema, PartitionSummary[] partitions) in manifest.Writers())
         {
-            if (schema.Sheet.Find(LineKind.Command, IdleTimes.Command) is { } line
+            if (schema.Sheet.Find(LineKind.Command, GeneratedCommands.Expire) is { } line
                 && uint.TryParse(line.Fields[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out uint tag))
             {
                 Array.ForEach(partitions, partition => _expiryCommands[partition.Group] = tag);

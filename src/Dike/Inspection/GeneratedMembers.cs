@@ -7,17 +7,11 @@ namespace Dike.Inspection;
 /// <summary>Tells the fields and methods that the generator adds to a machine from the user's own, by the machine's contract.</summary>
 internal static class GeneratedMembers
 {
-    public const string InputPrefix = "_input_", ResultField = "_result", SignalPrefix = "WorkflowSignal";
+    public const string InputPrefix = "_input_", ResultField = "_result";
 
-    private const string Workflow = "Workflow", SignalField = "_signal_", UpdateField = "_update_", UpdatePrefix = "WorkflowUpdate";
-    private const string SignalOrStartPrefix = "WorkflowSignalOrStart";
+    private const string SignalField = "_signal_", UpdateField = "_update_";
 
-    private static readonly string[] Controls =
-    [
-        "Start", "Run", "Cancel", "Retry", "Timer", "Notify", "Discarded", "Failed", "RejectUpdate", "Status", "Steps", "Result", "State", "Outcome",
-    ];
-
-    public static bool HasWorkflow(ContractSheet? sheet) => sheet?.Find(LineKind.Command, WorkflowCatalog.Marker) is not null;
+    public static bool HasWorkflow(ContractSheet? sheet) => sheet?.Find(LineKind.Command, GeneratedCommands.Timer) is not null;
 
     /// <summary>The field that has the values of a step or signal, such as <c>effect Charge</c>.</summary>
     public static string FieldOf(string step) => "_" + string.Concat(step.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
@@ -25,24 +19,15 @@ internal static class GeneratedMembers
     /// <summary>The commands that bring a signal, without those that may also start the instance.</summary>
     public static IEnumerable<ContractLine> SignalsOf(ContractSheet sheet) =>
         from line in sheet.Methods
-        where line is { Kind: LineKind.Command, Parameters.Count: 1 } && line.Name.StartsWith(SignalPrefix, StringComparison.Ordinal)
-        let isStarting = line.Name.StartsWith(SignalOrStartPrefix, StringComparison.Ordinal)
-            && sheet.Find(LineKind.Command, SignalPrefix + line.Name[SignalOrStartPrefix.Length..]) is not null
+        where line is { Kind: LineKind.Command, Parameters.Count: 1 }
+            && line.Name.StartsWith(GeneratedCommands.SignalPrefix, StringComparison.Ordinal)
+        let isStarting = line.Name.StartsWith(GeneratedCommands.SignalOrStartPrefix, StringComparison.Ordinal)
+            && sheet.Find(LineKind.Command, GeneratedCommands.SignalPrefix + line.Name[GeneratedCommands.SignalOrStartPrefix.Length..]) is not null
         where !isStarting
         select line;
 
-    public static bool IsMethod(ContractSheet? sheet, string name)
-    {
-        if (!HasWorkflow(sheet) || !name.StartsWith(Workflow, StringComparison.Ordinal))
-        {
-            return name == "DikeExpire";
-        }
-
-        return name.StartsWith(Workflow + "_", StringComparison.Ordinal)
-            || name.StartsWith(SignalPrefix, StringComparison.Ordinal)
-            || name.StartsWith(UpdatePrefix, StringComparison.Ordinal)
-            || Controls.Contains(name[Workflow.Length..]);
-    }
+    public static bool IsMethod(ContractSheet? sheet, string name) =>
+        name == GeneratedCommands.Expire || (HasWorkflow(sheet) && GeneratedCommands.IsOfWorkflow(name));
 
     /// <summary>Whether a field of a machine with a workflow is generated. Each but an input has a method that goes with it.</summary>
     public static bool IsField(ContractSheet sheet, string name, JsonNode? value)
@@ -54,12 +39,12 @@ internal static class GeneratedMembers
 
         string method = name switch
         {
-            WorkflowIndex.Member or "_workflow_state" => WorkflowCatalog.Marker,
-            "_workflow_instance" or "_workflow_previous" or "_result_previous" => Workflow + "Outcome",
-            ResultField => Workflow + "Result",
-            _ when name.StartsWith(SignalField, StringComparison.Ordinal) => SignalPrefix + name[SignalField.Length..],
-            _ when name.StartsWith(UpdateField, StringComparison.Ordinal) => UpdatePrefix + name[UpdateField.Length..],
-            _ => Workflow + name,
+            WorkflowIndex.Member or "_workflow_state" => GeneratedCommands.Timer,
+            "_workflow_instance" or "_workflow_previous" or "_result_previous" => GeneratedCommands.OutcomeQuery,
+            ResultField => GeneratedCommands.ResultQuery,
+            _ when name.StartsWith(SignalField, StringComparison.Ordinal) => GeneratedCommands.SignalPrefix + name[SignalField.Length..],
+            _ when name.StartsWith(UpdateField, StringComparison.Ordinal) => GeneratedCommands.UpdatePrefix + name[UpdateField.Length..],
+            _ => GeneratedCommands.WorkflowPrefix + name,
         };
         return name.StartsWith('_') && sheet.Find(LineKind.Command, method) is not null;
     }

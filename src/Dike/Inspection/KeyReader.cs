@@ -45,7 +45,7 @@ internal sealed class KeyReader(IDikeAdmin admin, RepairCommands repairs, Cancel
             Pending = rows?.Entries(areDead: false, attempts) ?? Unread<WorkRow>(workError),
             Timers = rows?.Timers ?? Unread<TimerRow>(workError),
         };
-        if (schema?.Sheet.Find(LineKind.Command, WorkflowCatalog.Marker) is not null && (state is not null || stateError is not null))
+        if (schema?.Sheet.Find(LineKind.Command, GeneratedCommands.Timer) is not null && (state is not null || stateError is not null))
         {
             (KeyReport? whole, string? error) = await TryAsync(AddWorkflowAsync(report, ring, schema.Sheet, attempts)).ConfigureAwait(false);
             report = whole ?? report with { Steps = Unread<StepRow>(error) };
@@ -146,7 +146,7 @@ internal sealed class KeyReader(IDikeAdmin admin, RepairCommands repairs, Cancel
 
     private async Task<KeyReport> AddWorkflowAsync(KeyReport report, RingRoute ring, ContractSheet sheet, ILookup<Guid?, AttemptReport> attempts)
     {
-        WorkflowStatus status = await QueryAsync("WorkflowStatus", InspectionJson.Default.WorkflowStatus).ConfigureAwait(false);
+        WorkflowStatus status = await QueryAsync(GeneratedCommands.StatusQuery, InspectionJson.Default.WorkflowStatus).ConfigureAwait(false);
         KeyState? whole = report.State;
         if (whole?.ShownBytes < whole?.Bytes && whole!.Bytes <= Scan.MostKeys << 10)
         {
@@ -156,7 +156,7 @@ internal sealed class KeyReader(IDikeAdmin admin, RepairCommands repairs, Cancel
         var timeline = WorkflowTimeline.Of(whole);
         StepRow[] steps = timeline?.StepsWith(id => attempts[id].FirstOrDefault()) ??
         [
-            .. (await QueryAsync("WorkflowSteps", InspectionJson.Default.WorkflowStepArray).ConfigureAwait(false))
+            .. (await QueryAsync(GeneratedCommands.StepsQuery, InspectionJson.Default.WorkflowStepArray).ConfigureAwait(false))
                 .Select((step, index) => new StepRow(index + 1, step)),
         ];
         IEnumerable<StepRow> shown = steps

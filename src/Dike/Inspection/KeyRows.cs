@@ -72,7 +72,7 @@ internal sealed class KeyRows(KeyWork work, RepairCommands repairs)
     private TimerRow RowOf(KeyWork.Scheduled timer)
     {
         DateTimeOffset? due = timer.Due == 0 ? null : new DateTimeOffset(Math.Min(timer.Due, DateTime.MaxValue.Ticks), TimeSpan.Zero);
-        if (timer.Method == WorkflowCatalog.Marker && BinaryPrimitives.TryReadInt32LittleEndian(timer.Arguments.First.Span, out int step))
+        if (timer.Method == GeneratedCommands.Timer && BinaryPrimitives.TryReadInt32LittleEndian(timer.Arguments.First.Span, out int step))
         {
             string purpose = step switch
             {

@@ -1,4 +1,5 @@
 using System.Text;
+using Dike.Compatibility;
 
 namespace Dike.Inspection;
 
@@ -11,7 +12,7 @@ internal sealed class RepairCommands(IReadOnlyList<string> connection)
 {
     /// <summary>A failed workflow leaves a timer that throws. Retrying that dead letter would repair nothing.</summary>
     public static bool IsFailedWorkflow(DikeOutboxEntry entry) =>
-        entry is { IsDeadLetter: true, Kind: OutboxEntryKind.Timer, Method: "WorkflowFailed", LastError: { } error }
+        entry is { IsDeadLetter: true, Kind: OutboxEntryKind.Timer, Method: GeneratedCommands.Failed, LastError: { } error }
         && error.Contains(nameof(Workflows.WorkflowFailedException), StringComparison.Ordinal);
 
     /// <summary>

@@ -13,7 +13,7 @@ internal sealed record ListedWorkflow(string Key, WorkflowStatus Status);
 /// <summary>Counts and lists the instances of a ring by phase. It reads the <see cref="WorkflowIndex"/>, and only the states that it lists.</summary>
 internal sealed class WorkflowListing(KeyChannel channel, ContractSheet sheet, CancellationToken cancellationToken)
 {
-    private readonly ContractLine _status = sheet.Find(LineKind.Command, "WorkflowStatus")!;
+    private readonly ContractLine _status = sheet.Find(LineKind.Command, GeneratedCommands.StatusQuery)!;
 
     /// <exception cref="DikeException">A partition does not answer, or its leader has release 0.4.</exception>
     public async Task<Dictionary<WorkflowPhase, long>> CountAsync()

@@ -9,9 +9,6 @@ public sealed class WorkflowFailedException(WorkflowStatus status) : Exception(s
     _ => status.Error ?? "This key has no workflow. It was not started, or has expired.",
 })
 {
-    /// <summary>The generated timer that throws it on purpose, to leave a dead letter for a failed instance.</summary>
-    internal const string Timer = "WorkflowFailed";
-
     /// <summary>Its status.</summary>
     public WorkflowStatus Status { get; } = status;
 

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
@@ -10,7 +11,6 @@ namespace Dike.Generators.Workflows;
 internal sealed partial class WorkflowMembers
 {
     private const string Ticket = "global::Dike.Deferred";
-    private const string RejectUpdate = "WorkflowRejectUpdate";
 
     private InteractionShape Interaction => workflow.Interaction;
 
@@ -22,7 +22,8 @@ internal sealed partial class WorkflowMembers
         from update in Interaction.Updates
         let name = "update " + update.Name
         select $"    {Space}.DikeWorkflowUpdateType.Of<{TypeNames.ForClient(update.Request)}, {TypeNames.ForClient(update.Reply)}>("
-            + $"{Text(name)}, {Text("WorkflowUpdate" + update.Name)}, static machine => ref (({_machine})machine).{FieldOf(name)}),";
+            + $"{Text(name)}, {Text(GeneratedCommands.UpdatePrefix + update.Name)}, "
+            + $"static machine => ref (({_machine})machine).{FieldOf(name)}),";
 
     /// <summary>Writes <c>flow.State</c>. Its class has the same name for all machines, so a pin does not depend on a machine's name.</summary>
     public void WriteStateProperty()
@@ -60,7 +61,7 @@ internal sealed partial class WorkflowMembers
         if (MachineLevels.MembersOf(workflow.Machine).All(one => one.Name != "State" || SymbolNames.HasAttribute(one, KnownNames.GeneratedCode)))
         {
             Summary("What the workflow has last set as its state.");
-            writer.Code.Line(GeneratedCode).Line("[global::Dike.QueryAttribute(\"WorkflowState\")]");
+            writer.Code.Line(GeneratedCode).Line($"[global::Dike.QueryAttribute({Text(GeneratedCommands.StateQuery)})]");
             writer.Method($"{AccessOf(Interaction.State.Select(member => member.Type))} {StateType} State()", StateOf("this"));
         }
     }
@@ -71,10 +72,10 @@ internal sealed partial class WorkflowMembers
         {
             string requestType = TypeNames.ForClient(request);
             string replyType = TypeNames.ForClient(reply);
-            string rejectLater = $"{Beside(workflow.Machine, "{0}ScheduleExtensions")}.{RejectUpdate}";
+            string rejectLater = $"{Beside(workflow.Machine, "{0}ScheduleExtensions")}.{GeneratedCommands.RejectUpdate}";
             Field($"({requestType} Request, {Ticket}<{replyType}> Ticket)", "update " + name);
             Summary("Sends the running workflow an update, and waits for its answer.");
-            writer.Code.Line(GeneratedCode).Line($"[global::Dike.CommandAttribute({Text("WorkflowUpdate" + name)})]");
+            writer.Code.Line(GeneratedCode).Line($"[global::Dike.CommandAttribute({Text(GeneratedCommands.UpdatePrefix + name)})]");
             writer.Method(
                 $"{AccessOf(request, reply)} global::Dike.Reply<{replyType}> Update(global::Dike.CommandContext __context, {requestType} update)",
                 $"{Engine}.Update<{requestType}, {replyType}>(this, __context, {Text("update " + name)}, update, {rejectLater})");
@@ -83,7 +84,7 @@ internal sealed partial class WorkflowMembers
         if (Interaction.Updates.Length > 0)
         {
             string[] parameters = [$"{Ticket}<bool> ticket", "string code", "string? message"];
-            Command("Internal = true", "private", RejectUpdate, parameters, "RejectUpdate", "ticket, code, message");
+            Command("Internal = true", "private", GeneratedCommands.RejectUpdate, parameters, "RejectUpdate", "ticket, code, message");
         }
     }
 
@@ -94,7 +95,7 @@ internal sealed partial class WorkflowMembers
         {
             Summary("Sends the workflow a signal. If the key can start, the same command first starts it with the other arguments.");
             Command(
-                Text("WorkflowSignalOrStart" + name),
+                Text(GeneratedCommands.SignalOrStartPrefix + name),
                 AccessOf(input.Select(one => one.Type).Append(type)),
                 "SignalOrStart",
                 [$"{TypeNames.ForClient(type)} signal", .. input.Select(one => MarksOf(one, "") + Declare(one))],
@@ -123,7 +124,7 @@ internal sealed partial class WorkflowMembers
         }
 
         Summary("The id and the outcome so far of the key's current instance. An id can also name the instance before it.");
-        writer.Code.Line(GeneratedCode).Line("[global::Dike.QueryAttribute(\"WorkflowOutcome\")]");
+        writer.Code.Line(GeneratedCode).Line($"[global::Dike.QueryAttribute({Text(GeneratedCommands.OutcomeQuery)})]");
         writer.Method($"{AccessOf(workflow.Result)} ({members}) Outcome(global::Dike.QueryContext context, long? instance = null)", body);
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Dike.Compatibility;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -38,7 +39,7 @@ internal sealed class KeyExpiry
     /// <summary>Null if the machine's keys do not expire.</summary>
     public static KeyExpiry? Of(Applier applier)
     {
-        MethodContract? command = applier.Contract.Methods.FirstOrDefault(method => method.Name == "DikeExpire");
+        MethodContract? command = applier.Contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Expire);
         bool isGenerated = command is not null && applier.Contract.StateShape.Contains("dikeExpiry", StringComparison.Ordinal);
         return isGenerated ? new KeyExpiry(applier, command!.Tag) : null;
     }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Dike.Compatibility;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -6,15 +7,11 @@ namespace Dike.Node.Replicated;
 /// <summary>Tells workflows that an operator has discarded what their steps wait for. <see cref="AskerRules"/> does that for requests.</summary>
 internal static class WorkflowDiscards
 {
-    // The generator gives these commands to every machine with a workflow.
-    private const string Notice = "WorkflowDiscarded";
-    private const string ChildStart = "WorkflowRun";
-    private const string ChildOutcome = "Workflow_workflow_";
-
     /// <summary>Call it before the items are removed, while their signatures are known.</summary>
     public static void Tell(OutboxItem[] discarded, Applier applier)
     {
-        if (applier.Type.HasWorkflow && applier.Contract.Methods.FirstOrDefault(method => method.Name == Notice) is { } notice)
+        if (applier.Type.HasWorkflow
+            && applier.Contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Discarded) is { } notice)
         {
             foreach (OutboxItem item in discarded.Where(item => item is { Ask: null, IsOrphan: false, IsTimer: false }))
             {
@@ -28,7 +25,7 @@ internal static class WorkflowDiscards
         OutboxTable table = applier.Outbox;
         Signature? sent = item.Kind == WorkKind.Message && item.EffectId != Guid.Empty ? table.Head.Signatures[item.SignatureId] : null;
         string? received = item.Kind == WorkKind.Received ? applier.Contract.Find(item.Method)?.Name : null;
-        if (item.Kind is WorkKind.Effect or WorkKind.Result || sent?.Method == ChildStart)
+        if (item.Kind is WorkKind.Effect or WorkKind.Result || sent?.Method == GeneratedCommands.RunAsChild)
         {
             TellOwner(item.EffectId);
         }
@@ -36,18 +33,19 @@ internal static class WorkflowDiscards
         {
             TellParent(sent.Machine, item.EffectId);
         }
-        else if (received == ChildStart)
+        else if (received == GeneratedCommands.RunAsChild)
         {
             // Its first arguments are the parent's machine and step.
             var reader = new WireReader(item.Arguments.Span);
             string machine = reader.String(int.MaxValue);
             TellParent(machine, MemoryMarshal.Read<Guid>(item.Arguments.Span[^reader.Remaining..]));
         }
-        else if (received == Notice)
+        else if (received == GeneratedCommands.Discarded)
         {
             TellOwner(MemoryMarshal.Read<Guid>(item.Arguments.Span));
         }
-        else if (received?.StartsWith(ChildOutcome, StringComparison.Ordinal) == true && ReplyLayout.Of(applier.Contract, item.Method) is { } layout)
+        else if (received?.StartsWith(GeneratedCommands.ChildStepPrefix, StringComparison.Ordinal) == true
+            && ReplyLayout.Of(applier.Contract, item.Method) is { } layout)
         {
             TellOwner(layout.ReadId(item.Arguments.Span));
         }
@@ -58,7 +56,7 @@ internal static class WorkflowDiscards
         // The notice has no id, so it can be discarded for good if the parent's ring is gone.
         void TellParent(string machine, Guid step)
         {
-            var signature = new Signature(machine, Notice, "");
+            var signature = new Signature(machine, GeneratedCommands.Discarded, "");
             var message = new OutboxItem(WorkKind.Message, item.Key, notice, step.ToByteArray());
             table.Commit(new(message with { PeerRing = item.PeerRing, PeerKey = item.PeerKey, SignatureId = signature.Id }, signature));
         }

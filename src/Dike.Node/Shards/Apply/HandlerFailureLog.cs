@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Node.Diagnostics;
 using Dike.Node.Replicated;
 using Dike.Workflows;
@@ -15,7 +16,7 @@ internal sealed class HandlerFailureLog(string node, ILogger logger)
     public void Write(FailedHandler failed, string ring, long nowMs)
     {
         string? method = failed.Machine.Find(failed.Method)?.Name;
-        if (failed.Error is WorkflowFailedException && method == WorkflowFailedException.Timer)
+        if (failed.Error is WorkflowFailedException && method == GeneratedCommands.Failed)
         {
             NodeLog.WorkflowFailed(logger, node, failed.Machine.Name, failed.Key, ring, failed.Error.Message);
             return;

@@ -1,4 +1,5 @@
 using Dike.Backup;
+using Dike.Compatibility;
 using Dike.Node.Replicated;
 
 namespace Dike.Node.Shards.Backup;
@@ -10,7 +11,7 @@ internal static class IdlePeriod
     public static long? Of(MachineType type)
     {
         MachineContract contract = type.Contract;
-        MethodContract? command = contract.Methods.FirstOrDefault(method => method.Name == IdleTimes.Command);
+        MethodContract? command = contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Expire);
         if (command is null || !type.Schema.Sheet.MembersOf("").Any(member => member.Name == IdleTimes.Member))
         {
             return null;

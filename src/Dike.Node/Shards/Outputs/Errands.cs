@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Groups.Divergence;
@@ -122,7 +123,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
 
         foreach (FailedTimer timer in outputs.FailedTimers)
         {
-            if (timer.Command == WorkflowFailedException.Timer && timer.Reason.Contains(nameof(WorkflowFailedException), StringComparison.Ordinal))
+            if (timer.Command == GeneratedCommands.Failed && timer.Reason.Contains(nameof(WorkflowFailedException), StringComparison.Ordinal))
             {
                 continue; // Its exception was logged as the failure of the workflow.
             }

@@ -1,3 +1,5 @@
+using Dike.Compatibility;
+
 namespace Dike;
 
 /// <summary>
@@ -14,5 +16,7 @@ internal static class WorkflowIndex
 
     /// <summary>The index, if the machine has the commands that the generator gives a workflow.</summary>
     public static IndexDefinition[] Of(MachineContract machine) =>
-        machine.Methods.Count(method => method.Name is "WorkflowTimer" or "WorkflowNotify" or "WorkflowDiscarded") == 3 ? [Definition] : [];
+        machine.Methods.Count(method => method.Name is GeneratedCommands.Timer or GeneratedCommands.Notify or GeneratedCommands.Discarded) == 3
+            ? [Definition]
+            : [];
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Dike.Compatibility;
 
 namespace Dike.Workflows;
 
@@ -13,10 +14,7 @@ namespace Dike.Workflows;
 public sealed class WorkflowCatalog(
     WorkflowValues.Member<byte> history, WorkflowValues? result, OrderedDictionary<string, WorkflowValues> inputs, WorkflowStepType[] steps)
 {
-    /// <summary>A command by which tools tell from a contract that its machine has a workflow.</summary>
-    internal const string Marker = "WorkflowTimer";
-
-    /// <summary>The argument with which that command forgets an instance that has ended.</summary>
+    /// <summary>The argument with which <see cref="GeneratedCommands.Timer"/> forgets an instance that has ended.</summary>
     internal const int ExpiryStep = -2;
 
     /// <summary>Likewise, with which it drops signals whose instance has not started.</summary>
@@ -51,13 +49,14 @@ public sealed class WorkflowCatalog(
     internal Dictionary<string, WorkflowStepType> Steps { get; } = steps.ToDictionary(step => step.Name);
 
     internal static bool IsRetentionOrder(MethodContract method, ReadOnlySpan<byte> arguments) =>
-        method.Name == Marker && arguments.Length == sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(arguments) == RetentionStep;
+        method.Name == GeneratedCommands.Timer
+        && arguments.Length == sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(arguments) == RetentionStep;
 
     /// <summary>Whether a command is a generated one that can run the method. It changes the stored values only through the engine.</summary>
     internal bool Advances(MethodContract command) =>
-        command.Name is Marker or "WorkflowStart" or "WorkflowRun" or "WorkflowCancel"
+        command.Name is GeneratedCommands.Timer or GeneratedCommands.Start or GeneratedCommands.RunAsChild or GeneratedCommands.Cancel
         || Array.Exists(steps, step => step.Command == command.Name || SignalCommandOf(step) == command.Name
-            || SignalCommandOf(step, "WorkflowSignalOrStart") == command.Name);
+            || SignalCommandOf(step, GeneratedCommands.SignalOrStartPrefix) == command.Name);
 
     /// <param name="machineName">Is asked later, because a machine's contract may not exist yet when its engine is made.</param>
     internal WorkflowCatalog NamedBy(Func<string> machineName)
@@ -106,6 +105,6 @@ public sealed class WorkflowCatalog(
         return [.. kept.Select(one => one.Signal with { Value = Steps[one.Signal.Signal].Values!.Add(machine, one.Value) })];
     }
 
-    private static string? SignalCommandOf(WorkflowStepType step, string prefix = "WorkflowSignal") =>
+    private static string? SignalCommandOf(WorkflowStepType step, string prefix = GeneratedCommands.SignalPrefix) =>
         StoredStep.KindOf(step.Name) == StepKind.Signal ? prefix + step.Name["signal ".Length..] : null;
 }
