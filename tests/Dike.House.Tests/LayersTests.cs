@@ -4,14 +4,15 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.House.Tests;
 
-/// <summary>The top-level folders of a project, and those of Groups, depend one way: each uses only those listed before it.</summary>
+/// <summary>The top-level folders of a project, and those of Admin and Groups, depend one way: each uses only those listed before it.</summary>
 public sealed class LayersTests
 {
     [Theory]
     [InlineData(
         "src/Dike",
-        "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Outboxes "
-        + "Inspection Backup Locks Erasure Uniqueness Import Hosting")]
+        "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Uniqueness "
+        + "Admin Hosting")]
+    [InlineData("src/Dike/Admin", "Outboxes Inspection Backup Transactions Erasure Import")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Backups Options Identity Directory "
