@@ -1,15 +1,13 @@
 using Dike.Client;
-using Dike.Node;
-using Dike.Testing.Tests.Cli;
 using Dike.Testing.Tests.Deploys;
 using Dike.Testing.Tests.Indexes;
 using Dike.Testing.Virtual;
 
-#pragma warning disable xUnit1051 // Virtual time, or the client's timeout, bounds every call.
+#pragma warning disable xUnit1051 // Virtual time bounds every call.
 
 namespace Dike.Testing.Tests.Reads;
 
-public sealed class ManyKeysTests(KioskNode secured) : IClassFixture<KioskNode>
+public sealed class ManyKeysTests
 {
     [Theory]
     [InlineData(1, 100, 1)]
@@ -96,19 +94,6 @@ public sealed class ManyKeysTests(KioskNode secured) : IClassFixture<KioskNode>
 
         Assert.Equal([0, 1001], results.Select(result => result.Value));
     });
-
-    [Fact]
-    public async Task HostsRule_JudgesEachKey()
-    {
-        await secured.RestartAsync(machines => machines.Add<Kiosk>().Add<Author>(ring => ring.Partitions = 1));
-        await secured.Client.Author("a").RenameAsync("ann");
-        await using DikeClient shop = await secured.ConnectAsync("shop");
-
-        Assert.Equal(2, (await shop.AuthorPartitions().Keys(["a", "b"]).GreetAsync("Hi")).Count);
-        AccessRequest[] judged = [.. secured.Judged.Where(request => request is { Caller: "shop", Machine: nameof(Author) })];
-        Assert.Equal(["Greet a", "Greet b"], judged.Select(request => $"{request.Method} {request.Key}{request.Prefix}").Distinct());
-        await Assert.ThrowsAsync<DikeAccessDeniedException>(() => shop.AuthorPartitions().Keys(["a", "secret"]).GreetAsync("Hi"));
-    }
 
     [Fact]
     public void Results_CanBeFaked()

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Dike.Compatibility;
-using Dike.Workflows;
 
 namespace Dike.Inspection;
 

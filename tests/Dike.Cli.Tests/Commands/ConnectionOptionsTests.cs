@@ -1,0 +1,70 @@
+using System.CommandLine;
+using Dike.Cli.Commands;
+
+namespace Dike.Cli.Tests.Commands;
+
+public sealed class ConnectionOptionsTests
+{
+    [Theory]
+    [InlineData("", 30_000)]
+    [InlineData("--timeout 5", 5000)]
+    [InlineData("--timeout 500ms", 500)]
+    [InlineData("--timeout 00:01:00", 60_000)]
+    public void Timeout_WithOrWithoutAUnit_IsRead(string arguments, int milliseconds)
+    {
+        Option<TimeSpan> timeout = ConnectionOptions.Timeout(30);
+
+        Assert.Equal(TimeSpan.FromMilliseconds(milliseconds), new Command("verb") { timeout }.Parse(arguments).GetValue(timeout));
+    }
+
+    [Theory]
+    [InlineData("", "from-variable")]
+    [InlineData("--tls-cert ops.crt --tls-key ops.key", null)]
+    [InlineData("--tls-cert ops.crt --tls-key ops.key --token-file token.txt", "from-file")]
+    [InlineData("--tls-cert ca.crt --tls-key ca.key", "from-variable")]
+    [InlineData("--tls-cert ca.crt --tls-key ca.key --tls-nodes dike-*", null)]
+    public async Task CertificateFlag_WithARole_OverridesTheTokenVariable(string arguments, string? token)
+    {
+        using var cli = new RecordedCommandLine(_ => null);
+        await cli.RunAsync("certs", cli.Directory, "--admins", "ops");
+        await File.WriteAllLinesAsync(cli.PathOf("token.txt"), ["from-file"], TestContext.Current.CancellationToken);
+        string[] flags = [.. $"--tls-ca ca.crt {arguments}".Trim().Split(' ').Select(word => Path.HasExtension(word) ? cli.PathOf(word) : word)];
+
+        Assert.Equal(token, ReadTls(flags, new() { ["DIKE_TOKEN"] = "from-variable\n" }).Token);
+    }
+
+    [Fact]
+    public void NamingOptions_ComeFromFlagsOrVariables()
+    {
+        DikeClientOptions[] both =
+        [
+            ReadTls(["--tls-ca", "ca", "--tls-alt-names", "--tls-node-name", "{node}.a", "--tls-nodes", "*.a"], new() { ["DIKE_TLS_NODES"] = "b" }),
+            ReadTls(["--tls-ca", "ca"], new() { ["DIKE_TLS_ALT_NAMES"] = "true", ["DIKE_TLS_NODE_NAME"] = "{node}.a", ["DIKE_TLS_NODES"] = "*.a" }),
+        ];
+
+        Assert.All(both, options => Assert.True(options.Tls is { UseAlternativeNames: true, NodeName: "{node}.a", Roles.Node: ["*.a"] }));
+    }
+
+    [Theory]
+    [InlineData("status --node a:0,7400 --timeout 00:30 --rows 0", "'a:0'", "'7400'", "'00:30'", "--rows 0")]
+    [InlineData("skip --node a:0 --node b:0 --timeout 2h 1 0", "'a:0'", "'b:0'", "'2h'", "SLOT 0")]
+    [InlineData("status --node a:0 --timeout", "'a:0'", "--timeout")]
+    [InlineData("status --node a:0 --timeout 1 --timeout 2", "'a:0'", "--timeout")]
+    [InlineData("simulate --seeds 0 --profile quick --without rain;loss,snow", "--seeds 0", "--profile quick", "--without rain:", "--without snow:")]
+    [InlineData("simulate --shrink --no-shrink --seeds 0", "exclude each other", "--seeds 0")]
+    public async Task Run_SeveralWrongOptions_ReportsAll(string arguments, params string[] expected)
+    {
+        using var cli = new RecordedCommandLine(_ => null);
+
+        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
+
+        Assert.All(expected, part => Assert.Contains(part, cli.Error, StringComparison.Ordinal));
+    }
+
+    private static DikeClientOptions ReadTls(string[] flags, Dictionary<string, string> variables)
+    {
+        var verb = new Command("verb");
+        ConnectionOptions.AddTls(verb);
+        return ConnectionOptions.ClientOptions(verb.Parse(flags), TimeSpan.FromSeconds(1), variables.GetValueOrDefault);
+    }
+}

@@ -1,0 +1,30 @@
+namespace Dike.Cli.Tests.Commands;
+
+public sealed class SimulateWorkloadTests
+{
+    [Theory]
+    [InlineData("membership")]
+    [InlineData("backup")]
+    [InlineData("deploy")]
+    [InlineData("workflows")]
+    [InlineData("idempotency")]
+    [InlineData("sessions")]
+    public async Task Seeds_Pass_AndRepeat(string workload)
+    {
+        using RecordedCommandLine first = new(_ => null), second = new(_ => null);
+
+        Assert.True(await first.RunAsync("simulate", workload, "--seeds", Tier.Pick(quick: "1", full: "2")) == 0, first.Output);
+        await second.RunAsync("simulate", workload, "--seeds", Tier.Pick(quick: "1", full: "2"));
+
+        Assert.Contains(Tier.Pick(quick: "Faults: ", full: "skew"), first.Output, StringComparison.Ordinal);
+        Assert.Equal(first.Output, second.Output);
+    }
+
+    [Fact]
+    public async Task WorkflowSeed_WithUpdatesAndReuse_Passes()
+    {
+        using RecordedCommandLine line = new(_ => null);
+
+        Assert.True(await line.RunAsync("simulate", "workflows", "--from", "3", "--seeds", "1") == 0, line.Output);
+    }
+}

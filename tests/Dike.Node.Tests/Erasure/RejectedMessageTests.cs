@@ -1,0 +1,71 @@
+using Dike.Testing.Tests.Erasure;
+
+namespace Dike.Node.Tests.Erasure;
+
+#pragma warning disable xUnit1051 // Virtual time bounds every call.
+
+/// <summary>Erases a key that has rejected a payment.</summary>
+public sealed class RejectedMessageTests : ErasureCluster<Lodger>
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Erase_OnStrictNodes_IsRefusedUntilTheDeadLetterIsSettled(bool inTransaction)
+    {
+        await StartAsync(node => node.Strict = true, nodes: 3);
+        DikeOutboxEntry letter = await RejectPaymentAsync();
+
+        Assert.Equal("dead-letters", await RejectionAsync(EraseAsync()));
+
+        Assert.Equal(1, await Client.Lodger("ann").SizeAsync());
+        await Client.Admin.DiscardOutboxEntryAsync(letter.Id);
+        await EraseAsync();
+        Assert.Empty(Warnings);
+        await Cluster.VerifyReplicasAsync();
+
+        Task EraseAsync() => inTransaction ? Client.TransactAsync(tx => tx.Lodger("ann").Erase(null)) : Client.Lodger("ann").EraseAsync(null);
+    }
+
+    [Fact]
+    public async Task Erase_OfAForgottenKeyOnAStrictNode_IsRefusedToo()
+    {
+        await StartAsync(node => node.Strict = true);
+        await RejectPaymentAsync();
+        await Client.Lodger("ann").LeaveAsync();
+
+        Assert.Equal("dead-letters", await RejectionAsync(Client.Lodger("ann").EraseAsync(null)));
+    }
+
+    [Fact]
+    public async Task Erase_OnNodesThatDifferInStrict_HasOneResult()
+    {
+        int started = 0;
+        await StartAsync(node => node.Strict = started++ % 2 == 0, nodes: 3);
+        await RejectPaymentAsync();
+
+        _ = await Record.ExceptionAsync(() => Client.Lodger("ann").EraseAsync(null));
+
+        await Cluster.VerifyReplicasAsync();
+    }
+
+    [Fact]
+    public async Task Erase_OnOtherNodes_WarnsOnce_WithoutNamingTheKey()
+    {
+        await StartAsync(nodes: 3);
+        await RejectPaymentAsync();
+
+        await Client.Lodger("ann").EraseAsync(null);
+
+        Assert.Empty(await SettledOutboxAsync());
+        Assert.Contains("Pay from key 'bob' of ring 'Lodger'", Assert.Single(Warnings), StringComparison.Ordinal);
+        Assert.DoesNotContain("ann", Warnings[0], StringComparison.Ordinal);
+    }
+
+    private async Task<DikeOutboxEntry> RejectPaymentAsync()
+    {
+        await Client.Lodger("ann").JoinAsync("ann");
+        await Client.Lodger("bob").JoinAsync("bob");
+        await Client.Lodger("bob").TipAsync("ann", 500);
+        return Assert.Single(await SettledOutboxAsync());
+    }
+}
