@@ -6,6 +6,9 @@ namespace Dike.Testing.Tests.Workflows.Talk;
 
 public sealed class WorkflowUpdateTests : BasketCluster
 {
+    /// <summary>A test cluster waits for a deferred reply in real time, so a call that is to time out gets a short timeout.</summary>
+    private static readonly DikeCallOptions ShortCall = new() { IdempotencyKey = "once", Timeout = TimeSpan.FromSeconds(2) };
+
     [Fact]
     public async Task Update_IsAnswered_AtOnceOrAfterSteps()
     {
@@ -121,7 +124,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
     {
         await Basket.StartFillAsync();
         await Basket.SignalAsync(new Tick());
-        IBasket once = Cluster.Client.Basket("a", new DikeCallOptions { IdempotencyKey = "once" });
+        IBasket once = Cluster.Client.Basket("a", ShortCall);
 
         DikeException timeout = await Assert.ThrowsAnyAsync<DikeException>(() => once.UpdateAsync(new AddItem(4, Handling.Fail)));
 
@@ -168,7 +171,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
     public async Task CallerThatTimesOut_GetsTheAnswerWithItsIdempotencyKey()
     {
         await Basket.StartFillAsync();
-        IBasket once = Cluster.Client.Basket("a", new DikeCallOptions { IdempotencyKey = "once" });
+        IBasket once = Cluster.Client.Basket("a", ShortCall);
         await Assert.ThrowsAnyAsync<DikeException>(() => once.UpdateAsync(new AddItem(1, Handling.AfterTick)));
         await Basket.SignalAsync(new Tick());
         await Basket.UpdateAsync(new AddItem(2));
