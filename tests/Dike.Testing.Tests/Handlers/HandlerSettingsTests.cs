@@ -90,6 +90,9 @@ public sealed class HandlerSettingsTests
         Assert.Equal(-7L, Read<long?>("-7"));
         Assert.Equal(DayOfWeek.Monday, Read<DayOfWeek>("monday"));
         Assert.Equal(TimeSpan.FromMinutes(90), Read<TimeSpan>("01:30:00"));
+        Assert.Equal(TimeSpan.FromSeconds(30), Read<TimeSpan>("30s"));
+        Assert.Throws<InvalidOperationException>(() => Read<TimeSpan>("30"));
+        Assert.Throws<InvalidOperationException>(() => Read<TimeSpan>("48:00:00"));
         Assert.Equal(new TimeOnly(9, 30, 15), Read<TimeOnly>("09:30:15"));
         Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(1), Read<DateTimeOffset>("1970-01-01T01:00:00"));
         Assert.Equal(DateTimeOffset.UnixEpoch, Read<DateTimeOffset>("1970-01-01T01:00:00+01:00"));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Settings;
 
 namespace Dike;
 
@@ -76,7 +77,7 @@ internal static class HandlerSettings
             _ when type == typeof(double) => double.Parse(text, NumberStyles.Float, culture),
             _ when type == typeof(float) => float.Parse(text, NumberStyles.Float, culture),
             _ when type == typeof(Guid) => Guid.Parse(text),
-            _ when type == typeof(TimeSpan) => TimeSpan.Parse(text, culture),
+            _ when type == typeof(TimeSpan) => ParseDuration(text),
             _ when type == typeof(DateOnly) => DateOnly.ParseExact(text, "yyyy-MM-dd", culture),
             _ when type == typeof(TimeOnly) => TimeOnly.ParseExact(text, ["HH:mm", "HH:mm:ss.FFFFFFF"], culture),
             _ when type == typeof(DateTimeOffset) => DateTimeOffset.ParseExact(
@@ -85,5 +86,16 @@ internal static class HandlerSettings
             _ when Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.UInt64 => Convert.ChangeType(text, type, culture),
             _ => throw new NotSupportedException($"A setting cannot be read as {type.Name}. Read each of its values by its path, or read a string."),
         };
+    }
+
+    /// <summary>.NET would read both <c>30</c> and <c>48:00:00</c> as days.</summary>
+    private static TimeSpan ParseDuration(string text)
+    {
+        if (!SettingText.TryParseDuration(text, out TimeSpan duration) || SettingText.DurationWarning(text) is not null)
+        {
+            throw new FormatException("Write a duration with its unit, such as 30s or 48h.");
+        }
+
+        return duration;
     }
 }
