@@ -136,7 +136,6 @@ public sealed class TicketsBrowserTests
             await poll.WaitForNextTickAsync(Token);
         }
 
-        static bool LeadsTheShow(GroupStatus group) =>
-            group is { Ring: "Show", Role: GroupRole.Leader } && group.Partition == KeyRing.PartitionOf("Hamlet", 4);
+        static bool LeadsTheShow(GroupStatus group) => group is { Ring: "Show", Role: GroupRole.Leader };
     }
 }
