@@ -65,7 +65,8 @@ public sealed class WorkflowDeployTests
     [Fact]
     public Task FailedInstance_HoldsUpNoDeploy_AndIsRetriedOnTheFix() => WithTripAsync(1, async run =>
     {
-        await Assert.ThrowsAsync<WorkflowFailedException>(() => BoardAsync(run.Client, "old", guests: 0));
+        var failure = await Assert.ThrowsAsync<WorkflowFailedException>(() => BoardAsync(run.Client, "old", guests: 0));
+        Assert.Matches(@"docs/guides/workflows\.(md|html)#failures$", failure.HelpLink);
         await run.RollAsync(Build<TippedTrip>, run.Nodes);
         await run.Client.Trip("old").RetryAsync();
 
