@@ -15,7 +15,7 @@ internal sealed class HelpText : SynchronousCommandLineAction
         Develop                               Cluster
           dev       Run and deploy locally      status     Show health and problems
           call      Call a command or query     nodes      List, drain or remove nodes
-          watch     Follow a query's value      rings      List, create or delete rings
+          watch     Follow a query's value      rings      Create, split or delete rings
           events    Follow a ring's events      routes     List partitions and leaders
           contract  Compare two builds          rebalance  Follow or pause replica moves
           simulate  Test Dike under faults      move       Move a replica
