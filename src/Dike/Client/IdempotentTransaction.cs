@@ -11,15 +11,31 @@ namespace Dike.Client;
 internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilder builder, CallExtras extras, CancellationToken cancellationToken)
 {
     private const int MaxForms = TransactionBuilder.MaxForms;
-    private const int MaxLateAttempts = 4;
+    private const int RoundsAfterSplit = 4;
 
     private readonly long _start = shell.Platform.Time.GetTimestamp();
     private readonly int _home = builder.First.Ring.PartitionOf(extras.IdempotencyKey!);
     private CommandRejectedException? _refusal;
     private ContractMismatchException? _mismatch;
+    private bool _hasTriedAll;
 
     /// <returns>The answer, and the parts in the order of its values.</returns>
     public async Task<(Frame Answer, Part[] Sent)> SendAsync(Part[] parts)
+    {
+        // An attempt from before a split holds the key until it is aborted. The search waits for that, and its refusal is then out of date.
+        int rounds = builder.HasSplitRing ? RoundsAfterSplit : 1;
+        for (int round = 0; round < rounds; round++)
+        {
+            if (await TryFormsAsync(parts).ConfigureAwait(false) is { } end)
+            {
+                return end;
+            }
+        }
+
+        throw Refusal();
+    }
+
+    private async Task<(Frame Answer, Part[] Sent)?> TryFormsAsync(Part[] parts)
     {
         if (parts.Length > 1 && !IsHome(parts[0]))
         {
@@ -43,7 +59,8 @@ internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilde
         }
 
         (Part[] Then, Part[] Now)[] forms = [.. orders.SelectMany(FormsOf, (order, form) => (form, Join(order))).Take(MaxForms)];
-        return await FindEarlierAsync(forms).ConfigureAwait(false) ?? throw Refusal(rings.Length <= RingOrders.MaxRings && forms.Length < MaxForms);
+        _hasTriedAll = rings.Length <= RingOrders.MaxRings && forms.Length < MaxForms;
+        return await FindEarlierAsync(forms).ConfigureAwait(false);
     }
 
     private static Part[] Join(IGrouping<string, Part>[] order) => [.. order.SelectMany(ring => ring)];
@@ -68,31 +85,9 @@ internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilde
         foreach ((Part[] then, Part[] now) in forms)
         {
             if (await ClaimAsync(then, lookup).ConfigureAwait(false)
-                && await TakeOverAsync(then, now).ConfigureAwait(false) is { } end)
-            {
-                return end;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>
-    /// Sends today's form of a call that has claimed the key in an earlier one. An attempt of that form may still be under way, and holds
-    /// the key at the coordinator until the split aborts it. A look-up waits for that.
-    /// </summary>
-    private async Task<(Frame Answer, Part[] Sent)?> TakeOverAsync(Part[] then, Part[] now)
-    {
-        for (int round = 0; round < MaxLateAttempts; round++)
-        {
-            if (await TryAsync(builder.RequestOf(now), extras).ConfigureAwait(false) is { } answer)
+                && await TryAsync(builder.RequestOf(now), extras).ConfigureAwait(false) is { } answer)
             {
                 return (answer, now);
-            }
-
-            if (await TryAsync(builder.RequestOf(then), extras with { IsLookup = true }).ConfigureAwait(false) is { } earlier)
-            {
-                return (earlier, then);
             }
         }
 
@@ -134,14 +129,14 @@ internal sealed class IdempotentTransaction(ClientShell shell, TransactionBuilde
         return null;
     }
 
-    private DikeException Refusal(bool hasTriedAll)
+    private DikeException Refusal()
     {
         if (_mismatch is not null)
         {
             return _mismatch;
         }
 
-        return hasTriedAll ? _refusal! : new CommandRejectedException(
+        return _hasTriedAll ? _refusal! : new CommandRejectedException(
             CallExtras.ReusedCode,
             "The idempotency key was used before. This call was not applied. It spans so many rings that after a restore "
             + "it may be a repeat that Dike cannot recognize. Check whether the first call took effect before you send it with another key.",

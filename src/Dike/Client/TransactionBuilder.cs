@@ -27,6 +27,9 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
     /// <summary>Whether a command was begun after the delegate had returned.</summary>
     public bool HasLateCommand { get; private set; }
 
+    /// <summary>Whether a ring of the current plan has ever been split.</summary>
+    public bool HasSplitRing => _layout.Exists(ring => !ring.Earlier.IsEmpty);
+
     /// <summary>The first command and its ring, once the transaction is being sent.</summary>
     public (KeyedRequest Command, RingRoute Ring) First => (_commands[0], _layout[0]);
 
@@ -201,7 +204,7 @@ internal sealed class TransactionBuilder(ClientShell shell, DikeCallOptions? opt
                 ? await new IdempotentTransaction(shell, this, extras, cancellationToken).SendAsync(parts).ConfigureAwait(false)
                 : (await shell.CallAsync(RequestOf(parts), cancellationToken).ConfigureAwait(false), parts);
         }
-        catch (CommandRejectedException error) when (error.RejectionCode == CallResult.IdReusedCode && _layout.Exists(ring => !ring.Earlier.IsEmpty))
+        catch (CommandRejectedException error) when (error.RejectionCode == CallResult.IdReusedCode && HasSplitRing)
         {
             if (await FindEarlierAsync(parts, cancellationToken).ConfigureAwait(false) is not { } earlier)
             {

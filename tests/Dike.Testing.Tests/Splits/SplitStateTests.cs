@@ -10,9 +10,11 @@ namespace Dike.Testing.Tests.Splits;
 /// <summary>What keys have stored is still theirs after a split.</summary>
 public sealed class SplitStateTests : SplitCluster
 {
-    /// <summary>In this seed a transaction's form from before the split still holds its idempotency key when the new form arrives.</summary>
-    [Fact]
-    public Task IdempotentTransaction_UnderWayInAnotherRing_IsNotTakenForAReuse() => Workloads.GrowthWorkload.Draw(401919).RunAsync();
+    /// <summary>In these seeds a transaction's form from before the split still holds its idempotency key when the new form arrives.</summary>
+    [Theory]
+    [InlineData(401919)]
+    [InlineData(500349)]
+    public Task IdempotentTransaction_UnderWayInAnotherRing_IsNotTakenForAReuse(int seed) => Workloads.GrowthWorkload.Draw(seed).RunAsync();
 
     private static readonly DikeCallOptions Once = new() { IdempotencyKey = "once" };
 
