@@ -9,11 +9,15 @@ const stopWords = new Set(`
 // The template hands the reader's text to Lunr as a query in which every word is required. "Limits:MaxTimers" and "--dry-run" are
 // syntax errors there, and "split a ring" finds nothing because of its "a".
 function queryOf(text) {
-  const words = text.toLowerCase().match(/[\w*]+/g) ?? []
-  const indexed = words.filter(word => !stopWords.has(word))
+  // The page of options leaves out the section "Dike:".
+  const lower = text.toLowerCase().replace(/\bdike:(?=\w)/, '')
+  const required = (lower.match(/[\w*]+/g) ?? []).filter(word => !stopWords.has(word)).map(word => '+' + word)
+
+  // The build of the site indexes flags and codes as keywords without their hyphens.
+  const preferred = (lower.match(/[a-z]+(-[a-z]+)+/g) ?? []).map(word => `keywords:${word.replaceAll('-', '')}^100`)
 
   // The worker ignores an empty query, and would leave the last results on the page. A stop word finds nothing.
-  return indexed.map(word => '+' + word).join(' ') || '+the'
+  return [...required, ...preferred].join(' ') || '+the'
 }
 
 // The template has no hook for queries, but sends each one to its worker.
