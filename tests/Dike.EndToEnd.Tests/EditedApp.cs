@@ -44,6 +44,7 @@ public sealed class EditedApp : IDisposable
               <Import Project="{SampleProcess.Root}/src/Dike/Dike.targets" />
               <ItemGroup>
                 <Reference Include="{libraries}Dike.dll;{libraries}Dike.Node.dll;{libraries}MemoryPack.Core.dll" />
+                <Reference Include="{libraries}System.IO.Hashing.dll" />
                 <Analyzer Include="{generator}/Dike.Generators.dll" />
               </ItemGroup>
             </Project>
