@@ -96,10 +96,21 @@ public sealed class ShopSplitTests : IDisposable
         await BalanceAsync(cluster);
     }
 
-    private async Task SplitAsync(IDikeClusterAdmin cluster, string ring, int count)
+    /// <summary>On a busy host a node falls silent now and then. The cluster refuses a split meanwhile, and the operator repeats it.</summary>
+    private async Task SplitAsync(IDikeClusterAdmin cluster, string ring, int count, params string[] flags)
     {
-        await BalanceAsync(cluster);
-        Note(await RunAsync("rings", "split", ring, $"{count}"));
+        for (TimeSpan deadline = _clock.Elapsed + Bound; ;)
+        {
+            await BalanceAsync(cluster);
+            (int exitCode, string output, string error) = await Tool.TryAsync(WithNodes(["rings", "split", ring, $"{count}", .. flags]));
+            if (exitCode == 0)
+            {
+                Note(output);
+                return;
+            }
+
+            Assert.True(error.Contains("rejected: busy", StringComparison.Ordinal) && _clock.Elapsed < deadline, error);
+        }
     }
 
     /// <summary>Kills a node with as many leaders and replicas of the ring as possible, once its commands have begun to wait.</summary>
@@ -108,7 +119,7 @@ public sealed class ShopSplitTests : IDisposable
         PartitionPlacement[] parents = [.. (await BalanceAsync(cluster)).Partitions.Where(one => one.Ring == ring)];
         int victim = Enumerable.Range(2, 3).MaxBy(node =>
             (parents.Count(one => one.Leader == ShopNodes.NameOf(node)), parents.Count(one => one.Members.Contains(ShopNodes.NameOf(node)))));
-        await RunAsync("rings", "split", ring, $"{count}", "--no-wait");
+        await SplitAsync(cluster, ring, count, "--no-wait");
 
         // These phases are shorter than the pause between two polls of WaitAsync.
         using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
@@ -167,8 +178,9 @@ public sealed class ShopSplitTests : IDisposable
             products.Select(product => $"{product["key"]} {product["value"]!["inStock"]}").Order(StringComparer.Ordinal));
     }
 
-    private Task<string> RunAsync(params string[] arguments) =>
-        Tool.RunAsync(0, [.. arguments, "--node", string.Join(',', _nodes.Addresses[..2]), "--timeout", "30"]);
+    private Task<string> RunAsync(params string[] arguments) => Tool.RunAsync(0, WithNodes(arguments));
+
+    private string[] WithNodes(string[] arguments) => [.. arguments, "--node", string.Join(',', _nodes.Addresses[..2]), "--timeout", "30"];
 
     private void Note(string text) => TestContext.Current.TestOutputHelper?.WriteLine($"After {_clock.Elapsed.TotalSeconds:F1} s: {text}");
 }
