@@ -1,4 +1,3 @@
-using Dike.Testing.Tests.Watches;
 
 namespace Dike.Testing.Tests.Splits;
 
@@ -70,17 +69,16 @@ public sealed class SplitReadTests : SplitCluster
     public async Task OpenFeeds_Continue()
     {
         await StartAsync();
-        var ring = new Viewer<DikeEvent>(Client.StallEvents().ReadAsync());
-        var key = new Viewer<DikeEvent>(Client.StallEvents(Keys[0]).ReadAsync());
+        Task<DikeEvent[]> ring = Client.StallEvents().ReadAsync().Take(2 * Keys.Length).ToArrayAsync().AsTask();
+        Task<DikeEvent[]> key = Client.StallEvents(Keys[0]).ReadAsync().Take(2).ToArrayAsync().AsTask();
         await AddToAllAsync(1);
 
         await SplitAsync();
         await AddToAllAsync(2);
         await SettleAsync();
 
-        Assert.Null(ring.Error ?? key.Error);
-        AssertCounts([1, 2], ring.Seen);
-        Assert.Equal([1, 2], CountsOf(key.Seen));
+        AssertCounts([1, 2], await ring);
+        Assert.Equal([1, 2], CountsOf(await key));
     }
 
     [Fact]
@@ -88,16 +86,19 @@ public sealed class SplitReadTests : SplitCluster
     {
         await StartAsync();
         await AddToAllAsync(1);
-        Viewer<int>[] viewers = [.. Keys.Select(key => new Viewer<int>(Client.Stall(key).WatchStockAsync()))];
+        IAsyncEnumerator<int>[] watches = [.. Keys.Select(key => Client.Stall(key).WatchStockAsync().GetAsyncEnumerator())];
+        await Task.WhenAll(watches.Select(watch => watch.MoveNextAsync().AsTask()));
+        Assert.All(watches, watch => Assert.Equal(1, watch.Current));
+        Task<bool[]> changes = Task.WhenAll(watches.Select(watch => watch.MoveNextAsync().AsTask()));
         await SettleAsync();
 
         await SplitAsync();
         await SettleAsync();
         await AddToAllAsync(1);
-        await SettleAsync();
 
-        Assert.All(viewers, viewer => Assert.Null(viewer.Error));
-        Assert.All(viewers, viewer => Assert.Equal([1, 2], viewer.Seen));
+        Assert.DoesNotContain(false, await changes);
+        Assert.All(watches, watch => Assert.Equal(2, watch.Current));
+        await Task.WhenAll(watches.Select(watch => watch.DisposeAsync().AsTask()));
     }
 
     [Theory]
