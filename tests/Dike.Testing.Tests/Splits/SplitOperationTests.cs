@@ -242,6 +242,10 @@ public sealed class SplitOperationTests : SplitCluster
         Assert.Null((await Admin.Cluster.GetStatusAsync()).Split);
     }
 
+    /// <summary>In this seed the last event of an upgrade is the removal of a node that is down.</summary>
+    [Fact]
+    public Task RemovedNode_NoLongerHoldsTheLevelBack() => Workloads.GrowthWorkload.Draw(600324).RunAsync();
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -117,6 +117,12 @@ internal sealed class NodeSide
         _outboxes.AddRange(Enumerable.Range(0, _places.Count - _outboxes.Count).Select(_ => new PeerOutbox(_setup.TargetFrameBytes)));
         Core.Resize(_places.Count, table.Entries.Length);
         _mayBeSuperseded = true;
+
+        // A node that was down has held the feature level back, and no link changes when it is removed.
+        if (_groups.Directory is { } directory)
+        {
+            _briefing.TellVersions(directory, now);
+        }
     }
 
     public bool HasSameBuild(int member) => _briefing.HasSameBuild(member);
