@@ -81,6 +81,25 @@ public sealed class TestClusterTests
     }
 
     [Fact]
+    public async Task Call_WaitsWhileTheTestTakesSlowSteps_DoesNotTimeOut()
+    {
+        await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 1);
+        await cluster.Nodes[0].KillAsync();
+        Task<long> waiting = cluster.Client.Counter("k").AddAsync(1);
+        var brief = new DikeCallOptions { Timeout = TimeSpan.FromMilliseconds(10) };
+        for (int step = 0; step < 15; step++)
+        {
+            await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.Counter("other", brief).AddAsync(1));
+
+            // The sleep stands for a busy computer.
+            Thread.Sleep(20);
+        }
+
+        await cluster.Nodes[0].RestartAsync();
+        Assert.Equal(1, await waiting);
+    }
+
+    [Fact]
     public async Task Restore_LosesATransientMember_AndOneRestoredReplicaDiffers()
     {
         await using var cluster = await DikeTestCluster.StartAsync(

@@ -31,6 +31,7 @@ internal sealed class ClusterPump : IAsyncDisposable
     private readonly Task _running;
     private readonly ConcurrentQueue<Action> _continuations = new();
     private readonly ConcurrentQueue<Func<Task>> _operations = new();
+    private readonly List<Task> _continued = [];
     private readonly object _gate = new();
     private Task _operation = Task.CompletedTask;
     private TimeSpan _runUntil;
@@ -62,7 +63,7 @@ internal sealed class ClusterPump : IAsyncDisposable
             throw new InvalidOperationException("A handler, reply delegate or effect cannot control the test cluster. Do that in the test.");
         }
 
-        var ended = new TaskCompletionSource<Task>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var ended = new TaskCompletionSource<Task>();
         _operations.Enqueue(async () =>
         {
             Task task = CaptureAsync(operation);
@@ -99,7 +100,7 @@ internal sealed class ClusterPump : IAsyncDisposable
 
     private void Resume(IThreadPoolWorkItem caller)
     {
-        _continuations.Enqueue(() => ThreadPool.UnsafeQueueUserWorkItem(caller, preferLocal: false));
+        _continuations.Enqueue(caller.Execute);
         Signal();
     }
 
@@ -186,6 +187,12 @@ internal sealed class ClusterPump : IAsyncDisposable
             return false;
         }
 
+        if (WaitForNextStep())
+        {
+            _graceAt = now + LongWait;
+            return false;
+        }
+
         // A deferred reply waits for the test's next command, and a delegate for real time: neither may see its deadline rush by.
         // But the reply may come from a message or a retried effect, so those get up to half of that deadline at full speed.
         int calls = _shell.Pending + _process.DelayedCallers;
@@ -216,10 +223,27 @@ internal sealed class ClusterPump : IAsyncDisposable
         while (_continuations.TryDequeue(out Action? continuation))
         {
             any = true;
-            continuation();
+            _continued.Add(Task.Run(continuation));
         }
 
         return any;
+    }
+
+    /// <summary>
+    /// Gives the test real time for its next step, which would otherwise be taken from the timeouts of calls that wait in the background.
+    /// True if there was a signal. Each step is awaited once, because it may block.
+    /// </summary>
+    private bool WaitForNextStep()
+    {
+        Task steps = Task.WhenAll(_continued);
+        _continued.Clear();
+        if (steps.IsCompleted)
+        {
+            return false;
+        }
+
+        steps.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(Signal);
+        return Wait(Grace);
     }
 
     private void Signal()
