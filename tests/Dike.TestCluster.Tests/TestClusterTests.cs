@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Dike.Testing;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
@@ -91,8 +92,8 @@ public sealed class TestClusterTests
         {
             await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.Counter("other", brief).AddAsync(1));
 
-            // The sleep stands for a busy computer.
-            Thread.Sleep(20);
+            // The test computes for some milliseconds before its next call.
+            SHA256.HashData(new byte[32 << 20]);
         }
 
         await cluster.Nodes[0].RestartAsync();
