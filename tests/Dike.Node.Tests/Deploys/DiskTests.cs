@@ -66,6 +66,32 @@ public sealed class DiskTests
     });
 
     [Fact]
+    public Task ReplayTrial_OnAFullDisk_WaitsForSpace() => RunAsync(3, async run =>
+    {
+        VirtualNode node = run.Nodes[0];
+        await Task.WhenAll(Enumerable.Range(0, Keys).Select(number => run.PayAsync(number, Key(number))));
+        await Task.WhenAll(run.Nodes.Select(one => one.SnapshotAsync()));
+        await run.PayAsync(1);
+        await run.WaitAsync(0.1);
+        Array.ForEach(run.Nodes, one => one.Kill());
+
+        // The snapshot was taken in memory, so each load writes its records to the disk, in batches.
+        UseDisk(run, movesToMemory: false);
+        run.Configure += (_, options) => options.RecordStore = options.RecordStore! with { BatchBytes = 200 };
+        await run.StartAsync<WideWallet>(node);
+        await run.Cluster.UntilAsync("the replica", () => node.ReplicaOf(1) is not null);
+        node.Disk.Records!.IsFull = () => true;
+        await run.StartAsync<WideWallet>(run.Nodes[1..]);
+        await run.WaitAsync(30);
+        Assert.Contains(run.Log, line => line.Contains("waits for space to load its snapshot", StringComparison.Ordinal));
+        Assert.Null(ReplicaOn(node).Deploy.Takeover.Trial.Verdict);
+
+        node.Disk.Records.IsFull = () => false;
+
+        await run.Cluster.UntilAsync("the trial", () => ReplicaOn(node).Deploy.Takeover.Trial.Verdict is not null);
+    });
+
+    [Fact]
     public Task Replica_ThatLagsBeyondTheHistory_FetchesEverything() => RunAsync(3, async run =>
     {
         VirtualNode away = (await FillAsync(run))[0];

@@ -34,3 +34,6 @@ internal sealed record SnapshotBlocksRead(ReadSnapshotBlocks Request, IReadOnlyL
 /// <param name="State">Its state; null if the store has it no longer, or cannot read it.</param>
 /// <param name="Failure">Why it cannot be used, or null.</param>
 internal sealed record LoadedSnapshot(SnapshotInfo Snapshot, RestoredState? State, InvalidFrameException? Failure) : SnapshotAnswer;
+
+/// <summary>A <see cref="LoadSnapshot"/> had to write, and found the disk full.</summary>
+internal sealed record LoadLacksSpace(DiskFullException Shortage) : SnapshotAnswer;

@@ -127,6 +127,10 @@ internal sealed record LoadSnapshot(SnapshotInfo Info, MachineType Machine) : Sn
         {
             return new LoadedSnapshot(Info, null, exception);
         }
+        catch (DiskFullException exception)
+        {
+            return new LoadLacksSpace(exception);
+        }
     }
 }
 

@@ -30,6 +30,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     // Those whose nodes are up. Each may have what is fetched: snapshots are due at the same slots.
     private readonly SortedSet<ReplicaId> _peers = [];
     private readonly SnapshotTaker _taker = new(replica, loop, group, type, options);
+    private readonly PostponedLoads _postponed = new();
     private SnapshotFetch? _fetch;
     private SaveSnapshot? _saving;
     private RecordsRead? _lastRead;
@@ -51,7 +52,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     public long StateBytes => (replica.Snapshot?.Bytes ?? 0) + _applier.Tables.DiskBytes;
 
     /// <summary>Whether ticks are needed: something is written, fetched or given.</summary>
-    public bool IsBusy => _taker.IsBusy || _fetch is { IsAbandoned: false } or { IsComplete: true } || _laggards.Any;
+    public bool IsBusy => _taker.IsBusy || _fetch is { IsAbandoned: false } or { IsComplete: true } || _laggards.Any || _postponed.Any;
 
     /// <summary>How many blocks of a snapshot are in memory because the store has not written them yet; for whoever looks on.</summary>
     public int BlocksInMemory => _taker.BlocksInMemory + (_fetch?.BlocksInMemory ?? 0);
@@ -220,6 +221,10 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
                 throw new GroupHaltedException(loaded.Snapshot.Slot, $"this replica's own snapshot is damaged: {failure.Message}. Re-seed the replica from another member's snapshot.", failure);
             case LoadedSnapshot loaded:
                 return loop.Rebuild(loaded.State, outputs);
+            case LoadLacksSpace load:
+                _postponed.Add();
+                outputs.SnapshotNotices.Add($"This replica waits for space to load its snapshot. {load.Shortage.Message}");
+                return false;
             case SnapshotBlocksRead read:
                 Answer(read.Request, read.Blocks, outputs);
                 return false;
@@ -380,6 +385,11 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     {
         _taker.Tick();
         _laggards.Tick();
+        if (_postponed.Tick())
+        {
+            ReadOwn(replica.Snapshot!, outputs);
+        }
+
         if (_fetch is not null && _fetch.Info.Slot <= Reach)
         {
             _fetch.Drop(outputs);
