@@ -23,11 +23,15 @@ internal sealed class ClusterClock
     /// <summary>The own wall clock may pull the time of fewer readings by a tenth of what has passed: the drift that leases allow for, too.</summary>
     private const int MaxPullPart = 10;
 
+    /// <summary>A log that is further ahead of the clocks may be the one that is wrong, and its time must not spread to other groups.</summary>
+    private const long MaxHoldTicks = TimeSpan.TicksPerMinute;
+
     private readonly long _pauseMs;
     private readonly long _jumpMs;
     private (long UtcTicks, long Ms)? _seen;
     private (long Ticks, long Ms)? _agreed;
     private (long Ticks, long Ms)? _logged;
+    private long _greatestLogged;
     private bool _wasConfirmed;
 
     /// <param name="pauseMs">Two observations farther apart are a pause.</param>
@@ -79,6 +83,7 @@ internal sealed class ClusterClock
     public void Logged(long logTicks, long monotonicMs)
     {
         Invariant.Require(logTicks >= 0, $"log time {logTicks}");
+        _greatestLogged = Math.Max(_greatestLogged, logTicks);
         if (logTicks > (After(_logged, monotonicMs) ?? 0))
         {
             _logged = (logTicks, monotonicMs);
@@ -121,7 +126,21 @@ internal sealed class ClusterClock
         }
 
         // Nothing is known for sure yet: whatever is the earliest does no harm. A node with empty logs has nothing but its own clock, and nothing yet that it could spoil.
-        return First(readings, monotonicMs) ?? Math.Min(readings[0], After(_logged, monotonicMs) ?? long.MaxValue);
+        return First(readings, monotonicMs) ?? Held(Math.Min(readings[0], After(_logged, monotonicMs) ?? long.MaxValue));
+    }
+
+    /// <summary>
+    /// Holds the time where the logs have stopped, until a clock that was set back gets there. Otherwise a group that had been idle would
+    /// run the messages of the others before they were sent.
+    /// </summary>
+    private long Held(long ticks)
+    {
+        if (_greatestLogged - ticks > MaxHoldTicks)
+        {
+            return ticks;
+        }
+
+        return Math.Max(ticks, _greatestLogged);
     }
 
     /// <summary>

@@ -139,6 +139,18 @@ public sealed class ClusterClockTests
         Assert.Equal(At(expected, 0).UtcTicks, clock.Ticks(At(Year, 0).UtcTicks, 100, Readings(Year)));
     }
 
+    [Theory]
+    [InlineData(97 * Second, 100 * Second)]
+    [InlineData(40 * Second, 100 * Second)]
+    [InlineData(39 * Second, 39 * Second)]
+    public void Ticks_StartWithAClockBehindTheLogs_HoldsTheirTimeForUpToAMinute(long own, long expected)
+    {
+        Logged(100 * Second, 0);
+        Logged(90 * Second, 0);
+
+        Assert.Equal(expected, Ticks(own, 500));
+    }
+
     /// <summary>Two machines that were suspended together, with monotonic clocks that stood still: one mad clock could not make both agree.</summary>
     [Fact]
     public void Ticks_TwoThatAgreeAgainstWhatWasAgreed_AreFollowed()

@@ -63,6 +63,7 @@ internal sealed class GroupCore
         GroupStart start = default, RestoredState? state = null, IHandlerNotes? notes = null, InFlightBudget? node = null, ReadEntries? read = null)
     {
         _options = options;
+        RecoveredLogTime = GroupClock.LastTimeOf(recovered);
         _replica = new Replica(description.Here, description.CoreMembers, recovered, options.Paxos, 1 + (long)holder.Boot);
         Members = new GroupMembers(_replica, description);
         _applier = new Applier(description, machine, holder, options.CheckpointEverySlots, new SnapshotSchedule(options.SnapshotEverySlots, options.SnapshotEveryBytes), LogConfiguration.Founding(_replica), notes);
@@ -236,6 +237,9 @@ internal sealed class GroupCore
 
     /// <summary>The greatest log time that was applied, in ticks of UTC; 0 if there is none yet.</summary>
     public long LogTime => _applier.LogTime;
+
+    /// <summary>The time of the last commands that the log had at the start, when they were not applied yet; 0 if it had none.</summary>
+    public long RecoveredLogTime { get; }
 
     /// <summary>What whoever looks on from outside sees besides, between turns.</summary>
     public GroupView View => new(

@@ -14,6 +14,13 @@ internal sealed class GroupClock(Replica replica, Applier applier)
 
     private long _floor;
 
+    /// <summary>The time of the last batch of commands that a recovered log has in memory, or 0.</summary>
+    public static long LastTimeOf(RecoveredState recovered)
+    {
+        EntryBatch? last = recovered.Log.FindLast(static batch => batch is { Kind: EntryKind.Commands, Payload.Length: >= BatchCodec.HeaderBytes });
+        return last is null ? 0 : BatchCodec.LogTimeOf(last.Payload.Span);
+    }
+
     /// <summary>The earliest log time that a new batch may have.</summary>
     public long TimeAt(in Moment now)
     {

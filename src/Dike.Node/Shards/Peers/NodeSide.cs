@@ -219,7 +219,7 @@ internal sealed class NodeSide
             _mayBeSuperseded = true;
         }
 
-        Core.Logged(host.Core.LogTime, now.MonotonicMs);
+        Core.Logged(Math.Max(host.Core.LogTime, host.Core.RecoveredLogTime), now.MonotonicMs);
         _briefing.TellAll(host, now);
         PeerBriefing.TellSuperseded(host, _setup.Superseded(), now);
         _briefing.TellVersions(host, now);
