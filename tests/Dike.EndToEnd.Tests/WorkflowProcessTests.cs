@@ -43,9 +43,11 @@ public sealed class WorkflowProcessTests() : WalletDeploy(TimeSpan.FromMinutes(8
         Dictionary<string, string> receipts = server.Charges.ToDictionary(charge => charge.Key.Order, charge => charge.Value);
         Assert.All(ends, (end, order) =>
         {
-            // A cancel may come before the screening.
+            // A cancel may come before the screening, or between the attempts to reserve. A reservation in doubt is released too.
+            bool isReserved = IsPaid(order) || receipts.ContainsKey($"{order}.reserve");
             bool isScreened = end.Status.Code != oldCode && (IsPaid(order) || receipts.ContainsKey($"{order}.screen"));
-            Assert.Equal([true, isScreened, IsPaid(order), !IsPaid(order)], Steps.Select(step => receipts.ContainsKey($"{order}.{step}")));
+            bool isReleased = !IsPaid(order) && (isReserved || receipts.ContainsKey($"{order}.release"));
+            Assert.Equal([isReserved, isScreened, IsPaid(order), isReleased], Steps.Select(step => receipts.ContainsKey($"{order}.{step}")));
             Assert.Equal(IsPaid(order) ? WorkflowPhase.Completed : WorkflowPhase.Cancelled, end.Status.Phase);
             Assert.Equal(receipts.GetValueOrDefault($"{order}.charge"), end.Value);
         });

@@ -25,7 +25,16 @@ internal sealed partial class OrderWallet
     [Workflow]
     private static async WorkflowTask<string> Order(string server, WorkflowContext<OrderWallet> flow)
     {
-        await flow.Start().Call(server, "reserve");
+        try
+        {
+            await flow.Start().Call(server, "reserve");
+        }
+        catch (WorkflowCancelledException cancel) when (cancel.MayHaveHappened)
+        {
+            await flow.Start().Release(server);
+            throw;
+        }
+
         try
         {
             await flow.Signal<Approval>();
@@ -52,7 +61,16 @@ internal sealed partial class ScreenedOrderWallet
     [Workflow]
     private static async WorkflowTask<string> Order(string server, WorkflowContext<ScreenedOrderWallet> flow)
     {
-        await flow.Start().Call(server, "reserve");
+        try
+        {
+            await flow.Start().Call(server, "reserve");
+        }
+        catch (WorkflowCancelledException cancel) when (cancel.MayHaveHappened)
+        {
+            await flow.Start().Release(server);
+            throw;
+        }
+
         try
         {
             await flow.Start().Screen(server);
@@ -69,7 +87,16 @@ internal sealed partial class ScreenedOrderWallet
     [Workflow(Retired = true)]
     private static async WorkflowTask<string> OrderUnscreened(string server, WorkflowContext<ScreenedOrderWallet> flow)
     {
-        await flow.Start().Call(server, "reserve");
+        try
+        {
+            await flow.Start().Call(server, "reserve");
+        }
+        catch (WorkflowCancelledException cancel) when (cancel.MayHaveHappened)
+        {
+            await flow.Start().Release(server);
+            throw;
+        }
+
         try
         {
             await flow.Signal<Approval>();
