@@ -166,6 +166,9 @@ internal sealed class CallFlow(
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
         {
+            case VerdictKind.End when call.Request is RingRequest lookup && answer is Routes table:
+                EndLookup(call, lookup, table, now);
+                break;
             case VerdictKind.End when RetriesAbort(call, answer, now):
                 _releases.Note(call.StartOver());
                 Pause(call, now);
@@ -374,6 +377,19 @@ internal sealed class CallFlow(
     /// <summary>Whether a retry of an overdue call may succeed. One unreadable answer may have been that of another call.</summary>
     private bool MayPass(PendingCall call, IReadOnlyList<string> members) =>
         !links.AreAllRefused && call.UnreadableAnswers < 2 && call.Halted?.IsSupersetOf(members) != true;
+
+    /// <summary>One table without the ring proves nothing, because its node may lag. The placer decides whether it is missing.</summary>
+    private void EndLookup(PendingCall call, RingRequest lookup, Routes answer, TimeSpan now)
+    {
+        if (routes.Ring(lookup.Ring) is null)
+        {
+            Place(call, now);
+        }
+        else
+        {
+            End(call, answer with { Table = routes.Table }, null);
+        }
+    }
 
     /// <summary>Starts a poll over, unnoticed by its caller.</summary>
     private void Renew(PendingCall poll, TimeSpan now)

@@ -115,6 +115,9 @@ internal sealed record RingRequest(string Ring, string Machine, CommandId? Trans
     public override CommandId SuppliedId => TransactionId ?? CommandId.None;
 
     public override FrameKind AnswerKind => FrameKind.Routes;
+
+    /// <summary>The answer has the client's table of that moment. A later table may come from a node that lacks the ring.</summary>
+    public RingRoute RingIn(Frame answer) => ((Routes)answer).Table.Rings.First(ring => ring.Name == Ring);
 }
 
 /// <summary>The routing table as some node sees it now.</summary>

@@ -240,8 +240,8 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
             return [.. (await admin.GetCompleteRoutesAsync(ring: null, cancellationToken).ConfigureAwait(false)).Rings];
         }
 
-        await shell.CallAsync(new RingRequest(name, name) { Timeout = admin.Timeout }, cancellationToken).ConfigureAwait(false);
-        return [shell.Ring(name) ?? throw Fail.NoRing(name, name, shell.Settings.ClusterName, CommandId.None, Outcome.NotApplied)];
+        var lookup = new RingRequest(name, name) { Timeout = admin.Timeout };
+        return [lookup.RingIn(await shell.CallAsync(lookup, cancellationToken).ConfigureAwait(false))];
     }
 
     private async Task OrderAsync(ClusterOrder order, CancellationToken cancellationToken)

@@ -17,9 +17,8 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
     public static async Task<RingRoute> RingAsync(ClientShell shell, KeyedRequest request, CancellationToken cancellationToken)
     {
         var lookup = new RingRequest(request.Ring, request.Machine, request.UserId, request.HasIdempotencyKey) { Timeout = request.Timeout };
-        await shell.CallAsync(lookup, cancellationToken).ConfigureAwait(false);
+        RingRoute ring = lookup.RingIn(await shell.CallAsync(lookup, cancellationToken).ConfigureAwait(false));
         (CommandId id, Outcome outcome) = (request.SuppliedId, request.OutcomeIfUnsent);
-        RingRoute ring = shell.Ring(request.Ring) ?? throw Fail.NoRing(request.Ring, request.Machine, shell.Settings.ClusterName, id, outcome);
         return ring.Machine == request.Machine ? ring : throw Fail.RingOfOtherMachine(ring, request.Machine, id, outcome);
     }
 
