@@ -33,6 +33,9 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
 
     public RoutingTable Table { get; set; } = RoutingTable.Empty;
 
+    /// <summary>Tables that it tells, once each, in place of <see cref="Table"/>.</summary>
+    public ConcurrentQueue<RoutingTable> OldTables { get; } = new();
+
     /// <summary>If set, every greeting is refused with this reason.</summary>
     public string? Refusal { get; set; }
 
@@ -69,7 +72,7 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
                 connection.Send(new Welcome(ClusterId, Name, 1, 1, 1, 638_000_000_000_000_000, 16 << 20) { Extensions = Extensions });
                 break;
             case GetRoutes routes:
-                connection.Send(new Routes(routes.Correlation, Table));
+                connection.Send(new Routes(routes.Correlation, OldTables.TryDequeue(out RoutingTable? old) ? old : Table));
                 break;
             case Frame other when Answer(other) is Frame answer:
                 connection.Send(answer);

@@ -58,7 +58,26 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
 
     public ValueTask<RingRoute> RegistryAsync() => RingAsync(UniqueContract.Name, UniqueContract.Name);
 
-    /// <summary>A ring that a stored claim names, or null if the cluster has none of that name.</summary>
+    /// <summary>Null only if several complete tables lack the ring. A single one may be of a node that has not heard of a new ring yet.</summary>
+    public async Task<RingRoute?> RingUnlessDeletedAsync(string name)
+    {
+        if (shell.Ring(name) is { } known)
+        {
+            return known;
+        }
+
+        var lookup = new RingRequest(name, name) { Timeout = Left };
+        try
+        {
+            return lookup.RingIn(await shell.CallAsync(lookup, token).ConfigureAwait(false));
+        }
+        catch (DikeNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A ring that a stored claim names, or null if the node that was asked knows none of that name.</summary>
     public async ValueTask<RingRoute?> FindRingAsync(string name)
     {
         if (shell.Ring(name) is { } known)

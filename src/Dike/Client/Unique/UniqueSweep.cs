@@ -21,9 +21,17 @@ internal static class UniqueSweep
     {
         RingRoute registry = await calls.RegistryAsync().ConfigureAwait(false);
         ScanPage<string?> page = await calls.ReadClaimsAsync(registry, partition, "", after).ConfigureAwait(false);
-        await calls.ForEachAsync(page.Items, static async (own, claim) =>
+
+        // To prove that a ring is gone takes a while, so each ring of the page is looked up once.
+        Dictionary<string, RingRoute?> rings = [];
+        foreach (string name in page.Items.Select(claim => ValueName.Parse(claim.Key)?.Ring).OfType<string>().Distinct())
         {
-            await SweepAsync(own, claim.Key, claim.Item).ConfigureAwait(false);
+            rings[name] = await calls.Renew().RingUnlessDeletedAsync(name).ConfigureAwait(false);
+        }
+
+        await calls.ForEachAsync(page.Items, async (own, claim) =>
+        {
+            await SweepAsync(own, claim.Key, claim.Item, rings).ConfigureAwait(false);
             return true;
         }).ConfigureAwait(false);
         return page.GoesOnAfter;
@@ -63,7 +71,7 @@ internal static class UniqueSweep
         }
     }
 
-    private static async Task SweepAsync(UniqueCalls calls, string key, string? owner)
+    private static async Task SweepAsync(UniqueCalls calls, string key, string? owner, Dictionary<string, RingRoute?> rings)
     {
         if (owner is null)
         {
@@ -74,7 +82,7 @@ internal static class UniqueSweep
         {
             await new ManualClaims(calls).SweepAsync(key, owner).ConfigureAwait(false);
         }
-        else if (await calls.FindRingAsync(name.Ring).ConfigureAwait(false) is { } ring)
+        else if ((calls.Shell.Ring(name.Ring) ?? rings[name.Ring]) is { } ring)
         {
             await new DeclaredValue(calls, ring, name).TrimAsync(ValueClaim.Parse(owner)).ConfigureAwait(false);
         }
