@@ -13,6 +13,13 @@ internal sealed class NodeProcess(string directory) : IDisposable
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+
+            // A burst of snapshots leaves MiBs of free buffers in the runtime's pool, which a sample would count as held.
+            Environment =
+            {
+                ["DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXPARTITIONCOUNT"] = "1",
+                ["DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXARRAYSPERPARTITION"] = "1",
+            },
         })!;
 
     public string Name => Path.GetFileName(directory);
