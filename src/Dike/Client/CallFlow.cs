@@ -152,16 +152,7 @@ internal sealed class CallFlow(
             return true;
         }
 
-        if (answer is CallResult { Status: CallStatus.SessionExpired, Value.Length: sizeof(long) } expired)
-        {
-            sessions.OnRefused(call.Group, BinaryPrimitives.ReadInt64LittleEndian(expired.Value.Span), now);
-        }
-
-        if (answer is CallResult { Status: CallStatus.NoQuorum or CallStatus.NotLeader, Code: CallResult.HaltedCode })
-        {
-            (call.Halted ??= []).Add(link.NodeName!);
-        }
-
+        NoteRefusal(call, link, answer, now);
         answer = call.IsTranslated && answer is CallResult { Status: CallStatus.Done } done ? TranslateBack(call, link, done) : answer;
         Verdict verdict = AnswerJudge.Judge(call, answer, link);
         switch (verdict.Kind)
@@ -377,6 +368,19 @@ internal sealed class CallFlow(
     /// <summary>Whether a retry of an overdue call may succeed. One unreadable answer may have been that of another call.</summary>
     private bool MayPass(PendingCall call, IReadOnlyList<string> members) =>
         !links.AreAllRefused && call.UnreadableAnswers < 2 && call.Halted?.IsSupersetOf(members) != true;
+
+    private void NoteRefusal(PendingCall call, NodeLink link, Frame answer, TimeSpan now)
+    {
+        if (answer is CallResult { Status: CallStatus.SessionExpired, Value.Length: sizeof(long) } expired)
+        {
+            sessions.OnRefused(call.Group, BinaryPrimitives.ReadInt64LittleEndian(expired.Value.Span), now);
+        }
+
+        if (answer is CallResult { Status: CallStatus.NoQuorum or CallStatus.NotLeader, Code: CallResult.HaltedCode })
+        {
+            (call.Halted ??= []).Add(link.NodeName!);
+        }
+    }
 
     /// <summary>One table without the ring proves nothing, because its node may lag. The placer decides whether it is missing.</summary>
     private void EndLookup(PendingCall call, RingRequest lookup, Routes answer, TimeSpan now)
