@@ -1,5 +1,4 @@
 using Dike.Client;
-using Dike.Wire;
 
 namespace Dike.Tests.Client;
 
