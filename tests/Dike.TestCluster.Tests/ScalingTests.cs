@@ -48,6 +48,22 @@ public sealed class ScalingTests
     }
 
     [Fact]
+    public async Task TransferLeadership_BackAndForth_NeverWaitsForAnEarlierTransfer()
+    {
+        await using DikeTestCluster cluster = await StartAsync(3, 1);
+        for (int round = 0; round < 10; round++)
+        {
+            string wanted = cluster.Nodes[round % 2].Name;
+            DateTimeOffset start = cluster.Now;
+
+            await cluster.Client.Admin.Cluster.TransferLeadershipAsync(Ring, 0, wanted);
+
+            await UntilAsync(cluster, now => now.Partitions[0].Leader == wanted);
+            Assert.InRange((cluster.Now - start).TotalSeconds, 0, 2);
+        }
+    }
+
+    [Fact]
     public async Task Paused_OnlyManualMovesRun_AndTheyStayAfterwards()
     {
         await using DikeTestCluster cluster = await StartAsync(3, 8);

@@ -16,9 +16,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
     /// <summary>Keeps a note within the smallest frame. The rest follows once the map has these.</summary>
     private const int MostObservations = 100;
 
-    private const int MostDoublings = 6;
-
-    private readonly Dictionary<int, (long NotBeforeMs, int Attempts)> _transfers = [];
+    private readonly TransferBackoff _backoff = new(pauseMs: 4 * (long)setup.ElectionTimeout.TotalMilliseconds);
     private int _transfersLeft;
 
     /// <summary>Whether the last look found a move to drive.</summary>
@@ -39,7 +37,13 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
                 unready.Add(group);
             }
 
-            if (host.IsHalted || host.IsBlocked || map.Find(group) is not { } placement || TryRecover(host, placement, now) || !core.IsLeader)
+            if (host.IsHalted || host.IsBlocked || map.Find(group) is not { } placement)
+            {
+                continue;
+            }
+
+            _backoff.Follow(placement);
+            if (TryRecover(host, placement, now) || !core.IsLeader)
             {
                 continue;
             }
@@ -117,9 +121,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
 
     private bool TryTransfer(GroupHost host, GroupPlacement placement, ImmutableArray<string> candidates, in Moment now)
     {
-        int group = host.Description.Group.Value;
-        (long notBeforeMs, int attempts) = _transfers.GetValueOrDefault(group, (now.MonotonicMs, 0));
-        if (_transfersLeft == 0 || now.MonotonicMs < notBeforeMs || host.Core.IsTransferring || host.Core.Members.IsChanging)
+        if (_transfersLeft == 0 || !_backoff.Allows(placement.Group, now.MonotonicMs) || host.Core.IsTransferring || host.Core.Members.IsChanging)
         {
             return host.Core.IsTransferring;
         }
@@ -135,10 +137,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
             host.Step(static (core, to, moment, outputs) => core.Transfer(to, moment, outputs), node, now);
             if (host.Core.IsTransferring)
             {
-                // A transfer that fails holds commands up for an election timeout, so attempts that follow each other back off.
-                long pauseMs = 4 * (long)setup.ElectionTimeout.TotalMilliseconds;
-                attempts = now.MonotonicMs - notBeforeMs > pauseMs ? 0 : attempts;
-                _transfers[group] = (now.MonotonicMs + (pauseMs << attempts), Math.Min(attempts + 1, MostDoublings));
+                _backoff.NoteAttempt(placement, now.MonotonicMs);
                 _transfersLeft--;
                 return true;
             }
