@@ -89,5 +89,14 @@ internal static class FeatureLevels
     /// <summary>The directory may split a ring. Logs and snapshots may hold a seal, and snapshots a partition's lineage.</summary>
     public const int Splits = 7;
 
-    public const int Newest = KeyedIds;
+    /// <summary>Replicated code runs in the invariant culture.</summary>
+    public const int InvariantCulture = 8;
+
+    /// <summary>Each failed timer is kept as a dead letter. Only the repeats of a schedule merge.</summary>
+    public const int KeptTimers = 8;
+
+    /// <summary>An acknowledged signal is read by an instance, or kept in a dead letter.</summary>
+    public const int KeptSignals = 8;
+
+    public const int Newest = KeptSignals;
 }
