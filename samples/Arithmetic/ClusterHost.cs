@@ -122,7 +122,7 @@ internal sealed class ClusterHost : IAsyncDisposable
     {
         var options = new DikeNodeOptions
         {
-            Node = new NodeOptions { Name = member.Name, Listener = listener, DataDirectory = member.Directory },
+            Node = new NodeOptions { Name = member.Name, Listener = listener, DataDirectory = Path.GetFullPath(member.Directory) },
             Cluster = new ClusterOptions { Name = "arithmetic" },
             Client = new NodeClientOptions { Timeout = CallTimeout },
             LoggerFactory = _loggerFactory,

@@ -47,7 +47,8 @@ public sealed class BackupProcessTests
         Assert.Matches("not a Dike backup", await RunAsync(1, "backup", "verify", directory.Write("other", "some other file")));
 
         await source.Client.Admin.CreateRingAsync(nameof(BankAccount), 1, 1, "second", Token);
-        Assert.Matches("(?s)ring in the backup.*second", await RunAsync(0, "backup", "create", "--ring", "second", file + 2, "--node", from.Address));
+        Assert.Matches(
+            "(?s)ring in the backup.*second", await RunAsync(0, "backup", "create", "--ring", "second", "--yes", file + 2, "--node", from.Address));
         Assert.Matches("no ring 'x'", await RunAsync(1, "backup", "create", file + 3, "--ring", "second", "--ring", "x", "--node", from.Address));
     }
 

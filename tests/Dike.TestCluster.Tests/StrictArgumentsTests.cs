@@ -1,5 +1,4 @@
 using Dike.Testing;
-using Microsoft.Extensions.Logging;
 
 namespace Dike.TestCluster.Tests;
 
@@ -10,36 +9,17 @@ public sealed class StrictArgumentsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task ByDefault_ANullMemberIsStored()
+    public void TheCheck_CannotBeTurnedOff()
+    {
+        var error = Assert.Throws<DikeConfigurationException>(() => DikeClient.Create(["never-called"], new() { StrictArguments = false }));
+
+        Assert.Matches("StrictArguments is false: remove the setting.*nullable", error.Message);
+    }
+
+    [Fact]
+    public async Task Client_RefusesANullMemberInEveryKindOfCall_AndAppliesNothing()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<GuestBook>(nodes: 1);
-
-        await cluster.Client.GuestBook("a").SignAsync(1, Nameless, Token);
-
-        Assert.Equal(1, await cluster.Client.GuestBook("a").TimesAsync(Nameless, Token));
-    }
-
-    [Fact]
-    public async Task ByDefault_ANullMemberIsLoggedOnce()
-    {
-        using var log = new ClientWarnings();
-        using ILoggerFactory logs = LoggerFactory.Create(builder => builder.AddProvider(log));
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions { Nodes = 1, LoggerFactory = logs }.AddStateMachine<GuestBook>());
-
-        await cluster.Client.GuestBook("a").SignAsync(1, new GuestEntry("ann"), Token);
-        Assert.Empty(log.Lines);
-        await cluster.Client.GuestBook("a").SignAsync(1, Nameless, Token);
-        await cluster.Client.GuestBook("b").SignAsync(1, Nameless, Token);
-
-        Assert.Contains("GuestBook.Sign were sent although entry.Name is null", Assert.Single(log.Lines), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task StrictClient_RefusesANullMemberInEveryKindOfCall_AndAppliesNothing()
-    {
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<GuestBook>().Configure(node => node.Client.StrictArguments = true));
         IDikeClient dike = cluster.Client;
 
         var error = await Assert.ThrowsAsync<ArgumentException>(() => dike.GuestBook("a").SignAsync(1, Nameless, Token));
@@ -52,31 +32,6 @@ public sealed class StrictArgumentsTests
             + "Nothing was sent.",
             error.Message);
         Assert.Equal(1, await dike.GuestBook("a").SignAsync(1, new GuestEntry("ann"), Token));
-    }
-
-    private sealed class ClientWarnings : ILoggerProvider, ILogger
-    {
-        public List<string> Lines { get; } = [];
-
-        public ILogger CreateLogger(string categoryName) =>
-            categoryName == typeof(DikeClient).FullName ? this : Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance;
-
-        public IDisposable BeginScope<TState>(TState state)
-            where TState : notnull => this;
-
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
-
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-        {
-            if (IsEnabled(logLevel))
-            {
-                Lines.Add(formatter(state, exception));
-            }
-        }
-
-        public void Dispose()
-        {
-        }
     }
 }
 

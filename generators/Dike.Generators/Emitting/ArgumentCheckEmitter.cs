@@ -5,7 +5,7 @@ using static Dike.Generators.Emitting.GeneratedNames;
 namespace Dike.Generators.Emitting;
 
 /// <summary>
-/// Emits what a strict client checks in arguments. Each method returns the path to the first fault and what it is, or null.
+/// Emits what a client checks in arguments. Each method returns the path to the first fault and what it is, or null.
 /// It is a walk of its own, so that other clients pay nothing. It counts no depth, because the value has just been written.
 /// </summary>
 internal sealed class ArgumentCheckEmitter(MachineModel machine, CodecEmitter emitter)

@@ -1,6 +1,6 @@
 namespace Dike.Generators.Models;
 
-/// <summary>A place in an argument that a strict client looks at.</summary>
+/// <summary>A place in an argument that a client looks at.</summary>
 /// <param name="Codec">The name of its codec.</param>
 /// <param name="Member">The name of a member; empty for other places.</param>
 /// <param name="Index">Its position among the parts of its owner; -1 for a subclass.</param>

@@ -4,7 +4,7 @@ using Microsoft.CodeAnalysis;
 
 namespace Dike.Generators.Parsing;
 
-/// <summary>Finds the places in arguments that a strict client checks. Use it after the codecs have their names.</summary>
+/// <summary>Finds the places in arguments that a client checks. Use it after the codecs have their names.</summary>
 internal sealed class ArgumentChecks(CodecBook codecs, TypeClassifier types)
 {
     private readonly Dictionary<ITypeSymbol, string?> _names = new(SymbolEqualityComparer.IncludeNullability);

@@ -10,7 +10,7 @@ internal sealed class HandlerParser(CodecBook codecs, ArgumentChecks checks, INa
 {
     private readonly Dictionary<ITypeSymbol, string> _spelled = new(SymbolEqualityComparer.IncludeNullability);
 
-    /// <summary>What a strict client checks in the arguments of the handlers parsed so far.</summary>
+    /// <summary>What a client checks in the arguments of the handlers parsed so far.</summary>
     public EquatableArray<ArgumentCheckModel> Checks => checks.Models;
 
     /// <summary>Adds the types of the valid handlers' arguments and results, and of the events.</summary>

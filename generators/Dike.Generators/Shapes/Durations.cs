@@ -16,13 +16,20 @@ internal static class Durations
         // TimeSpan reads a bare number as days.
         if (TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan duration))
         {
-            return text.Contains(":") ? duration.Ticks : 0;
+            return text.Contains(":") && !HidesDays(text, duration) ? duration.Ticks : 0;
         }
 
         string digits = string.Concat(text.TrimStart().TakeWhile(character => character is (>= '0' and <= '9') or '.'));
         long factor = TicksPer(text.TrimStart().Substring(digits.Length).Trim().ToUpperInvariant());
         return factor > 0 && decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number)
             && number <= long.MaxValue / factor ? number * factor : 0;
+    }
+
+    /// <summary>TimeSpan reads <c>48:00:00</c> as 48 days, where its author has probably meant hours.</summary>
+    private static bool HidesDays(string text, TimeSpan duration)
+    {
+        string[] parts = text.Split(':');
+        return parts.Length == 3 && !parts[0].Contains(".") && duration.Days != 0;
     }
 
     private static long TicksPer(string unit) => unit switch

@@ -61,7 +61,7 @@ internal sealed class BackupJob(Terminal terminal, string path, bool json)
         if (info.Forecast!.IsRefused)
         {
             Report(info, "was not restored, because this was a dry run");
-            await terminal.Error.WriteLineAsync("The nodes have Dike:Strict, so they would refuse this restore. Do what the warnings say"
+            await terminal.Error.WriteLineAsync("This restore would be refused. Do what the warnings say"
                 + (info.Forecast.ExpiringKeys > 0 ? ", such as adding --restart-idle" : "") + ", or add --yes.");
             return ExitCode.Failed;
         }

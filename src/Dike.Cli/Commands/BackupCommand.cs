@@ -63,7 +63,7 @@ internal sealed class BackupCommand(Terminal terminal) : ICliVerb
             HelpName = "NAME",
             Description = "Backs up only this ring, even if others are unavailable. Repeat it for more rings. By default all rings.",
         };
-        var yes = new Option<bool>("--yes") { Description = "Confirms that --ring may leave out rings. Nodes with Dike:Strict need it." };
+        var yes = new Option<bool>("--yes") { Description = "Confirms that --ring may leave out rings." };
         var command = new Command("create", "Writes the rings' states and timers to a file, while the cluster serves.")
         {
             file, rings, yes, memory, json,

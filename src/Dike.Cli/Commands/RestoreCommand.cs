@@ -47,7 +47,7 @@ internal sealed class RestoreCommand
         Description = "Says what the restore would do, and writes nothing. Exits with 1 if the restore would be refused.",
     };
 
-    private readonly Option<bool> _yes = new("--yes") { Description = "Does not ask, and accepts the warnings, as nodes with Dike:Strict need." };
+    private readonly Option<bool> _yes = new("--yes") { Description = "Does not ask, and accepts the warnings." };
 
     public RestoreCommand(Terminal terminal, Argument<string> file, Option<bool> json, int timeoutSeconds)
     {

@@ -21,7 +21,7 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
         return ExitCode.Done;
     }
 
-    public int Diff(string olderPath, string? newerPath, bool judgesDeploy = false)
+    public int Diff(string olderPath, string? newerPath, bool judgesDeploy = false, bool acceptsWarnings = false)
     {
         if (newerPath is null && !Directory.Exists(olderPath))
         {
@@ -69,8 +69,24 @@ internal sealed class ContractJob(Terminal terminal, bool isJson)
             ? JsonSerializer.Serialize(documents, ReportJson.Readable.ChangeDocumentArray)
             : string.Join('\n', documents.Select(one => $"{one.Verdict}: {one.Machine}: {one.Change}").DefaultIfEmpty("No changes.")));
         bool fails = judgesDeploy
-            ? lost.Length > 0 || forecasts.Any(one => one.Deploy.Refusals.Length > 0)
+            ? lost.Length > 0 || Fails([.. forecasts.Select(one => one.Deploy)], acceptsWarnings)
             : changes.Any(one => one.Change.Verdict == ChangeVerdict.Incompatible);
         return fails ? ExitCode.Failed : ExitCode.Done;
+    }
+
+    private bool Fails(DeployForecast[] forecasts, bool acceptsWarnings)
+    {
+        if (forecasts.Any(forecast => forecast.Refusals.Length > 0))
+        {
+            return true;
+        }
+
+        if (acceptsWarnings || forecasts.All(forecast => forecast.Warnings.Length == 0))
+        {
+            return false;
+        }
+
+        terminal.Error.WriteLine("This deploy can lose data, or the way back. Do what the forecast says, and then add --yes to accept it.");
+        return true;
     }
 }

@@ -12,6 +12,7 @@ internal sealed class DeployForecast(BuiltMachine older, BuiltMachine newer)
 {
     private readonly BuildComparison _builds = new(older.Schema, newer.Schema);
     private readonly WorkflowForecast _workflows = new(older.Workflows, newer.Workflows);
+    private readonly DeployWarnings _warnings = new(older, newer);
     private readonly ValueConverter _state = ValueConverter.OfState(older.Schema, newer.Schema);
 
     /// <summary>What an edit of the build can prevent. Each starts with the condition under which nodes refuse.</summary>
@@ -36,16 +37,23 @@ internal sealed class DeployForecast(BuiltMachine older, BuiltMachine newer)
         .. OtherDoubts(),
     ];
 
+    /// <summary>What can lose data or the way back, and is therefore the operator's to accept.</summary>
+    public string[] Warnings => field ??=
+    [
+        .. _builds.Guesses.Concat(_warnings.Losses).Select(warning => $"warn: {warning}"),
+        .. MixesUpgrade ? [$"refuse, unless AcceptUpgrade is set: {ReleaseRule.Explain([Machine], newer.Release!)}"] : Array.Empty<string>(),
+    ];
+
     public IEnumerable<string> Lines =>
     [
-        .. _builds.Guesses.Concat(new DeployWarnings(older, newer).All).Select(warning => $"warn: {warning}"),
-        .. MixesUpgrade ? [$"refuse, if Dike:Strict is set: {ReleaseRule.Explain(Machine, newer.Release!)}"] : Array.Empty<string>(),
+        .. Warnings,
+        .. _warnings.Trusted.Select(note => $"note: {note}"),
         .. Doubts.Select(doubt => $"depends on the data: nodes refuse if {doubt}"),
         .. Refusals.Length > 0 ? Refusals : [Action],
     ];
 
     /// <summary>Whether it says more than that nothing happens.</summary>
-    public bool HasNews => HandsOver || Refusals.Length > 0;
+    public bool HasNews => HandsOver || Refusals.Length > 0 || Warnings.Length > 0;
 
     private IEnumerable<string> IndexConflicts => older.SharesIndexes && newer.SharesIndexes ? older.Indexed.ConflictsWith(newer.Indexed) : [];
 

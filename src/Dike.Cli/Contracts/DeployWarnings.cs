@@ -7,8 +7,7 @@ namespace Dike.Cli.Contracts;
 /// <summary>The changes that nodes accept, although they can alter data.</summary>
 internal sealed class DeployWarnings(BuiltMachine older, BuiltMachine newer)
 {
-    public IEnumerable<string> All =>
-        [.. DeletedMembers, .. DeletedCalls, .. DeletedEvents, .. Resets, .. Trusted, .. ForgottenRenames, .. ForgottenRemovals];
+    public IEnumerable<string> Losses => [.. DeletedMembers, .. DeletedCalls, .. DeletedEvents, .. Resets, .. ForgottenRenames, .. ForgottenRemovals];
 
     private IEnumerable<string> Commands => older.Schema.Sheet.Commands.Select(line => line.Name);
 
@@ -41,7 +40,7 @@ internal sealed class DeployWarnings(BuiltMachine older, BuiltMachine newer)
     }
 
     /// <summary>The changed commands that apply the older build's log, because they read the version.</summary>
-    private IEnumerable<string> Trusted =>
+    public IEnumerable<string> Trusted =>
         from part in newer.Changed(older).Except(newer.Unguarded(older))
         where part.StartsWith(CodePart.CommandPrefix, StringComparison.Ordinal) && newer.MinVersion <= older.Version
         select Invariant($"Nodes trust the changed {part} to keep its results and state under version {older.Version}, and replicas diverge ")

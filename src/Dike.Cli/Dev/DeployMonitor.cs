@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Dike.Cli.Status;
 using Dike.Node.Network;
-using Dike.Node.Runtime;
 using Dike.Node.Shards.Scaling;
 using Dike.Wire;
 
@@ -71,7 +70,7 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
             NodeStatus[] updated = [.. nodes.IntersectBy(deployed.Select(node => node.Name), node => node.Name)];
             NodeStatus[] started = [.. nodes.IntersectBy(turn.Select(node => node.Name), node => node.Name)];
             Obstacle? obstacle = FindRefusal(updated) ?? FindSilent(nodes) ?? await FindProblemAsync(admin, nodes)
-                ?? await FindStartingHostAsync(deployed, updated) ?? (pending.Count == 0 ? FindWaiting(nodes) : null);
+                ?? await FindStartingHostAsync(deployed) ?? (pending.Count == 0 ? FindWaiting(nodes) : null);
             if (obstacle is null)
             {
                 int waiting = ReplicasOf(started).Count(one => one.Deploy == DeployState.Standby);
@@ -183,14 +182,8 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
     }
 
     /// <summary>A node starts before the host's other services, which can still throw or hang.</summary>
-    private async Task<Obstacle?> FindStartingHostAsync(DevNode[] deployed, NodeStatus[] updated)
+    private async Task<Obstacle?> FindStartingHostAsync(DevNode[] deployed)
     {
-        // Such a host starts only once all nodes have its new machine.
-        if (updated.SelectMany(node => node.Warnings).Any(text => text.EndsWith(NodeDiagnosis.HostWaits, StringComparison.Ordinal)))
-        {
-            return null;
-        }
-
         foreach (DevNode node in deployed)
         {
             if (!node.IsRunning || (!await node.HasStartedAsync(cancellationToken) && all.Any(one => one.HasEverStarted)))

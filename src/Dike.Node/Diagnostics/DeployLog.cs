@@ -26,13 +26,4 @@ internal static partial class DeployLog
     [LoggerMessage(2910, LogLevel.Information, "Node {Node}: {Machine} has changed, so the node first imports each key of {Groups} partitions once. "
         + "The host's web server listens only afterwards. With many keys, a startup probe must allow for that")]
     public static partial void ChecksKeys(ILogger logger, string node, string machine, int groups);
-
-    [LoggerMessage(2920, LogLevel.Warning, "Node {Node}: this build upgrades Dike to {Release} and also changes {Machines}. Once the feature level "
-        + "rises, the previous build cannot return, even if that change is faulty. Deploy the new Dike with the previous code first")]
-    public static partial void UpgradeChangesMachines(ILogger logger, string node, string machines, string release);
-
-    [LoggerMessage(2921, LogLevel.Warning, "Node {Node} was upgraded to Dike {Release}. Once all nodes are, the feature level rises, and the "
-        + "previous Dike cannot return. To keep the way back, set Dike:Strict on a node that you upgrade, which delays that by a day. "
-        + "Or set Dike:Cluster:MaxFeatureLevel to the level that 'dike status' shows")]
-    public static partial void WayBackCloses(ILogger logger, string node, string release);
 }

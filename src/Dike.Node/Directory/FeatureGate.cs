@@ -94,7 +94,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
     {
         if (_waitLevel > 0)
         {
-            return FormattableString.Invariant($"Feature level {level} is not active: Dike:Strict keeps the way back to the previous Dike ")
+            return FormattableString.Invariant($"Feature level {level} is not active: this node keeps the way back to the previous Dike ")
                 + FormattableString.Invariant($"until {_waitEnd:u}. To end that now, set Dike:Cluster:MaxFeatureLevel to {level} on every node.");
         }
 

@@ -10,26 +10,15 @@ namespace Dike.Node.Hosting;
 /// </summary>
 internal sealed class BuildTimeCalls(ILogger logger, CancellationToken started) : IStartupCalls
 {
-    private static readonly TimeSpan LenientTimeout = TimeSpan.FromSeconds(30);
-
     private bool _hasWarned;
 
     public bool IsHostStopping => false;
 
     /// <summary>It ignores the host's options, because the build machine may lack the certificates.</summary>
-    public static DikeClient CreateClient(bool isStrict, ILogger logger, NodePlatform platform, CancellationToken started)
+    public static DikeClient CreateClient(ILogger logger, NodePlatform platform, CancellationToken started)
     {
-        var options = new DikeNodeOptions { Platform = platform };
-        if (isStrict)
-        {
-            // A call keeps the short default timeout only while the host has not started, and so may be waiting for it.
-            options.ExcusesDelay = _ => started.IsCancellationRequested;
-        }
-        else
-        {
-            options.Client.Timeout = LenientTimeout;
-        }
-
+        // A call keeps the short default timeout only while the host has not started, and so may be waiting for it.
+        var options = new DikeNodeOptions { Platform = platform, ExcusesDelay = _ => started.IsCancellationRequested };
         return OwnClients.CreateUnopened(options, () => Guid.Empty, maxInFlight: null, startup: new BuildTimeCalls(logger, started));
     }
 

@@ -138,6 +138,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             {
                 ["Durability"] = Choice<Durability>(value => machine.Durability = value),
                 ["AcceptReplay"] = Text(value => machine.AcceptReplay = value),
+                ["AcceptUpgrade"] = Text(value => machine.AcceptUpgrade = value),
                 ["AcceptedContract"] = Text(value => machine.AcceptedContract = value),
                 ["DropMembers"] = Text(value => machine.DropMembers = value),
                 ["EventRetention"] = Time(value => machine.EventRetention = value),

@@ -1,18 +1,17 @@
 using Dike.Settings;
-using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Hosting;
 
 /// <summary>Finds the settings that 'dike dev' has given a node, and that the application has replaced.</summary>
-internal static partial class DevSettings
+internal static class DevSettings
 {
     /// <summary>The environment variable that 'dike dev' sets for its nodes.</summary>
     public const string Marker = "DIKE_DEV";
 
     private const string Advice = "Remove the code or the setting that replaces it. A value for production belongs in appsettings.Production.json";
 
-    /// <summary>Logs each, or notes it as a problem of strict options. Call it before the options are validated.</summary>
-    public static void Check(DikeNodeOptions options, Func<string, string?> environment, ILogger logger)
+    /// <summary>Notes each as a problem of the options. Call it before the options are validated.</summary>
+    public static void Check(DikeNodeOptions options, Func<string, string?> environment)
     {
         if (environment(Marker) is null || options is { Node: null } or { Cluster: null })
         {
@@ -35,17 +34,7 @@ internal static partial class DevSettings
             }
 
             string reason = $"is {SettingText.Quote(value)}, but 'dike dev' has given this node {SettingText.Quote(given)}. {Advice}";
-            if (options.Strict)
-            {
-                options.ReadProblems.Add(new SettingProblem(path, reason));
-            }
-            else
-            {
-                Replaced(logger, path, reason);
-            }
+            options.ReadProblems.Add(new SettingProblem(path, reason));
         }
     }
-
-    [LoggerMessage(2721, LogLevel.Warning, "{Setting} {Reason}")]
-    private static partial void Replaced(ILogger logger, string setting, string reason);
 }

@@ -23,7 +23,6 @@ public sealed class DikeNode : IAsyncDisposable
         _certificates = runtime.Parts.Limits.Tls;
         _certificates?.Watch();
         NodeGauges.Add(Monitor, _certificates, runtime.Completion);
-        SettingWarnings.Log(options);
     }
 
     /// <summary>The node's name.</summary>

@@ -2,7 +2,6 @@ using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Runtime;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -116,18 +115,17 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
     {
         if (BuildTimeHost.IsCurrent)
         {
-            bool isStrict = bool.TryParse(_services.GetService<IConfiguration>()?["Dike:Strict"], out bool setting) && setting;
             ILogger logger = _services.GetService<ILoggerFactory>()?.CreateLogger(NodeLog.Category) ?? NullLogger.Instance;
-            return BuildTimeCalls.CreateClient(isStrict, logger, NodePlatform.Default, _lifetime.ApplicationStarted);
+            return BuildTimeCalls.CreateClient(logger, NodePlatform.Default, _lifetime.ApplicationStarted);
         }
 
         DikeNodeOptions options = _options.Value;
-        DevSettings.Check(options, Environment.GetEnvironmentVariable, CreateLogger());
+        DevSettings.Check(options, Environment.GetEnvironmentVariable);
         OptionsCheck.Validate(options);
 
         // The node's start loads the certificates again, and the client uses those.
         options.Certificates?.Dispose();
-        var startup = new StartupCalls(_lifetime, options, () => _node?.Monitor.Rings) { HasBegun = () => _hasHostBegun, Logger = CreateLogger() };
+        var startup = new StartupCalls(_lifetime, options, () => _node?.Monitor.Rings) { HasBegun = () => _hasHostBegun };
         Func<bool>? waitsLong = options.Cluster.WaitForRestore ? () => _node?.RestoreGate?.IsShut != false && startup.Include(TimeSpan.Zero) : null;
         return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, maxInFlight: null, waitsLong, startup);
     }

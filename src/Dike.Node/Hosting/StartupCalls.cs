@@ -1,8 +1,6 @@
 using Dike.Client;
-using Dike.Node.Diagnostics;
 using Dike.Node.Runtime;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Hosting;
 
@@ -23,16 +21,13 @@ internal sealed class StartupCalls : IStartupCalls
 
     private readonly CancellationToken _stopping;
     private readonly TimeProvider _time;
-    private readonly bool _isStrict;
     private readonly Func<DeclaredRings?> _rings;
     private long _startedAt;
-    private bool _hasWarned;
 
     public StartupCalls(IHostApplicationLifetime lifetime, DikeNodeOptions options, Func<DeclaredRings?> rings)
     {
         _stopping = lifetime.ApplicationStopping;
         _time = options.Platform.Time;
-        _isStrict = options.Strict;
         _rings = rings;
         lifetime.ApplicationStarted.Register(() => Volatile.Write(ref _startedAt, _time.GetTimestamp()));
     }
@@ -40,44 +35,15 @@ internal sealed class StartupCalls : IStartupCalls
     /// <summary>Whether the host has begun to start, so that its node is about to run.</summary>
     public required Func<bool> HasBegun { get; init; }
 
-    public required ILogger Logger { get; init; }
-
     public bool IsHostStopping => _stopping.IsCancellationRequested;
 
     private bool HasStarted => Volatile.Read(ref _startedAt) != 0;
 
     public bool Include(TimeSpan age) => !HasStarted || _time.GetElapsedTime(_startedAt) - age < Tail;
 
-    public string? RefuseEarlyCall()
-    {
-        if (HasBegun())
-        {
-            return null;
-        }
+    public string? RefuseEarlyCall() => HasBegun() ? null : BeforeRun;
 
-        if (_isStrict)
-        {
-            return BeforeRun;
-        }
+    public string? RefuseHeldCall(TimeSpan age) => !HasStarted && age >= LongestStart ? HoldsRollout : null;
 
-        if (!Interlocked.Exchange(ref _hasWarned, true))
-        {
-            NodeLog.CalledTooEarly(Logger, BeforeRun);
-        }
-
-        return null;
-    }
-
-    public string? RefuseHeldCall(TimeSpan age) => _isStrict && !HasStarted && age >= LongestStart ? HoldsRollout : null;
-
-    public bool Hold(string ring, TimeSpan age)
-    {
-        if (!Include(age) || _rings() is not { } rings || !rings.IsPostponed(ring))
-        {
-            return false;
-        }
-
-        rings.HoldsHostStart = !HasStarted && (rings.HoldsHostStart || age >= Tail);
-        return true;
-    }
+    public bool Hold(string ring, TimeSpan age) => Include(age) && _rings()?.IsPostponed(ring) == true;
 }

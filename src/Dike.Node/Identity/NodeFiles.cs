@@ -32,8 +32,10 @@ internal sealed class NodeFiles : IDisposable
 
     /// <summary>Opens and locks the directory, formats an empty one, and counts this start durably.</summary>
     /// <exception cref="DikeStorageException">The directory cannot be used, or belongs to another node or cluster.</exception>
+    /// <exception cref="DikeConfigurationException">Its path is relative, and leads to no node.</exception>
     public static NodeFiles Open(DikeNodeOptions options)
     {
+        RequireAnchored(options);
         try
         {
             DataDirectory directory = DataDirectory.Open(options.Node.DataDirectory, options.Platform.OpenFiles());
@@ -119,6 +121,24 @@ internal sealed class NodeFiles : IDisposable
     }
 
     public void Dispose() => Directory.Dispose();
+
+    /// <summary>A start from another working directory would leave the data behind, and serve an empty cluster.</summary>
+    private static void RequireAnchored(DikeNodeOptions options)
+    {
+        string path = options.Node.DataDirectory;
+        if (options.IsDevelopment || !options.Platform.HasThreads || Path.IsPathFullyQualified(path))
+        {
+            return;
+        }
+
+        if (!DataDirectory.HasDocument(path, IdentityDocument))
+        {
+            throw Refusal.Configuration(
+                $"Dike:Node:DataDirectory is the relative path '{path}', and '{Path.GetFullPath(path)}' holds no node. If this node has run "
+                + "before, its data is below the working directory that it had then: give that full path. For a new node, give any full path. "
+                + "Only in the environment Development does a relative path get a new node.");
+        }
+    }
 
     private static NodeFiles Open(DataDirectory directory, DikeNodeOptions options)
     {

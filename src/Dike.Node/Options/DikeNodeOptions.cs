@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Dike.Client;
 using Dike.Node.Persistence;
 using Dike.Paxos;
@@ -105,11 +106,9 @@ public sealed class DikeNodeOptions
     /// </summary>
     public bool Rehearse { get; set; }
 
-    /// <summary>
-    /// Whether the node refuses what is likely to lose data or to stall, instead of logging a warning. Projects from the template set it.
-    /// Default: false.
-    /// </summary>
-    public bool Strict { get; set; }
+    /// <summary>Has no effect, because every node is strict. A node refuses to start if it is false.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool Strict { get; set; } = true;
 
     /// <summary>The part of the groups' settings that speaks of leases.</summary>
     internal PaxosOptions Leases => new() { LeaseMs = (int)Lease.TotalMilliseconds, LeaseDriftPercent = LeaseDriftPercent };
@@ -161,9 +160,6 @@ public sealed class DikeNodeOptions
 
     /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
     internal bool SavesAtRest { get; set; } = true;
-
-    /// <summary>Whether the node's heap has a limit. A virtual node does not depend on the test's process.</summary>
-    internal bool HasHeapLimit { get; set; } = ProcessHeap.HasLimit;
 
     /// <summary>Whether the node's host runs in the Development environment.</summary>
     internal bool IsDevelopment

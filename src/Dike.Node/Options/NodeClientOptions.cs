@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Dike.Client;
 
 namespace Dike.Node;
@@ -23,5 +24,6 @@ public sealed class NodeClientOptions
     public int MaxWatches { get; set; } = WatchLimit.Default;
 
     /// <inheritdoc cref="DikeClientOptions.StrictArguments"/>
-    public bool StrictArguments { get; set; }
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public bool StrictArguments { get; set; } = true;
 }

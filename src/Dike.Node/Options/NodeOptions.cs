@@ -22,5 +22,6 @@ public sealed class NodeOptions
     public string Zone { get; set; } = "";
 
     /// <summary>The directory of the node's journal and identity. Made if absent. Required.</summary>
+    /// <remarks>Outside Development, a new node needs a full path.</remarks>
     public string DataDirectory { get; set; } = "";
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Dike.Client;
 using Dike.Settings;
 using Dike.Wire;
 
@@ -43,17 +44,14 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.Name("Dike:Cluster:Name", options.Cluster.Name);
         check.DataDirectory("Dike:Node:DataDirectory", options.Node.DataDirectory);
         check._problems.AddRange(AddressCheck.Problems(options.Node, options.Cluster.Seeds));
+        check.Seeds(options.Cluster);
         check.Times();
         check.Rebalancing(options.Cluster);
         check.Machines(options.StateMachines);
         check.Limits(options.Limits);
         check.Backups(options.Backups);
         check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
-        if (options.Strict)
-        {
-            check._problems.AddRange(DeploymentRisks.Problems(options, options.HasHeapLimit));
-        }
-
+        check.Switches();
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
     }
 
@@ -76,6 +74,22 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
                 path,
                 $"is {value}: '~', variables, quotes and outer white space are taken literally. Write the path out, or create that directory first");
         }
+    }
+
+    private void Seeds(ClusterOptions cluster) => Require(
+        cluster is not { HasEmptySeedsSetting: true, Seeds.Count: 0 },
+        "Dike:Cluster:Seeds",
+        "is empty, so a node without data would bootstrap a cluster of its own: list the seeds, or remove the setting to run one node");
+
+    private void Switches()
+    {
+        Require(
+            options.Strict,
+            "Dike:Strict",
+            "is false: remove the setting, because every node is strict. Each refusal names its own way out, such as --yes for a backup or "
+            + "restore, Dike:StateMachines:NAME:AcceptUpgrade for a machine that changes with an upgrade of Dike, "
+            + "and Dike:Cluster:MaxFeatureLevel to raise the feature level at once");
+        Require(options.Client.StrictArguments, "Dike:Client:StrictArguments", $"is false: {ClientSettings.StrictArgumentsAdvice}");
     }
 
     private void Times()
@@ -124,6 +138,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             Require(Enum.IsDefined(machine.Durability), $"{path}:Durability", $"is {machine.Durability}: give {durabilities}");
             bool isRelease = machine.LoggedBy is null or StateMachineOptions.FirstRelease or StateMachineOptions.SecondRelease;
             Require(isRelease, $"{path}:LoggedBy", $"is '{machine.LoggedBy}': give 0.1 or 0.2");
+            bool namesRelease = machine.AcceptUpgrade is null || Version.TryParse(machine.AcceptUpgrade, out _);
+            Require(namesRelease, $"{path}:AcceptUpgrade", $"is '{machine.AcceptUpgrade}': give the release of Dike, as {options.Release}");
             Range($"{path}:MaxResidentKeys", machine.MaxResidentKeys, 1, int.MaxValue);
             Require(machine.MaxResidentBytes is null or > 0, $"{path}:MaxResidentBytes", $"is {machine.MaxResidentBytes}: give a size above 0");
             Require(machine.EventRetention >= TimeSpan.FromMinutes(1), $"{path}:EventRetention", $"is {machine.EventRetention}: give 1m or more");
@@ -181,8 +197,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         // Code may have replaced the value that was read.
         bool isAsTyped = options.TypedValues.TryGetValue(path, out (string Text, object Value) typed) && typed.Value.Equals(value);
         string shown = isAsTyped ? SettingText.Quote(typed.Text) : $"{value}";
-        string days = isAsTyped && SettingText.DurationWarning(typed.Text) is not null ? ", whose first number means days" : "";
-        return Require(value.CompareTo(least) >= 0 && value.CompareTo(most) <= 0, path, $"is {shown}{days}: give {least} to {most}{note}");
+        return Require(value.CompareTo(least) >= 0 && value.CompareTo(most) <= 0, path, $"is {shown}: give {least} to {most}{note}");
     }
 
     /// <summary>Records the first problem of a setting, and returns whether it has none.</summary>

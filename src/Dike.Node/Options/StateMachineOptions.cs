@@ -51,6 +51,12 @@ public sealed class StateMachineOptions
     public string? AcceptReplay { get; set; }
 
     /// <summary>
+    /// The release of Dike, such as <c>0.6</c>, whose first deploy may also change this machine. Once the feature level has risen, that change
+    /// cannot be rolled back by deploying the previous build. It does not excuse a later upgrade. Default: none.
+    /// </summary>
+    public string? AcceptUpgrade { get; set; }
+
+    /// <summary>
     /// How many keys of this class the node keeps as live objects. The others are packed bytes, and are restored when they are called, which
     /// resets their transient members. Each partition gets an equal share, and at least 8 keys. Default: 262,144.
     /// </summary>

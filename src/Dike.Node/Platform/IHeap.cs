@@ -3,6 +3,7 @@ namespace Dike.Node;
 /// <summary>The managed heap that a node shares with its host. Sizes are in bytes. Safe from any thread.</summary>
 internal interface IHeap
 {
+    /// <summary>It can change, unless a setting or a container has fixed it.</summary>
     long Limit { get; }
 
     /// <summary>What it holds now, with all garbage. Cheap to read.</summary>

@@ -2,13 +2,24 @@ using System.Runtime;
 
 namespace Dike.Node;
 
-/// <summary>The heap of this process. Without a configured limit or a container, its limit is the machine's memory.</summary>
+/// <summary>The heap of this process. Without a configured limit or a container, its limit follows the memory that the machine has left.</summary>
 internal sealed class ProcessHeap : IHeap
 {
-    /// <summary>Whether a setting or a container limits the heap. The runtime reports both as the hard limit.</summary>
-    public static bool HasLimit { get; } = GC.GetConfigurationVariables().GetValueOrDefault("GCHeapHardLimit") is not 0L;
+    /// <summary>The smallest heap that a node is made for.</summary>
+    private const long LeastLimit = 192 << 20;
 
-    public long Limit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    /// <summary>Whether a setting or a container limits the heap. The runtime reports both as the hard limit.</summary>
+    private static readonly bool HasHardLimit = GC.GetConfigurationVariables().GetValueOrDefault("GCHeapHardLimit") is not 0L;
+
+    public long Limit
+    {
+        get
+        {
+            GCMemoryInfo last = GC.GetGCMemoryInfo();
+            long total = last.TotalAvailableMemoryBytes;
+            return HasHardLimit ? total : Derive(total, last.MemoryLoadBytes, last.TotalCommittedBytes);
+        }
+    }
 
     public long Allocated => GC.GetTotalMemory(forceFullCollection: false);
 
@@ -22,6 +33,16 @@ internal sealed class ProcessHeap : IHeap
             GCMemoryInfo last = blocking.Index > background.Index ? blocking : background;
             return (last.Index, last.PromotedBytes);
         }
+    }
+
+    /// <summary>Three quarters of the memory that nothing else uses, which is the share that .NET gives a heap in a container.</summary>
+    /// <param name="machine">The machine's memory.</param>
+    /// <param name="inUse">What all processes use of it.</param>
+    /// <param name="heap">This heap's part of that.</param>
+    public static long Derive(long machine, long inUse, long heap)
+    {
+        long others = Math.Max(0, inUse - heap);
+        return Math.Max(LeastLimit, (machine - others) / 4 * 3);
     }
 
     public void Collect()

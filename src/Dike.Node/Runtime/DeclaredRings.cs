@@ -27,9 +27,6 @@ internal sealed class DeclaredRings(StateMachineCollection machines, Func<Routin
     /// <summary>Why a declared ring is not created until an operator acts, or null.</summary>
     public string? Obstacle { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether a call waits for a postponed ring while the node's host has not finished starting.</summary>
-    public bool HoldsHostStart { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
     /// <summary>Whether a missing ring waits for a deploy, or for its creation after one. False if that needs an operator.</summary>
     public bool IsPostponed(string name)
     {

@@ -7,10 +7,6 @@ namespace Dike.Node.Runtime;
 /// <summary>What is wrong with a node as a whole, and what to do, for its status, health checks and log. Safe from any thread.</summary>
 internal sealed class NodeDiagnosis(NodeParts parts)
 {
-    /// <summary>The deploy of 'dike dev' looks for this text.</summary>
-    public const string HostWaits = " A call made while its host starts waits for that, so its web server may not listen yet. "
-        + "If the rollout waits for an HTTP probe, replace those nodes by hand, or move the call from StartAsync to a BackgroundService.";
-
     /// <summary>Longer than nodes need to find each other after a change of address.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -36,7 +32,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     {
         string?[] findings = [Exclusion, parts.Rings.Obstacle, MissingRings()];
         string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, parts.Backups?.Warning, Seedless, .. Refusals(), .. PostponedRings()];
-        warnings = [.. warnings, .. DeploymentRisks.Warnings(parts.Options, parts.Options.HasHeapLimit)];
+        warnings = [.. warnings, .. DeploymentRisks.Warnings(parts.Options)];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]) { Backup = parts.Backups?.Status };
     }
 
@@ -51,7 +47,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
             foreach (string notice in now.Except(before).OfType<string>())
             {
                 // Every rollout that adds a machine postpones its ring.
-                if (postponed.Contains(notice) && !notice.EndsWith(HostWaits, StringComparison.Ordinal))
+                if (postponed.Contains(notice))
                 {
                     ClusterLog.AwaitsRollout(parts.Logger, Local.Identity.Name, notice);
                 }
@@ -74,8 +70,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         from ring in RingDeclaration.AllOf(parts.Options.StateMachines)
         let lacking = parts.Builds.Lacking(ring.Name)
         where lacking.Length > 0 && ring.FindIn(parts.Routes()) is null
-        select $"It creates the ring '{ring.Name}' once every node has that machine. Deploy the build to {string.Join(", ", lacking)}."
-            + (parts.Rings.HoldsHostStart ? HostWaits : "");
+        select $"It creates the ring '{ring.Name}' once every node has that machine. Deploy the build to {string.Join(", ", lacking)}.";
 
     private string? MissingRings()
     {

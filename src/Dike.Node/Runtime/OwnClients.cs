@@ -31,7 +31,6 @@ internal static class OwnClients
             ClusterId = clusterId,
             MaxQueuedBytes = maxInFlight is null ? options.Client.MaxQueuedBytes : 0,
             MaxWatches = options.Client.MaxWatches,
-            StrictArguments = options.Client.StrictArguments,
             WaitsLong = waitsLong,
             Startup = startup,
             ExcusesDelay = options.ExcusesDelay,

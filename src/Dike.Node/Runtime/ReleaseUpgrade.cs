@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dike.Compatibility;
 using Dike.Migration;
-using Dike.Node.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dike.Node.Runtime;
@@ -14,13 +13,13 @@ internal sealed class ReleaseUpgrade
 {
     public const string NoteKind = "release";
 
-    /// <summary>How long a strict node keeps the feature level after its upgrade.</summary>
+    /// <summary>How long a node keeps the feature level after its upgrade.</summary>
     public static readonly TimeSpan TrialPeriod = TimeSpan.FromDays(1);
 
     private readonly NodeParts _parts;
     private readonly bool _isFirstStart;
 
-    /// <summary>Null if the directory was created by this release.</summary>
+    /// <summary>Null if the node became a member with this release.</summary>
     private readonly DateTimeOffset? _upgradedAt;
 
     public ReleaseUpgrade(NodeParts parts)
@@ -29,7 +28,7 @@ internal sealed class ReleaseUpgrade
 
         // A lost document is logged when the build is admitted.
         var stored = new StoredContracts(parts.Files.Directory, Node, Options.StateMachines, _ => false, NullLogger.Instance);
-        if (stored.ReadLatest() is not { Count: > 0 } contracts)
+        if (parts.Files.Membership is null || stored.ReadLatest() is not { Count: > 0 } contracts)
         {
             return;
         }
@@ -47,40 +46,34 @@ internal sealed class ReleaseUpgrade
     private string Node => _parts.Files.Identity.Name;
 
     /// <param name="changed">The machines whose logs this build does not apply.</param>
-    /// <exception cref="DikeConfigurationException">The node is strict, and the upgrade comes with such a machine.</exception>
+    /// <exception cref="DikeConfigurationException">The upgrade comes with such a machine, and the operator has not accepted that.</exception>
     public void Admit(string[] changed)
     {
-        if (!_isFirstStart || changed.Length == 0 || Options.IsDevelopment)
+        if (!_isFirstStart || Options.IsDevelopment)
         {
             return;
         }
 
-        string problem = ReleaseRule.Explain(string.Join(", ", changed), Options.Release);
-        if (Options.Strict)
+        string[] refused = Array.FindAll(changed, machine => !IsAccepted(machine));
+        if (refused.Length > 0)
         {
-            throw Refusal.Configuration($"{problem} The data in '{_parts.Files.Directory.Location}' is unchanged.");
+            throw Refusal.Configuration(
+                $"{ReleaseRule.Explain(refused, Options.Release)} The data in '{_parts.Files.Directory.Location}' is unchanged.");
         }
-
-        DeployLog.UpgradeChangesMachines(_parts.Logger, Node, string.Join(", ", changed), Options.Release.ToString());
     }
 
-    /// <summary>Delays the feature level or warns that it will rise, unless the operator has set a limit.</summary>
+    /// <summary>Delays the feature level, unless the operator has set a limit.</summary>
     public void GuardLevel()
     {
-        if (_upgradedAt is not { } upgradedAt || Options.Cluster.MaxFeatureLevel is not null || Options.IsDevelopment)
-        {
-            return;
-        }
-
-        if (Options.Strict)
+        if (_upgradedAt is { } upgradedAt && Options.Cluster.MaxFeatureLevel is null && !Options.IsDevelopment)
         {
             _parts.Local.Features.WaitUntil(upgradedAt + TrialPeriod);
         }
-        else if (_isFirstStart)
-        {
-            DeployLog.WayBackCloses(_parts.Logger, Node, Options.Release.ToString());
-        }
     }
+
+    private bool IsAccepted(string machine) =>
+        Version.TryParse(Options.StateMachines.Options.GetValueOrDefault(machine)?.AcceptUpgrade, out Version? accepted)
+        && ReleaseRule.Of(accepted) == Options.Release;
 
     private static (Version Release, DateTimeOffset? Since) Parse(string contract, string machine)
     {

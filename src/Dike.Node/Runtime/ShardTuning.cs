@@ -25,7 +25,6 @@ internal sealed record ShardTuning(GroupOptions Groups, int TargetFrameBytes, lo
         MaxInFlight = options.Limits.MaxInFlight,
         MaxCommandBytes = options.Limits.MaxCommandBytes,
         MaxTimers = options.Limits.MaxTimers,
-        IsStrict = options.Strict,
         IdempotencyRetention = options.Limits.IdempotencyRetention,
         MaxIdempotencyBytes = options.Limits.MaxIdempotencyBytes,
         MaxOutboxBytes = options.Limits.MaxOutboxBytes,

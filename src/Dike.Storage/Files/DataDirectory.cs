@@ -101,6 +101,9 @@ public sealed class DataDirectory : IDisposable
         return new DataDirectory(full, files, held ?? Stream.Null);
     }
 
+    /// <summary>Looks for a document on the real disk, without making or locking the directory.</summary>
+    internal static bool HasDocument(string path, string name) => File.Exists(Path.Combine(path, name + DocumentSuffix));
+
     /// <summary>The names of the documents that are there, in order.</summary>
     internal IReadOnlyList<string> DocumentNames() =>
     [

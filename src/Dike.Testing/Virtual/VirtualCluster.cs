@@ -121,7 +121,6 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         // A test with a host's production settings must not write to its store.
         options.Backups.Location = "";
-        options.HasHeapLimit = true;
         _options.ConfigureNode?.Invoke(node, options);
 
         // A seed must repeat on any number of cores.
@@ -162,7 +161,6 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         {
             MaxQueuedBytes = Settings.Client.MaxQueuedBytes,
             MaxWatches = Settings.Client.MaxWatches,
-            StrictArguments = Settings.Client.StrictArguments,
         };
         return new ClientShell(settings, _problems.CreateLogger<DikeClient>(), process) { OnCall = onCall };
     }

@@ -19,7 +19,4 @@ internal static partial class ClientLog
 
     [LoggerMessage(104, LogLevel.Debug, "A one-way command may be lost: {Reason}")]
     public static partial void OneWayLost(ILogger logger, string reason);
-
-    [LoggerMessage(110, LogLevel.Warning, "The arguments of {Machine}.{Method} were sent although {Fault}. Set StrictArguments to refuse them.")]
-    public static partial void ArgumentsAreFaulty(ILogger logger, string machine, string method, string fault);
 }

@@ -10,6 +10,10 @@ namespace Dike.Client;
 /// <summary>The options and endpoints of a client after their check, as <see cref="ClientCore"/> and its shell use them.</summary>
 internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan Timeout, int MaxInFlight, int MaxFrameBytes, string ClusterName)
 {
+    /// <summary>What to do in place of setting <see cref="DikeClientOptions.StrictArguments"/> to false.</summary>
+    public const string StrictArgumentsAdvice = "remove the setting, because arguments are always checked. "
+        + "To pass a null, declare that member or element nullable. To pass a set, declare that member as a set";
+
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     /// <summary>How long a breakpoint may last in Development. Well below the hour for which a group keeps an idle session.</summary>
@@ -19,8 +23,6 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     public int MaxQueuedBytes { get; init; }
 
     public int MaxWatches { get; init; } = WatchLimit.Default;
-
-    public bool StrictArguments { get; init; }
 
     /// <summary>The only cluster to talk to; empty as long as it is not known, and then the first node that answers decides.</summary>
     public Func<Guid> ClusterId { get; init; } = static () => Guid.Empty;
@@ -65,7 +67,6 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         {
             MaxQueuedBytes = options.MaxQueuedBytes,
             MaxWatches = options.MaxWatches,
-            StrictArguments = options.StrictArguments,
             Tls = () => tls,
             OwnedTls = tls,
             Token = options.Token,
@@ -114,6 +115,11 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         if (options.MaxWatches is < 1 or > 1 << 20)
         {
             yield return Fail.BadOption("MaxWatches", options.MaxWatches, "give 1 to 1048576");
+        }
+
+        if (!options.StrictArguments)
+        {
+            yield return Fail.BadOption("StrictArguments", "false", StrictArgumentsAdvice);
         }
 
         if (options.MaxFrameBytes is < FrameHeader.MinMaxFrameBytes or > FrameHeader.MaxMaxFrameBytes)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Dike.Security;
 using Dike.Transport;
@@ -17,7 +16,6 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     private readonly Lock _lock = new();
     private readonly ILogger _logger;
-    private readonly ConcurrentDictionary<(string Machine, uint Method), bool> _warnedOfArguments = [];
     private readonly TimeProvider _time;
     private readonly TransportLimits _limits;
     private readonly ClientCore _core;
@@ -91,15 +89,6 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
     /// <exception cref="DikeException">It ended without one.</exception>
     /// <exception cref="DikeCanceledException">The caller stopped waiting, or the client was disposed.</exception>
     public Task<Frame> CallAsync(CallRequest request, CancellationToken cancellationToken) => CallAsync(request, new FrameCaller(), cancellationToken);
-
-    /// <summary>Logs, once for each method, that its arguments were sent although a strict client would refuse them.</summary>
-    public void WarnOfArguments(MachineContract machine, MethodContract method, string fault)
-    {
-        if (_warnedOfArguments.TryAdd((machine.Name, method.Tag), true))
-        {
-            ClientLog.ArgumentsAreFaulty(_logger, machine.Name, method.Name, fault.TrimEnd('.'));
-        }
-    }
 
     /// <inheritdoc cref="CallAsync(CallRequest, CancellationToken)"/>
     public Task<TResult> CallAsync<TResult>(CallRequest request, Caller<TResult> caller, CancellationToken cancellationToken)

@@ -203,7 +203,7 @@ internal static class Fail
     }
 
     public static DikeUnavailableException AtStartup(PendingCall call, string reason) => new(
-        $"{Name(call)} was refused, because Dike:Strict is set. {Unsent(call.RetryId, call.OutcomeIfNotNow)} {reason}",
+        $"{Name(call)} was refused, because it came too early in the host's start. {Unsent(call.RetryId, call.OutcomeIfNotNow)} {reason}",
         call.RetryId,
         call.OutcomeIfNotNow)
     {

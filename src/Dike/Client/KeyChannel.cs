@@ -77,8 +77,8 @@ internal sealed class KeyChannel : ICallChannel
 
     public bool SkipsRejectedKeys => _options?.SkipRejectedKeys == true;
 
-    /// <exception cref="ArgumentException">A codec refuses a value, or the client is strict and does.</exception>
-    public ReadOnlyMemory<byte> EncodeArguments<TArguments>(
+    /// <exception cref="ArgumentException">A codec refuses a value, or it holds a null or a set that its type does not allow.</exception>
+    public static ReadOnlyMemory<byte> EncodeArguments<TArguments>(
         MethodContract method, TArguments arguments, Encode<TArguments> encode, bool hasPackables = true)
     {
         try
@@ -87,12 +87,7 @@ internal sealed class KeyChannel : ICallChannel
             ReadOnlyMemory<byte> encoded = EncodedArguments.OfCall(arguments, encode, hasPackables);
             if (method.FindFault?.Invoke(arguments) is { } fault)
             {
-                if (_shell.Settings.StrictArguments)
-                {
-                    throw new MemoryPackSerializationException(fault);
-                }
-
-                _shell.WarnOfArguments(_machine, method, fault);
+                throw new MemoryPackSerializationException(fault);
             }
 
             return encoded;

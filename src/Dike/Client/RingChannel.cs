@@ -128,7 +128,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
     }
 
     private KeyedRequest RequestOf<TArguments>(MethodContract method, TArguments arguments, Encode<TArguments> encode) =>
-        channel.RequestOf(method, channel.EncodeArguments(method, arguments, encode));
+        channel.RequestOf(method, KeyChannel.EncodeArguments(method, arguments, encode));
 
     private KeyedRequest ListingRequest() => channel.RequestOf(Listing, default) with { Schema = null };
 

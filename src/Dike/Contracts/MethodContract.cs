@@ -20,7 +20,7 @@ public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consist
     /// <inheritdoc cref="CommandAttribute.TicketLapses"/>
     public bool TicketLapses { get; init; }
 
-    /// <summary>Says what <see cref="DikeClientOptions.StrictArguments"/> refuses in the arguments of a call, or returns null.</summary>
+    /// <summary>Says what a client refuses in the arguments of a call, or returns null.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<object?, string?>? FindFault { get; init; }
 }

@@ -7,8 +7,11 @@ internal static class ReleaseRule
     public static Version Of(Version assembly) => new(assembly.Major, assembly.Minor);
 
     /// <summary>Why the two changes do not belong in one deploy, and what to do.</summary>
-    public static string Explain(string machines, Version release) =>
-        $"This build upgrades Dike to {release} and also changes {machines}. Once the feature level rises, the previous build cannot "
-        + "return, even if that change is faulty. Deploy the new Dike with the previous code first. "
-        + "If the upgrade alone has changed the code's hashes, set Dike:Strict to false for this deploy.";
+    public static string Explain(string[] machines, Version release)
+    {
+        IEnumerable<string> settings = machines.Select(machine => $"Dike:StateMachines:{machine}:AcceptUpgrade");
+        return $"This build upgrades Dike to {release} and also changes {string.Join(", ", machines)}. Once the feature level rises, the previous "
+            + "build cannot return, even if that change is faulty. Deploy the new Dike with the previous code first. "
+            + $"If the upgrade alone has changed the code's hashes, or needs the edit, set {string.Join(" and ", settings)} to {release}.";
+    }
 }

@@ -106,8 +106,17 @@ internal abstract class SectionReader
 
     protected Action<IConfigurationSection> Switch(Action<bool> set) => Value(set, "true or false", bool.TryParse);
 
-    protected Action<IConfigurationSection> Time(Action<TimeSpan> set) =>
-        Value(set, "a duration with one unit (ms, s, min, h, d), as 500ms or 1.5s, or hours:minutes:seconds", SettingText.TryParseDuration);
+    protected Action<IConfigurationSection> Time(Action<TimeSpan> set) => setting =>
+    {
+        if (SettingText.DurationWarning(setting.Value ?? "") is { } reason)
+        {
+            Refuse(setting, reason);
+            return;
+        }
+
+        const string Expected = "a duration with one unit (ms, s, min, h, d), as 500ms or 1.5s, or hours:minutes:seconds";
+        Value(set, Expected, SettingText.TryParseDuration)(setting);
+    };
 
     // Enum.TryParse combines a list as flags: "Synced,Memory" would be Memory.
     protected Action<IConfigurationSection> Choice<T>(Action<T> set)

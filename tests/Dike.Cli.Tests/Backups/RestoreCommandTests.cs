@@ -10,7 +10,7 @@ public sealed class RestoreCommandTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task StrictNodes_NeedAYesFromTheScriptOrTheTerminal_AndErasedKeysStayOut()
+    public async Task Warnings_NeedAYesFromTheScriptOrTheTerminal_AndErasedKeysStayOut()
     {
         using RecordedCommandLine first = new(_ => null), second = new(_ => null);
         string file = first.PathOf("kiosks.dikebak"), list = first.PathOf("erased.txt");
@@ -56,9 +56,5 @@ public sealed class RestoreCommandTests
         return code;
     }
 
-    private static void Configure(DikeNodeOptions options)
-    {
-        options.StateMachines.Add<Kiosk>(machine => machine.Partitions = 2);
-        options.Strict = true;
-    }
+    private static void Configure(DikeNodeOptions options) => options.StateMachines.Add<Kiosk>(machine => machine.Partitions = 2);
 }

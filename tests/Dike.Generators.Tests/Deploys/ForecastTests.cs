@@ -61,16 +61,16 @@ public sealed class ForecastTests
     }
 
     [Fact]
-    public void UpgradeOfDike_WithAnEdit_IsForecastForStrictNodes()
+    public void UpgradeOfDike_WithAnEdit_IsForecast()
     {
         BuiltMachine same = BuiltProject.Of([Builds.Source("int _a;")]).Machines["M"];
         BuiltMachine edited = BuiltProject.Of([Builds.Source("long _a;")]).Machines["M"];
         BuiltMachine released = same with { Release = new Version(0, 4) };
 
-        Assert.Equal((true, false, false), (NamesStrict(released, edited), NamesStrict(released, same), NamesStrict(same, edited)));
+        Assert.Equal((true, false, false), (NamesSetting(released, edited), NamesSetting(released, same), NamesSetting(same, edited)));
 
-        static bool NamesStrict(BuiltMachine older, BuiltMachine newer) =>
-            new DeployForecast(older, newer).Lines.Any(line => line.StartsWith("refuse, if Dike:Strict", StringComparison.Ordinal));
+        static bool NamesSetting(BuiltMachine older, BuiltMachine newer) =>
+            new DeployForecast(older, newer).Warnings.Any(line => line.Contains("Dike:StateMachines:M:AcceptUpgrade", StringComparison.Ordinal));
     }
 
     private static Trial Draw(int seed)

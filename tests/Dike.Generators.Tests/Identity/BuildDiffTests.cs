@@ -106,14 +106,15 @@ public sealed class BuildDiffTests : IDisposable
     public void A_member_that_an_old_caller_would_reset_is_named(bool isRead)
     {
         string calls = "[Command] public void Put(R r) { }" + (isRead ? "[Query] public R? Get() => null;" : "");
-        (int code, string output) =
-            Diff(Build(Source(calls + "public record R(int A);")), Build(Source(calls + "public record R(int A, int B = 0);")), judgesDeploy: true);
-        Assert.Equal((0, isRead), (code, output.Contains("warn: A caller of the previous build resets R.B", StringComparison.Ordinal)));
+        Compilation older = Build(Source(calls + "public record R(int A);")), newer = Build(Source(calls + "public record R(int A, int B = 0);"));
+        (int code, string output) = Diff(older, newer, judgesDeploy: true);
+        Assert.Equal((isRead ? 1 : 0, isRead), (code, output.Contains("warn: A caller of the previous build resets R.B", StringComparison.Ordinal)));
+        Assert.Equal(0, Diff(older, newer, judgesDeploy: true, acceptsWarnings: true).ExitCode);
     }
 
     [Fact]
     public void A_command_that_nodes_trust_is_named() => Assert.Contains(
-        "warn: Nodes trust the changed command Pay to keep its results and state under version 1",
+        "note: Nodes trust the changed command Pay to keep its results and state under version 1",
         Diff(Build(Source()), Build(Source(fee: "context.Version >= 2 ? 2 : 1", version: 2))).Output,
         StringComparison.Ordinal);
 
@@ -123,7 +124,7 @@ public sealed class BuildDiffTests : IDisposable
         string older = Source("[RenamedFrom(\"_s\")] int _a;").Replace("Version = 1", "Removed = [\"_x\"]", StringComparison.Ordinal);
         (int code, string output) = Diff(Build(older), Build(Source()), judgesDeploy: true);
         Assert.Matches("(?s)warn: _a has lost \\[RenamedFrom\\(\"_s\"\\)].*warn: Removed no longer lists _x", output);
-        Assert.Equal(0, code);
+        Assert.Equal(1, code);
     }
 
     [Fact]
@@ -137,7 +138,7 @@ public sealed class BuildDiffTests : IDisposable
         (int code, string output) = Diff(older, newer, judgesDeploy: true);
 
         Assert.Matches("(?s)warn: The deploy deletes the data of R.B.*data of _a.*pending calls of Remind.*events of event:Rung", output);
-        Assert.Equal(0, code);
+        Assert.Equal(1, code);
         Assert.DoesNotContain("deletes", Diff(newer, newer, judgesDeploy: true).Output, StringComparison.Ordinal);
     }
 
@@ -177,11 +178,11 @@ public sealed class BuildDiffTests : IDisposable
 
     private static Compilation Build(string source) => BuiltCode.Generate(Consumer.Compile(source));
 
-    private (int ExitCode, string Output) Diff(Compilation older, Compilation newer, bool judgesDeploy = false)
+    private (int ExitCode, string Output) Diff(Compilation older, Compilation newer, bool judgesDeploy = false, bool acceptsWarnings = false)
     {
         using var output = new StringWriter { NewLine = "\n" };
         var job = new ContractJob(new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), isJson: false);
-        return (job.Diff(Save(older, "old.dll"), Save(newer, "new.dll"), judgesDeploy), output.ToString().TrimEnd());
+        return (job.Diff(Save(older, "old.dll"), Save(newer, "new.dll"), judgesDeploy, acceptsWarnings), output.ToString().TrimEnd());
     }
 
     private string Save(Compilation project, string name)

@@ -12,9 +12,9 @@ public sealed class ReleaseUpgradeTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
-    public Task Strict_KeepsTheLevelForADay_AcrossRestarts(int nodes) => RunAsync(nodes, async run =>
+    public Task Upgrade_KeepsTheLevelForADay_AcrossRestarts(int nodes) => RunAsync(nodes, async run =>
     {
-        run.Configure = (_, options) => options.Strict = true;
+        run.Configure = null;
         await run.RollAsync<Wallet>(run.Nodes);
         await run.Cluster.AdvanceAsync(TimeSpan.FromHours(23));
         await run.RollAsync<Wallet>(run.Nodes);
@@ -25,24 +25,23 @@ public sealed class ReleaseUpgradeTests
         await run.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
         await RiseAsync(run);
         Assert.Equal(1012, await run.PayAsync(10));
-        Assert.Equal(0, Count(run, "was upgraded to Dike"));
     });
 
     [Fact]
-    public Task Strict_LetsThePreviousReleaseReturn_AndWaitsAgainAtTheNextUpgrade() => RunAsync(3, async run =>
+    public Task Upgrade_LetsThePreviousReleaseReturn_AndWaitsAgainAtTheNextUpgrade() => RunAsync(3, async run =>
     {
-        run.Configure = (_, options) => options.Strict = true;
+        run.Configure = null;
         await run.RollAsync<Wallet>(run.Nodes);
         run.Configure = Earlier;
         await run.RollAsync<Wallet>(run.Nodes);
         await run.Cluster.AdvanceAsync(TimeSpan.FromDays(2));
 
-        run.Configure = (_, options) => options.Strict = true;
+        run.Configure = null;
         await run.RollAsync<Wallet>(run.Nodes);
         await run.WaitAsync(2);
         Assert.All(run.Nodes, node => Assert.Equal(Before, LevelOf(node).Active));
 
-        run.Configure = (_, options) => (options.Strict, options.Cluster.MaxFeatureLevel) = (true, FeatureLevels.Newest);
+        run.Configure = (_, options) => options.Cluster.MaxFeatureLevel = FeatureLevels.Newest;
         await run.RollAsync<Wallet>(run.Nodes);
         await RiseAsync(run);
     });
@@ -53,23 +52,42 @@ public sealed class ReleaseUpgradeTests
         await RiseAsync(run);
         await run.RollAsync<FeeWallet>(run.Nodes);
         Assert.Equal(0, Count(run, "upgrade"));
-    }, configure: (_, options) => options.Strict = true);
-
-    [Fact]
-    public Task WithoutStrict_EachNodeWarnsOnce_AndTheLevelRises() => RunAsync(3, async run =>
-    {
-        run.Configure = null;
-        await run.RollAsync<FeeWallet>(run.Nodes);
-        await RiseAsync(run);
-        await run.RollAsync<FeeWallet>(run.Nodes);
-
-        Assert.Equal((3, 3), (Count(run, "was upgraded to Dike"), Count(run, "and also changes Wallet")));
     });
 
     [Fact]
-    public Task Strict_RefusesAnEditInTheSameDeploy_AndTakesItInTheNext() => RunAsync(3, async run =>
+    public Task NewNode_DoesNotProlongTheDay() => RunAsync(3, async run =>
     {
-        run.Configure = (_, options) => options.Strict = true;
+        run.Configure = null;
+        await run.RollAsync<Wallet>(run.Nodes);
+        await run.Cluster.AdvanceAsync(TimeSpan.FromHours(23));
+        await run.RollAsync<Wallet>(run.Nodes[0]);
+        await run.Cluster.StartAsync([run.Cluster.AddNode()]);
+        Assert.Equal(Before, LevelOf(run.Nodes[0]).Active);
+
+        await run.Cluster.AdvanceAsync(TimeSpan.FromHours(1));
+        await RiseAsync(run);
+        await run.Cluster.StartAsync([run.Cluster.AddNode()]);
+        await RiseAsync(run);
+    });
+
+    [Fact]
+    public Task AcceptUpgrade_ExcusesOnlyItsRelease_AndKeepsTheDay() => RunAsync(3, async run =>
+    {
+        run.Configure = (_, options) => options.StateMachines.OptionsOf("Wallet").AcceptUpgrade = "0.5";
+        var refusal = await Assert.ThrowsAsync<DikeConfigurationException>(() => run.RollAsync<FeeWallet>(run.Nodes[0]));
+        Assert.Contains($"set Dike:StateMachines:Wallet:AcceptUpgrade to {new DikeNodeOptions().Release}.", refusal.Message, StringComparison.Ordinal);
+
+        run.Configure = (_, options) => options.StateMachines.OptionsOf("Wallet").AcceptUpgrade = $"{options.Release}";
+        await run.RollAsync<FeeWallet>(run.Nodes);
+
+        Assert.Equal(1013, await run.PayAsync(10));
+        Assert.All(run.Nodes, node => Assert.Equal(Before, LevelOf(node).Active));
+    });
+
+    [Fact]
+    public Task Upgrade_RefusesAnEditInTheSameDeploy_AndTakesItInTheNext() => RunAsync(3, async run =>
+    {
+        run.Configure = null;
         for (int start = 0; start < 2; start++)
         {
             var refusal = await Assert.ThrowsAsync<DikeConfigurationException>(() => run.RollAsync<FeeWallet>(run.Nodes[0]));
@@ -84,7 +102,7 @@ public sealed class ReleaseUpgradeTests
     [Fact]
     public Task Development_NeitherRefusesNorWaits() => RunAsync(1, async run =>
     {
-        run.Configure = (_, options) => (options.Strict, options.IsDevelopment) = (true, true);
+        run.Configure = (_, options) => options.IsDevelopment = true;
         await run.RollAsync<FeeWallet>(run.Nodes);
         await RiseAsync(run);
     });

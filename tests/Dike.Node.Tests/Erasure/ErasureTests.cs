@@ -115,11 +115,10 @@ public sealed class ErasureTests : IAsyncDisposable
     {
         await StartAsync();
         await Client.Guest("ann").SayAsync("bad");
-        await Client.Guest("bob").TellAsync("ann", "secret");
         await Cluster.RunUntilIdleAsync();
         await Client.Admin.PauseEffectsAsync();
         await Client.Guest("ann").PostAsync();
-        Assert.Equal(3, (await Client.Admin.GetOutboxAsync()).Entries.Length);
+        Assert.Equal(2, (await Client.Admin.GetOutboxAsync()).Entries.Length);
 
         await Client.Guest("ann").DepartAsync();
 

@@ -10,9 +10,9 @@ public sealed class RejectedMessageTests : ErasureCluster<Lodger>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Erase_OnStrictNodes_IsRefusedUntilTheDeadLetterIsSettled(bool inTransaction)
+    public async Task Erase_IsRefusedUntilTheDeadLetterIsSettled(bool inTransaction)
     {
-        await StartAsync(node => node.Strict = true, nodes: 3);
+        await StartAsync(nodes: 3);
         DikeOutboxEntry letter = await RejectPaymentAsync();
 
         Assert.Equal("dead-letters", await RejectionAsync(EraseAsync()));
@@ -27,9 +27,9 @@ public sealed class RejectedMessageTests : ErasureCluster<Lodger>
     }
 
     [Fact]
-    public async Task Erase_OfAForgottenKeyOnAStrictNode_IsRefusedToo()
+    public async Task Erase_OfAForgottenKey_IsRefusedToo()
     {
-        await StartAsync(node => node.Strict = true);
+        await StartAsync();
         await RejectPaymentAsync();
         await Client.Lodger("ann").LeaveAsync();
 
@@ -37,21 +37,9 @@ public sealed class RejectedMessageTests : ErasureCluster<Lodger>
     }
 
     [Fact]
-    public async Task Erase_OnNodesThatDifferInStrict_HasOneResult()
+    public async Task Erase_BelowLevel7_WarnsOnce_WithoutNamingTheKey()
     {
-        int started = 0;
-        await StartAsync(node => node.Strict = started++ % 2 == 0, nodes: 3);
-        await RejectPaymentAsync();
-
-        _ = await Record.ExceptionAsync(() => Client.Lodger("ann").EraseAsync(null));
-
-        await Cluster.VerifyReplicasAsync();
-    }
-
-    [Fact]
-    public async Task Erase_OnOtherNodes_WarnsOnce_WithoutNamingTheKey()
-    {
-        await StartAsync(nodes: 3);
+        await StartAsync(node => node.Cluster.MaxFeatureLevel = 6, nodes: 3);
         await RejectPaymentAsync();
 
         await Client.Lodger("ann").EraseAsync(null);

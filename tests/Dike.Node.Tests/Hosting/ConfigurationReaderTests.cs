@@ -10,9 +10,6 @@ namespace Dike.Node.Tests.Hosting;
 public sealed class ConfigurationReaderTests
 {
     [Fact]
-    public void StrictArguments_IsReadForTheNodesClient() => Assert.True(Read("Client:StrictArguments=true").Client.StrictArguments);
-
-    [Fact]
     public async Task Read_SeedsInOneValue_ThreeNodesFormOneCluster()
     {
         using var directory = new TemporaryDirectory();
@@ -79,7 +76,7 @@ public sealed class ConfigurationReaderTests
     public void Read_JsonWithEmptySectionsAndANumberedEnum_IsAccepted()
     {
         const string Json = """
-            { "Dike": { "Cluster": { "Seeds": [] }, "Limits": {}, "Client": null,
+            { "Dike": { "Cluster": {}, "Limits": {}, "Client": null,
               "StateMachines": { "tally": { "Durability": 1, "AcceptedContract": "", "Partitions": 8, "Replicas": 1 } } } }
             """;
         using var stream = new MemoryStream(Encoding.UTF8.GetBytes(Json));

@@ -4,31 +4,17 @@ using Microsoft.Extensions.Configuration;
 
 namespace Dike.Node.Tests.Hosting;
 
-/// <summary>Empty seeds, an open port and a heap without a limit. No node here listens beyond loopback.</summary>
+/// <summary>Empty seeds, a relative data directory and an open port. No node here listens beyond loopback.</summary>
 public sealed class DeploymentRisksTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task EmptySeeds_AreLogged_AndTheNodeRunsAlone()
-    {
-        using var directory = new TemporaryDirectory();
-        using var log = new RecordingLoggers();
-        DikeNodeOptions options = Read("Cluster:Seeds=", "Node:Listen=127.0.0.1:0", $"Node:DataDirectory={directory.Path}");
-        options.LoggerFactory = log;
-
-        await using DikeNode node = await DikeNode.StartAsync(options, Token);
-
-        await node.Ready.WaitAsync(Token);
-        Assert.Contains("Dike:Cluster:Seeds is empty", log.Single(2720).Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task EmptySeeds_UnderStrict_AreRefusedBeforeAnythingIsWritten()
+    public async Task EmptySeeds_AreRefusedBeforeAnythingIsWritten()
     {
         using var directory = new TemporaryDirectory();
         string data = Path.Combine(directory.Path, "data");
-        DikeNodeOptions options = Read("Strict=true", "Cluster:Seeds=", "Node:Listen=127.0.0.1:0", $"Node:DataDirectory={data}");
+        DikeNodeOptions options = Read("Cluster:Seeds=", "Node:Listen=127.0.0.1:0", $"Node:DataDirectory={data}");
 
         DikeConfigurationException error = await Assert.ThrowsAsync<DikeConfigurationException>(() => DikeNode.StartAsync(options, Token));
 
@@ -39,27 +25,46 @@ public sealed class DeploymentRisksTests
     [Fact]
     public void Seeds_ThatAreAbsentOrComeFromElsewhere_AreAccepted()
     {
-        DikeNodeOptions fromCode = Read("Strict=true", "Cluster:Seeds=");
+        DikeNodeOptions fromCode = Read("Cluster:Seeds=");
         fromCode.Cluster.Seeds.Add("a:1");
 
         Assert.Null(OptionsCheck.Invalid(fromCode));
-        Assert.Null(OptionsCheck.Invalid(Read("Strict=true")));
-        Assert.Null(OptionsCheck.Invalid(Read("Strict=true", "Cluster:Seeds=", "Cluster:Seeds:0=a:1")));
+        Assert.Null(OptionsCheck.Invalid(Read()));
+        Assert.Null(OptionsCheck.Invalid(Read("Cluster:Seeds=", "Cluster:Seeds:0=a:1")));
     }
 
     [Theory]
-    [InlineData(true, "tcp://0.0.0.0", false, false)]
-    [InlineData(false, "0.0.0.0:7400", true, false)]
-    [InlineData(false, "0.0.0.0:7400", false, true)]
-    [InlineData(false, "tcp://127.0.0.2", false, false)]
-    [InlineData(false, "[::1]:0", false, false)]
-    public void MissingHeapLimit_CountsOnlyOnANetwork_OutsideDevelopment(bool counts, string listen, bool hasLimit, bool isDevelopment)
+    [InlineData("Strict", "AcceptUpgrade")]
+    [InlineData("Client:StrictArguments", "nullable")]
+    public void FormerSwitch_MayOnlyBeTrue(string setting, string wayOut)
     {
-        DikeNodeOptions options = Read($"Node:Listen={listen}", "Tls:TrustedCa=a");
-        options.IsDevelopment = isDevelopment;
+        Assert.Null(OptionsCheck.Invalid(Read($"{setting}=true")));
+        Assert.Matches($"^Dike:{setting} is false: remove the setting.*{wayOut}", OptionsCheck.Invalid(Read($"{setting}=false")));
+    }
 
-        Assert.Equal(counts, DeploymentRisks.Problems(options, hasLimit).Any(problem => problem.Path == "DOTNET_GCHeapHardLimit"));
-        Assert.Equal(counts, DeploymentRisks.Warnings(options, hasLimit).Any());
+    [Fact]
+    public async Task RelativeDirectory_GetsANewNodeOnlyInDevelopment_AndThenOpensEverywhere()
+    {
+        // Below the working directory, because no relative path leads to another drive.
+        string data = $"relative-{Guid.NewGuid():N}";
+        DikeNodeOptions Options() => Read("Node:Listen=127.0.0.1:0", $"Node:DataDirectory={data}");
+
+        DikeConfigurationException error = await Assert.ThrowsAsync<DikeConfigurationException>(() => DikeNode.StartAsync(Options(), Token));
+
+        Assert.Contains($"'{Path.GetFullPath(data)}' holds no node", error.Message, StringComparison.Ordinal);
+        Assert.False(Path.Exists(data));
+        try
+        {
+            DikeNodeOptions development = Options();
+            development.IsDevelopment = true;
+            await (await DikeNode.StartAsync(development, Token)).DisposeAsync();
+            await using DikeNode again = await DikeNode.StartAsync(Options(), Token);
+            Assert.Equal(2, (int)again.Runtime.Parts.Files.Identity.Boot);
+        }
+        finally
+        {
+            System.IO.Directory.Delete(data, recursive: true);
+        }
     }
 
     [Theory]
@@ -68,7 +73,7 @@ public sealed class DeploymentRisksTests
     [InlineData(false, "Node:Listen=0.0.0.0:7400", "Tls:TrustedCa=a")]
     [InlineData(true, "Node:Listen=[::]:7400", "Tls:TrustedCa=a", "Tls:Mode=Preferred")]
     public void OpenPort_IsPlaintextBeyondLoopback(bool isOpen, params string[] settings) =>
-        Assert.Equal(isOpen, DeploymentRisks.Warnings(Read(settings), hasHeapLimit: true).Any());
+        Assert.Equal(isOpen, DeploymentRisks.Warnings(Read(settings)).Any());
 
     [Fact]
     public async Task OpenPort_IsAWarningInTheStatus()

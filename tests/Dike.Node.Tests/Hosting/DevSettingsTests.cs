@@ -1,11 +1,9 @@
 using Dike.Node.Hosting;
-using Dike.Node.Tests.Running;
 
 namespace Dike.Node.Tests.Hosting;
 
-public sealed class DevSettingsTests : IDisposable
+public sealed class DevSettingsTests
 {
-    private readonly RecordingLoggers _logs = new();
     private readonly Dictionary<string, string> _environment = new(StringComparer.Ordinal)
     {
         [DevSettings.Marker] = "1",
@@ -22,21 +20,17 @@ public sealed class DevSettingsTests : IDisposable
         Cluster = { Seeds = { "127.0.0.1:7400,127.0.0.1:7401,127.0.0.1:7402" } },
     };
 
-    public void Dispose() => _logs.Dispose();
-
     [Fact]
     public void ReplacedSetting_IsNamedWithBothValues()
     {
         Check();
 
-        Assert.Matches("^Dike:Node:DataDirectory is 'data', but 'dike dev' has given this node 'dev/dike-1'", Assert.Single(_logs.Lines).Text);
-        Assert.Empty(_options.ReadProblems);
+        Assert.Matches("^Dike:Node:DataDirectory is 'data', but 'dike dev' has given this node 'dev/dike-1'", OptionsCheck.Invalid(_options));
     }
 
     [Fact]
-    public void ReplacedSettings_UnderStrict_AreAllRefused()
+    public void ReplacedSettings_AreAllRefused()
     {
-        _options.Strict = true;
         _options.Cluster.Seeds.Clear();
 
         Check();
@@ -51,8 +45,8 @@ public sealed class DevSettingsTests : IDisposable
 
         Check();
 
-        Assert.Empty(_logs.Lines);
+        Assert.Empty(_options.ReadProblems);
     }
 
-    private void Check() => DevSettings.Check(_options, _environment.GetValueOrDefault, _logs.CreateLogger("test"));
+    private void Check() => DevSettings.Check(_options, _environment.GetValueOrDefault);
 }

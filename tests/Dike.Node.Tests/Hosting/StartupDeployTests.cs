@@ -11,7 +11,7 @@ namespace Dike.Node.Tests.Hosting;
 public sealed class StartupDeployTests
 {
     [Fact]
-    public async Task CallsInStartAsync_OutlastTheirTimeout_WhileTheHealthCheckDrivesTheRollout()
+    public async Task CallsInABackgroundService_OutlastTheirTimeout_WhileTheHealthCheckDrivesTheRollout()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         using IHost first = Build(cluster, 0), second = Build(cluster, 1), third = Build(cluster, 2);
@@ -20,7 +20,8 @@ public sealed class StartupDeployTests
         foreach (IHost host in hosts)
         {
             await cluster.StopNodeAsync(starts.Count);
-            starts.Add(host.StartAsync());
+            await host.StartAsync();
+            starts.Add(host.Services.GetServices<IHostedService>().OfType<Seeder>().Single().ExecuteTask!);
             await Eventually.TrueAsync(() => CaughtUpHealthCheck.Judge(NodeOf(host)).Status == HealthStatus.Healthy, "dike_caught_up");
             if (host == first)
             {
@@ -34,18 +35,13 @@ public sealed class StartupDeployTests
     }
 
     [Fact]
-    public async Task WaitingCall_IsNamedByStatus_AndEndsWhenTheHostStops()
+    public async Task WaitingCall_EndsWhenTheHostStops()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.StopNodeAsync(0);
-        using IHost host = Build(cluster, 0);
+        using IHost host = Build(cluster, 0, holdsStart: true);
         Task start = host.StartAsync();
-        await Eventually.GetAsync(
-            () => cluster.Client.Admin.GetStatusAsync(),
-            nodes => nodes.SelectMany(node => node.Warnings).Any(text => text.Contains("BackgroundService", StringComparison.Ordinal)),
-            "the warning");
-        IDikeClient client = host.Services.GetRequiredService<IDikeClient>();
-        await Assert.ThrowsAsync<DikeUnavailableException>(() => client.Faucet("k", TestCluster.InVain).PourAsync(1).WaitAsync(TestCluster.Bound));
+        await Eventually.TrueAsync(() => NodeOf(host)?.Monitor.Rings?.IsPostponed("Faucet") == true, "the postponed ring");
 
         host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 
@@ -53,20 +49,20 @@ public sealed class StartupDeployTests
     }
 
     [Fact]
-    public async Task CallInStartAsync_UnderStrict_FailsTheStart_AndSaysWhereToCall()
+    public async Task CallInStartAsync_FailsTheStart_AndSaysWhereToCall()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.StopNodeAsync(0);
-        using IHost host = Build(cluster, 0, isStrict: true);
+        using IHost host = Build(cluster, 0, holdsStart: true);
 
         var error = await Assert.ThrowsAsync<DikeUnavailableException>(() => host.StartAsync().WaitAsync(TestCluster.Bound));
 
-        Assert.Matches("Dike:Strict.*stalls the rollout.*BackgroundService", error.Message);
+        Assert.Matches("too early.*stalls the rollout.*BackgroundService", error.Message);
     }
 
     private static DikeNode? NodeOf(IHost host) => host.Services.GetRequiredService<HostedNode>().Node;
 
-    private static IHost Build(TestCluster cluster, int index, bool isStrict = false)
+    private static IHost Build(TestCluster cluster, int index, bool holdsStart = false)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
@@ -74,24 +70,24 @@ public sealed class StartupDeployTests
             ["Dike:Node:Name"] = TestCluster.NameOf(index),
             ["Dike:Node:Listen"] = cluster.Addresses[index],
             ["Dike:Node:DataDirectory"] = cluster.DirectoryOf(index),
-            ["Dike:Strict"] = $"{isStrict}",
             ["Dike:Client:Timeout"] = "10s",
             ["Dike:Cluster:Seeds:0"] = cluster.Addresses[0],
             ["Dike:Cluster:Seeds:1"] = cluster.Addresses[1],
             ["Dike:Cluster:Seeds:2"] = cluster.Addresses[2],
         });
         builder.AddDike(dike => dike.AddStateMachine<Tally>().AddStateMachine<Faucet>(machine => machine.Partitions = 1));
-        builder.Services.AddHostedService<Seeder>();
+        builder.Services.AddHostedService(services => new Seeder(services.GetRequiredService<IDikeClient>(), holdsStart));
         return builder.Build();
     }
 
     /// <summary>It passes no token, like much code in applications.</summary>
-    private sealed class Seeder(IDikeClient dike) : IHostedService
+    private sealed class Seeder(IDikeClient dike, bool holdsStart) : BackgroundService
     {
-        public Task StartAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        public override Task StartAsync(CancellationToken cancellationToken) =>
+            holdsStart ? ExecuteAsync(cancellationToken) : base.StartAsync(cancellationToken);
+
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
             dike.Faucet("k").PourAsync(1, CancellationToken.None),
             dike.TransactAsync(transaction => transaction.Faucet("k").Pour(1), new() { IdempotencyKey = "seed" }, CancellationToken.None));
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

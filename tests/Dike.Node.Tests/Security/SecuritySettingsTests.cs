@@ -43,7 +43,7 @@ public sealed class SecuritySettingsTests
     [InlineData("Roles:Admin has the item ''", "Tls:Roles:Admin=a,,b")]
     [InlineData("at most one '*'", "Tls:Roles:Node=*.*.svc")]
     [InlineData("NodeName is '{name}.svc'", "Tls:NodeName={name}.svc")]
-    [InlineData("'48:00:00', whose first number means days", "Cluster:ReplaceAfter=48:00:00")]
+    [InlineData("'48:00:00', which means 48 days, not hours. Write 48h", "Cluster:ReplaceAfter=48:00:00")]
     [InlineData("holds PEM text", "Tls:TrustedCa=a", $"Tls:Certificate:Path=-----BEGIN {Secret}")]
     public void Validate_WrongSetting_NamesItButNoSecret(string expected, params string[] settings)
     {
@@ -79,21 +79,16 @@ public sealed class SecuritySettingsTests
     }
 
     [SampledTheory]
-    [InlineData("48:00:00", 48 * 24, 1)]
-    [InlineData("24:00:00", 24 * 24, 1)]
-    [InlineData("23:00:00", 23, 0)]
-    [InlineData("2.00:00:00", 48, 0)]
-    [InlineData("7d", 7 * 24, 0)]
-    public async Task Start_HoursThatMeanDays_KeepTheirMeaningAndWarn(string text, int hours, int warnings)
+    [InlineData("48:00:00", null)]
+    [InlineData("24:00:00", null)]
+    [InlineData("23:00:00", 23)]
+    [InlineData("2.00:00:00", 48)]
+    [InlineData("7d", 7 * 24)]
+    public void HoursThatMeanDays_AreRefused(string text, int? hours)
     {
-        using var directory = new TemporaryDirectory();
-        using var log = new RecordingLoggers();
-        DikeNodeOptions options = Read($"Limits:IdempotencyRetention={text}", "Node:Listen=127.0.0.1:0", $"Node:DataDirectory={directory.Path}");
-        options.LoggerFactory = log;
+        DikeNodeOptions options = Read($"Limits:IdempotencyRetention={text}");
 
-        await using DikeNode node = await DikeNode.StartAsync(options);
-
-        Assert.Equal((TimeSpan.FromHours(hours), warnings), (options.Limits.IdempotencyRetention, log.Count(2720)));
+        Assert.Equal(hours, OptionsCheck.Invalid(options) is null ? (int)options.Limits.IdempotencyRetention.TotalHours : null);
     }
 
     private static DikeNodeOptions Read(params string[] settings)

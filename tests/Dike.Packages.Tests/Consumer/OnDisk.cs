@@ -17,7 +17,7 @@ internal static class Program
 {
     private static async Task<int> Main()
     {
-        var options = new DikeNodeOptions { Node = { Name = "dike-0", Listen = "127.0.0.1:0", DataDirectory = "data" } };
+        var options = new DikeNodeOptions { Node = { Name = "dike-0", Listen = "127.0.0.1:0", DataDirectory = Path.GetFullPath("data") } };
         options.Client.Timeout = TimeSpan.FromMinutes(1);
         options.StateMachines.Add<Starts>();
         try

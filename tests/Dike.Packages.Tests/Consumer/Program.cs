@@ -4,7 +4,7 @@ using Dike.Node;
 using Library;
 
 CultureInfo.DefaultThreadCurrentCulture = CultureInfo.GetCultureInfo(args[0]);
-var options = new DikeNodeOptions { Node = { Name = "dike-0", Listen = "127.0.0.1:0", DataDirectory = args[0] }, Client = { Timeout = TimeSpan.FromMinutes(1) } };
+var options = new DikeNodeOptions { Node = { Name = "dike-0", Listen = "127.0.0.1:0", DataDirectory = Path.GetFullPath(args[0]) }, Client = { Timeout = TimeSpan.FromMinutes(1) } };
 options.StateMachines.Add<Shelf>();
 DikeNode node = await DikeNode.StartAsync(options).ConfigureAwait(false);
 await using (node.ConfigureAwait(false))

@@ -27,7 +27,7 @@ internal static class Backups
     }
 
     public static Task<BackupInfo> RestoreAsync(this IDikeClient client, byte[] backup, Func<long, Task>? beforeRead = null) =>
-        DikeBackup.RestoreAsync(client, new HookedStream(backup, beforeRead));
+        DikeBackup.RestoreAsync(client, new HookedStream(backup, beforeRead), new RestoreOptions { AcceptWarnings = true });
 
     public static Task FillAsync(this IDikeClient client, int keys, int length) =>
         Task.WhenAll(Enumerable.Range(0, keys).Select(key => client.Note($"k{key}").AppendAsync($"{key}".PadRight(length))));

@@ -18,7 +18,7 @@ public sealed class ChosenRingsTests
         var full = await Assert.ThrowsAsync<DikeUnavailableException>(() => source.Client.BackUpAsync());
         var typo = await Assert.ThrowsAsync<DikeConfigurationException>(() => source.Client.BackUpAsync(options: new() { Rings = { "note" } }));
         Task undecided = AppendAsync();
-        byte[] backup = await source.Client.BackUpAsync(options: new() { Rings = { "Note" } });
+        byte[] backup = await source.Client.BackUpAsync(options: new() { Rings = { "Note" }, AcceptWarnings = true });
 
         await Assert.ThrowsAsync<DikeAbortedException>(() => undecided);
         Assert.Matches("without ring 'stuck'.*--ring", full.Message);
@@ -100,7 +100,7 @@ public sealed class ChosenRingsTests
             {
                 int[] before = [.. acknowledged];
                 Exception? error = await Record.ExceptionAsync(async () =>
-                    taken.Add((await run.Client.BackUpAsync(options: new() { Rings = { "chosen" } }), before)));
+                    taken.Add((await run.Client.BackUpAsync(options: new() { Rings = { "chosen" }, AcceptWarnings = true }), before)));
                 Assert.True(error is null or DikeUnavailableException, error?.ToString());
             }
         }

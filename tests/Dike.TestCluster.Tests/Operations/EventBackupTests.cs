@@ -53,7 +53,7 @@ public sealed class EventBackupTests : IDisposable
         var old = new DikeCallOptions { Ring = "old" };
         await cluster.Client.Till("a", old).SellAsync(1);
         DikeEvent sold = (await HistoryAsync(cluster.Client.TillEvents("a", old))).Single();
-        byte[] file = await cluster.Client.BackUpAsync(options: new() { Rings = { "old" } });
+        byte[] file = await cluster.Client.BackUpAsync(options: new() { Rings = { "old" }, AcceptWarnings = true });
         await cluster.Client.Admin.Cluster.DeleteRingAsync("old");
         await SettleAsync(cluster);
 

@@ -82,7 +82,7 @@ public sealed class OutboxBackupTests
         await SettleAsync(source);
         using var file = new MemoryStream();
 
-        BackupInfo info = await DikeBackup.CreateAsync(source.Client, file, new BackupOptions { Rings = { "far" } });
+        BackupInfo info = await DikeBackup.CreateAsync(source.Client, file, new BackupOptions { Rings = { "far" }, AcceptWarnings = true });
 
         Assert.Matches("lost or repeated", info.Notices.Single());
         Assert.Matches("not sent again", (await target.Client.RestoreAsync(file.ToArray())).Notices[0]);

@@ -19,7 +19,7 @@ internal sealed class PurseApp(DikeTestCluster cluster, WebApplication app) : IA
     public static async Task<PurseApp> StartAsync(Action<WebApplication>? map = null, Action<IServiceCollection>? register = null)
     {
         DikeTestCluster cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddStateMachine<Purse>()
-            .AddStateMachine<HttpApi.Loan>().Configure(node => node.Client.StrictArguments = true));
+            .AddStateMachine<HttpApi.Loan>());
         return new(cluster, await TestApp.StartAsync("Production", Register + register, MapAll + map, listens: true));
 
         void Register(IServiceCollection services) => services.AddSingleton(cluster.Client).AddDikeProblemDetails();

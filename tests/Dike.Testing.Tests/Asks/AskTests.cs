@@ -173,7 +173,7 @@ public sealed class AskTests
     {
         using var file = new MemoryStream();
 
-        await DikeBackup.CreateAsync(run.Client, file, new() { Rings = { nameof(Buyer), nameof(Shelf) } });
+        await DikeBackup.CreateAsync(run.Client, file, new() { Rings = { nameof(Buyer), nameof(Shelf) }, AcceptWarnings = true });
 
         Assert.Equal(5, file.ToArray()[7]);
     });
@@ -186,7 +186,7 @@ public sealed class AskTests
     {
         await (migrates ? DeployAsync<GramBuyer, GramShelf>(run) : Task.CompletedTask);
 
-        await DikeBackup.RestoreAsync(run.Client, new MemoryStream(Stored()));
+        await DikeBackup.RestoreAsync(run.Client, new MemoryStream(Stored()), new() { AcceptWarnings = true });
         await CreateLaterAsync(run);
 
         Assert.Equal(expected, await RepliesAsync(run));

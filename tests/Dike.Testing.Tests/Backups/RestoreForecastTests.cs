@@ -1,5 +1,4 @@
 using Dike.Backup;
-using Dike.Node;
 using Dike.Testing.Tests.Erasure;
 using Dike.Testing.Tests.Uniqueness;
 using Dike.Uniqueness;
@@ -93,7 +92,7 @@ public sealed class RestoreForecastTests
         List<DikeRestoreForecast> told = [];
 
         BackupInfo dry = await RestoreAsync(target, file, new() { DryRun = true });
-        BackupInfo real = await RestoreAsync(target, file, new() { OnForecast = TellAsync });
+        BackupInfo real = await RestoreAsync(target, file, new() { OnForecast = TellAsync, AcceptWarnings = true });
         await target.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
 
         Assert.Equal(12, dry.Forecast!.ExpiringKeys);
@@ -122,7 +121,7 @@ public sealed class RestoreForecastTests
         await using DikeTestCluster target = await StartLaterAsync(Tickets, minutes);
         List<long> told = [];
 
-        BackupInfo info = await RestoreAsync(target, file, new() { OnForecast = AnswerAsync });
+        BackupInfo info = await RestoreAsync(target, file, new() { OnForecast = AnswerAsync, AcceptWarnings = true });
 
         Assert.Equal(expected, told);
         Assert.Equal(expected[^1], info.Forecast!.ExpiringKeys);
@@ -150,10 +149,10 @@ public sealed class RestoreForecastTests
     }
 
     [Fact]
-    public async Task Strict_RefusesUntilTheOperatorChooses_AndRestartedKeysLiveAWholePeriod()
+    public async Task Restore_RefusesUntilTheOperatorChooses_AndRestartedKeysLiveAWholePeriod()
     {
         byte[] file = await BackUpTicketsAsync();
-        await using DikeTestCluster target = await StartLaterAsync(Tickets.Configure(Strict), minutes: 600);
+        await using DikeTestCluster target = await StartLaterAsync(Tickets, minutes: 600);
 
         var refusal = await Assert.ThrowsAsync<DikeConfigurationException>(() => RestoreAsync(target, file, new()));
         BackupInfo info = await RestoreAsync(target, file, new() { RestartIdleTimes = true });
@@ -199,7 +198,7 @@ public sealed class RestoreForecastTests
         byte[] file = await BackUpGuestsAsync();
         await using DikeTestCluster target = await DikeTestCluster.StartAsync(Guests);
 
-        BackupInfo info = await RestoreAsync(target, file, new() { ErasedKeys = { ["Guest"] = ["ann"] } });
+        BackupInfo info = await RestoreAsync(target, file, new() { ErasedKeys = { ["Guest"] = ["ann"] }, AcceptWarnings = true });
 
         Assert.Equal(["bob"], await target.Client.GuestPartitions().KeysAsync().ToListAsync());
         Assert.Equal(["bob"], (await target.Client.Admin.GetOutboxAsync()).Entries.Select(entry => entry.Key));
@@ -213,7 +212,7 @@ public sealed class RestoreForecastTests
     public async Task ListedKeys_WithoutAMatch_AreNamed_AndSpacesOrQuotesAreAWarning()
     {
         byte[] file = await BackUpTicketsAsync();
-        await using DikeTestCluster target = await StartLaterAsync(Tickets.Configure(Strict), minutes: 31);
+        await using DikeTestCluster target = await StartLaterAsync(Tickets, minutes: 31);
         string[] keys = ["0", "1 ", "\"2\"", " '3' ", "0 ", "300"];
 
         BackupInfo empty = await RestoreAsync(target, file, new() { DryRun = true, ErasedKeys = { ["Ticket"] = [] } });
@@ -266,7 +265,7 @@ public sealed class RestoreForecastTests
     [Fact]
     public async Task WithoutAList_TheForecastSaysThatItCannotKnow_AndCountsTheCallsThatRepeat()
     {
-        await using DikeTestCluster target = await DikeTestCluster.StartAsync(Guests.Configure(Strict));
+        await using DikeTestCluster target = await DikeTestCluster.StartAsync(Guests);
 
         BackupInfo info = await RestoreAsync(target, await BackUpGuestsAsync(), new() { DryRun = true });
 
@@ -312,10 +311,10 @@ public sealed class RestoreForecastTests
     }
 
     [Fact]
-    public async Task BackupOfOneRing_IsRefusedByStrictNodes_AtBothEnds()
+    public async Task BackupOfOneRing_IsRefused_AtBothEnds()
     {
-        await using DikeTestCluster source = await DikeTestCluster.StartAsync(Subscribers.Configure(Strict)),
-            target = await DikeTestCluster.StartAsync(Subscribers.Configure(Strict));
+        await using DikeTestCluster source = await DikeTestCluster.StartAsync(Subscribers),
+            target = await DikeTestCluster.StartAsync(Subscribers);
         await source.Client.TransactAsync(tx =>
         {
             DikeUniqueExtensions.Unique(tx, "email", "a@b").Claim("ann");
@@ -337,7 +336,7 @@ public sealed class RestoreForecastTests
     public async Task BackupOfAnEarlierFormat_LacksTheRingsThatOnlyTheNewClusterHas()
     {
         await using DikeTestCluster source = await DikeTestCluster.StartAsync(Subscribers), target = await DikeTestCluster.StartAsync(Subscribers);
-        byte[] chosen = await BackUpAsync(source, new() { Rings = { "Subscriber" } });
+        byte[] chosen = await BackUpAsync(source, new() { Rings = { "Subscriber" }, AcceptWarnings = true });
         byte[] earlier = await RewriteAsync(chosen, format: 1, manifest => manifest with { Omitted = [] });
 
         BackupInfo whole = await RestoreAsync(target, await BackUpAsync(source), new() { DryRun = true });
@@ -351,7 +350,7 @@ public sealed class RestoreForecastTests
     public async Task MemberThatMayHaveLostItsName_IsAWarning()
     {
         await using DikeTestCluster source = await DikeTestCluster.StartAsync(One.AddStateMachine<Signup>()),
-            target = await DikeTestCluster.StartAsync(One.AddStateMachine<SignupWithTotal>().Configure(Strict));
+            target = await DikeTestCluster.StartAsync(One.AddStateMachine<SignupWithTotal>());
         await source.Client.Signup("a").VisitAsync();
         byte[] file = await BackUpAsync(source);
 
@@ -359,8 +358,6 @@ public sealed class RestoreForecastTests
 
         Assert.Matches("backup of Signup lacks _total.*renamed", refusal.Message);
     }
-
-    private static void Strict(DikeNodeOptions node) => node.Strict = true;
 
     private static Task<BackupInfo> RestoreAsync(DikeTestCluster cluster, byte[] file, RestoreOptions options) =>
         DikeBackup.RestoreAsync(cluster.Client, new MemoryStream(file), options);

@@ -178,13 +178,13 @@ public sealed class EffectControlTests
             };
             await run.Client.Exporter("key").StartWithAsync(attempts: 2, null, null);
             await run.WaitAsync(1.5);
-            await DikeBackup.CreateAsync(run.Client, file, new BackupOptions { Rings = { nameof(Exporter) } });
+            await DikeBackup.CreateAsync(run.Client, file, new BackupOptions { Rings = { nameof(Exporter) }, AcceptWarnings = true });
         });
 
         await RunAsync(1, Exporters, async (run, office) =>
         {
             office.Serve = effect => throw new IOException($"{effect.Attempt} {effect.LastHeartbeat.Cursor}");
-            await DikeBackup.RestoreAsync(run.Client, new MemoryStream(file.ToArray()));
+            await DikeBackup.RestoreAsync(run.Client, new MemoryStream(file.ToArray()), new() { AcceptWarnings = true });
             await run.Client.Admin.ResumeEffectsAsync();
 
             Assert.Equal("System.IO.IOException: 2 next", (await ResultAsync(run, office)).Error);

@@ -159,13 +159,14 @@ public sealed class OriginTests
     private static async Task<byte[]> BackUpAsync(DeployScript run)
     {
         using var file = new MemoryStream();
-        await DikeBackup.CreateAsync(run.Client, file, new BackupOptions { Rings = { nameof(Club), nameof(Treasury) } });
+        await DikeBackup.CreateAsync(run.Client, file, new BackupOptions { Rings = { nameof(Club), nameof(Treasury) }, AcceptWarnings = true });
         return file.ToArray();
     }
 
     private static async Task RestoreAsync(DeployScript run, byte[] file, int partitions)
     {
-        BackupInfo info = await DikeBackup.RestoreAsync(run.Client, new MemoryStream(file), new() { Partitions = { [nameof(Club)] = partitions } });
+        var options = new RestoreOptions { Partitions = { [nameof(Club)] = partitions }, AcceptWarnings = true };
+        BackupInfo info = await DikeBackup.RestoreAsync(run.Client, new MemoryStream(file), options);
         Assert.Contains(info.Notices, notice => notice.Contains("gets a new id", StringComparison.Ordinal));
         await run.Client.Admin.ResumeEffectsAsync();
     }

@@ -174,12 +174,13 @@ public sealed class StopEffectTests
         {
             office.Serve = Hang;
             await run.Client.Courier("key").HaltAsync(await StartAsync(run, office), interrupts: false);
-            await DikeBackup.CreateAsync(run.Client, file, new BackupOptions { Rings = { nameof(Courier) } });
+            await DikeBackup.CreateAsync(run.Client, file, new BackupOptions { Rings = { nameof(Courier) }, AcceptWarnings = true });
         });
 
         await RunAsync(1, machines => machines.Add<Wallet>().Add<Courier>(ring => ring.Partitions = partitions), async (run, office) =>
         {
-            await DikeBackup.RestoreAsync(run.Client, new MemoryStream(file.ToArray()), new() { Partitions = { [nameof(Courier)] = partitions } });
+            var options = new RestoreOptions { Partitions = { [nameof(Courier)] = partitions }, AcceptWarnings = true };
+            await DikeBackup.RestoreAsync(run.Client, new MemoryStream(file.ToArray()), options);
             await run.Client.Admin.ResumeEffectsAsync();
 
             Assert.Equal((Stopped, true), await ResultAsync(run));

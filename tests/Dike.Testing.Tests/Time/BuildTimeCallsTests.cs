@@ -7,16 +7,15 @@ namespace Dike.Testing.Tests.Time;
 public sealed class BuildTimeCallsTests
 {
     [Theory]
-    [InlineData(false, false, 30)]
-    [InlineData(true, false, 5)]
-    [InlineData(true, true, 1_800)]
-    public Task Call_WarnsAtOnce_AndUnderStrictFailsSoon_OnlyIfTheHostDoesNotStart(bool isStrict, bool starts, int seconds) =>
+    [InlineData(false, 5)]
+    [InlineData(true, 1_800)]
+    public Task Call_WarnsAtOnce_AndFailsSoon_OnlyIfTheHostDoesNotStart(bool starts, int seconds) =>
         DeployScript.RunAsync(1, async run =>
         {
             run.Nodes[0].Kill();
             using var started = new CancellationTokenSource();
             var process = new VirtualProcess("build", run.Cluster.Loop, run.Cluster.Network);
-            DikeClient client = BuildTimeCalls.CreateClient(isStrict, run.Warnings, process, started.Token);
+            DikeClient client = BuildTimeCalls.CreateClient(run.Warnings, process, started.Token);
             TimeSpan start = run.Cluster.Loop.Elapsed;
 
             Task<long> call = client.Wallet("key").PayAsync(1, CancellationToken.None);

@@ -262,7 +262,8 @@ public sealed class DeclaredUniqueTests
         {
             await Task.WhenAll(Enumerable.Range(0, 50).Select(id => first.Client.Member($"{id}").SetEmailAsync($"{id}@b")));
             await using FileStream file = File.Create(path);
-            await DikeBackup.CreateAsync(first.Client, file, hasClaims ? null : new BackupOptions { Rings = { nameof(Member) } });
+            var chosen = new BackupOptions { Rings = { nameof(Member) }, AcceptWarnings = true };
+            await DikeBackup.CreateAsync(first.Client, file, hasClaims ? null : chosen);
         }
 
         await using DikeTestCluster cluster = await DikeTestCluster.StartFromBackupAsync(path, OptionsOf(4, 1));

@@ -297,7 +297,7 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         return new BatchHeader(versions.Named(applier.Version.Number), _logTime, seed, options.SessionExpiry.Ticks, options.MaxTimers)
         {
             Secret = hasSecret ? new IdSecret(options.NextSecret()) : null,
-            IsStrict = hasSecret && options.IsStrict,
+            IsStrict = hasSecret,
             Settings = hasSecret ? options.SettingsOf(applier.Contract.Name) : null,
         };
     }

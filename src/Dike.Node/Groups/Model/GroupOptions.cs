@@ -51,9 +51,6 @@ internal sealed record GroupOptions
     /// </summary>
     public int MaxTimers { get; init; } = 1 << 20;
 
-    /// <summary>The setting <c>Dike:Strict</c>. The proposer writes it into each batch too.</summary>
-    public bool IsStrict { get; init; }
-
     /// <summary>How long, in log time, an idempotency key is kept. The proposer writes it into the entry.</summary>
     public TimeSpan IdempotencyRetention { get; init; } = TimeSpan.FromHours(24);
 

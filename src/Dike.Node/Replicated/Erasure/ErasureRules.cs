@@ -86,7 +86,7 @@ internal static class ErasureRules
             string rest = rejected.Length > MostNamed ? FormattableString.Invariant($", and {rejected.Length - MostNamed} more") : "";
             table.ErasureWarnings.Add(
                 $"An erasure has deleted dead letters that its key had rejected: {names}{rest}. "
-                + "Check whether they need a refund. Set Dike:Strict to refuse such an erasure.");
+                + "Check whether they need a refund.");
         }
 
         string NameOf(OutboxItem letter)

@@ -127,7 +127,7 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
     /// <summary>What its commands derive their ids from. Needs <see cref="FeatureLevels.KeyedIds"/>, and is null below it.</summary>
     public IdSecret? Secret { get; init; }
 
-    /// <summary>The proposer's setting <c>Dike:Strict</c>, so that all replicas refuse the same commands. Only logged with a secret.</summary>
+    /// <summary>Whether an erasure is refused while its key has dead letters. Only logged with a secret. Older leaders may write false.</summary>
     public bool IsStrict { get; init; }
 
     /// <summary>The proposer's <see cref="HandlerSettings"/> of the machine, or null if it has none. Only logged with a secret.</summary>

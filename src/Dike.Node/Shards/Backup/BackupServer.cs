@@ -87,7 +87,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             let period = setup.Machines.Find(methods.Machine) is { } type ? IdlePeriod.Of(type) : null
             where period is not null
             select (methods.Machine, period.Value);
-        new NodeTerms([.. unsized], setup.GroupOptions.IsStrict, [.. periods]).Write(writer);
+        new NodeTerms([.. unsized], [.. periods]).Write(writer);
     }
 
     /// <summary>A restore ends with an order to pause effects and consumers, which a node of an earlier release could not apply.</summary>

@@ -28,12 +28,16 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
     /// <summary>A request that has led to no collection for so long is repeated.</summary>
     private const int PatienceMs = 60_000;
 
+    /// <summary>How often the limit is read again. A derived one moves with what other processes use.</summary>
+    private const int LimitMs = 1_000;
+
+    private long _limitMs;
     private long _number;
     private long? _askedMs;
     private long _measuredMs;
     private long _durationMs = LeastMs;
 
-    public long Limit { get; } = heap.Limit;
+    public long Limit { get; private set; } = heap.Limit;
 
     /// <inheritdoc cref="IHeap.Used"/>
     public long Used => heap.Used;
@@ -49,6 +53,12 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
     /// <param name="reserved">Bytes that count as live although the heap does not hold them now.</param>
     public void Tick(long nowMs, long reserved = 0)
     {
+        if (nowMs - _limitMs >= LimitMs)
+        {
+            _limitMs = nowMs;
+            Limit = heap.Limit;
+        }
+
         long allocated = heap.Allocated + reserved;
         if (Pressure == MemoryPressure.None && _askedMs is null && PressureOf(allocated) == MemoryPressure.None)
         {

@@ -34,9 +34,7 @@ public sealed class CounterTests
     [Fact]
     public async Task Api_AddsAndRejects()
     {
-        // The test cluster does not read appsettings.json.
-        await using var cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions().AddRing<Counter>().Configure(node => node.Client.StrictArguments = true));
+        await using var cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddRing<Counter>());
         await using var app = new WebApplicationFactory<Program>()
             .WithWebHostBuilder(host => host.ConfigureTestServices(services => services.UseDikeTestCluster(cluster)));
         using HttpClient http = app.CreateClient();

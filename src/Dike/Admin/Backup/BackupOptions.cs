@@ -12,7 +12,7 @@ public sealed class BackupOptions
     /// </summary>
     public IList<string> Rings { get; } = [];
 
-    /// <summary>Whether nodes with <c>Dike:Strict</c> allow <see cref="Rings"/> to leave out rings, which may be linked to those.</summary>
+    /// <summary>Whether <see cref="Rings"/> may leave out rings, which may be linked to those. Default: such a backup is refused.</summary>
     public bool AcceptWarnings { get; set; }
 
     /// <summary>Told after each block.</summary>

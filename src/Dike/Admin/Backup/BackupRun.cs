@@ -56,7 +56,7 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         try
         {
             BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
-            await RequireConsentAsync(calls, manifest).ConfigureAwait(false);
+            RequireConsent(manifest);
             blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat5) || !manifest.Omitted.IsEmpty ? BackupBlocks.FormatWithOrigins
                 : manifest.Partitions.Any(one => one.NeedsFormat4) ? BackupBlocks.FormatWithSchedules
                 : manifest.Partitions.Any(one => one.NeedsFormat3) ? BackupBlocks.FormatWithLayouts
@@ -116,19 +116,12 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
     }
 
     /// <summary>Clients compose transactions, so no node knows which rings are linked. Any ring that is left out may be.</summary>
-    private async Task RequireConsentAsync(BackupCalls calls, BackupManifest manifest)
+    private void RequireConsent(BackupManifest manifest)
     {
-        if (manifest.Omitted.IsEmpty || options.AcceptWarnings || manifest.Builds is not [var build, ..])
-        {
-            return;
-        }
-
-        ReadOnlyMemory<byte> noMethods = PendingMethods.EncodeAll(manifest with { Rings = [] });
-        CallResult answer = await calls.ToNodeAsync(build.Node, BackupAction.Describe, 0, noMethods).ConfigureAwait(false);
-        if (Payloads.Decode(answer.Value, NodeTerms.ReadAfterBuild).IsStrict)
+        if (!manifest.Omitted.IsEmpty && !options.AcceptWarnings)
         {
             throw new DikeConfigurationException(
-                $"No backup was written, because the nodes have Dike:Strict. {BackupNotices.OfOmitted(manifest.Omitted)} "
+                $"No backup was written. {BackupNotices.OfOmitted(manifest.Omitted)} "
                 + "To back up the chosen rings regardless, add --yes (in code: BackupOptions.AcceptWarnings).",
                 CommandId.None);
         }

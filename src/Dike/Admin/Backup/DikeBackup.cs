@@ -53,7 +53,7 @@ public static class DikeBackup
     /// <exception cref="InvalidDataException">The stream is damaged, incomplete or not a backup.</exception>
     /// <exception cref="ContractMismatchException">A node's build cannot read or migrate the backup.</exception>
     /// <exception cref="DikeConfigurationException">
-    /// A ring holds data, or has another machine or number of partitions. Or the nodes are strict, and the forecast has warnings.
+    /// A ring holds data, or has another machine or number of partitions. Or the forecast has warnings that are not accepted.
     /// </exception>
     public static Task<BackupInfo> RestoreAsync(
         IDikeClient client, Stream source, RestoreOptions? options = null, CancellationToken cancellationToken = default)

@@ -14,10 +14,10 @@ public sealed record DikeRestoreForecast
     /// <summary>The rings of the old cluster that the backup lacks.</summary>
     public ImmutableArray<string> MissingRings { get; init; } = [];
 
-    /// <summary>What may lose or corrupt data. Nodes with <c>Dike:Strict</c> then need <see cref="RestoreOptions.AcceptWarnings"/>.</summary>
+    /// <summary>What may lose or corrupt data. The restore then needs <see cref="RestoreOptions.AcceptWarnings"/>.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
-    /// <summary>Whether the nodes have <c>Dike:Strict</c> and the warnings are not accepted, so that a real run with these options throws.</summary>
+    /// <summary>Whether there are warnings that are not accepted, so that a real run with these options throws.</summary>
     public bool IsRefused { get; init; }
 
     /// <summary>The other consequences, such as erased keys that return and calls that repeat.</summary>

@@ -8,26 +8,28 @@ namespace Dike.Backup;
 /// <see cref="NodeBuild"/> when <see cref="BackupAction.Describe"/> has a payload.
 /// </summary>
 /// <param name="Unsized">The rings that the node leaves to the restore.</param>
-/// <param name="IsStrict">The setting <c>Dike:Strict</c>.</param>
 /// <param name="IdlePeriods">The <see cref="StateMachineAttribute.ExpireAfter"/> of the request's machines that have one, in ticks.</param>
-internal sealed record NodeTerms(ImmutableArray<UnsizedRing> Unsized, bool IsStrict, ImmutableArray<(string Machine, long Ticks)> IdlePeriods)
+internal sealed record NodeTerms(ImmutableArray<UnsizedRing> Unsized, ImmutableArray<(string Machine, long Ticks)> IdlePeriods)
 {
     public static NodeTerms ReadAfterBuild(ref WireReader reader)
     {
         NodeBuild.Read(ref reader);
         if (reader.Remaining == 0)
         {
-            return new NodeTerms([], IsStrict: false, []);
+            return new NodeTerms([], []);
         }
 
-        return new NodeTerms(
-            reader.List(UnsizedRing.Read), reader.Bool(), reader.List(static (ref item) => (item.String(FrameLimits.MaxNameBytes), item.Int64())));
+        ImmutableArray<UnsizedRing> unsized = reader.List(UnsizedRing.Read);
+        _ = reader.Bool();
+        return new NodeTerms(unsized, reader.List(static (ref item) => (item.String(FrameLimits.MaxNameBytes), item.Int64())));
     }
 
     public void Write(WireWriter writer)
     {
         writer.List(Unsized, ring => ring.Write(writer));
-        writer.Bool(IsStrict);
+
+        // An older tool refuses a backup or restore with warnings only if the node asks for that.
+        writer.Bool(true);
         writer.List(IdlePeriods, period =>
         {
             writer.String(period.Machine);

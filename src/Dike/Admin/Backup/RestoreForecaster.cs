@@ -59,7 +59,7 @@ internal sealed class RestoreForecaster(BackupManifest manifest, RestoreOptions 
             MissingRings = [.. MissingRings],
             Warnings = warnings,
             Notes = [.. Repeats(), .. Erasures(), .. UnusedLists(), .. UnknownErasures(), .. Restarts(), .. RestoreCheck.Guesses(manifest, Build)],
-            IsRefused = Terms.IsStrict && !warnings.IsEmpty && !options.AcceptWarnings,
+            IsRefused = !warnings.IsEmpty && !options.AcceptWarnings,
         };
     }
 

@@ -37,6 +37,6 @@ public sealed class RestoreOptions
     /// </summary>
     public Func<DikeRestoreForecast, CancellationToken, Task>? OnForecast { get; set; }
 
-    /// <summary>Whether nodes with <c>Dike:Strict</c> are restored in spite of <see cref="DikeRestoreForecast.Warnings"/>.</summary>
+    /// <summary>Whether the restore continues in spite of <see cref="DikeRestoreForecast.Warnings"/>.</summary>
     public bool AcceptWarnings { get; set; }
 }

@@ -27,7 +27,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private int _payloadBytes;
     private NodeBuild[] _builds = [];
-    private NodeTerms _terms = new([], IsStrict: false, []);
+    private NodeTerms _terms = new([], []);
 
     /// <summary>See <see cref="RestoreCheck.IdFor"/>.</summary>
     private ulong _idOfBuild;
@@ -151,7 +151,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         if (info.Forecast.IsRefused)
         {
             throw RestoreCheck.Refusal(
-                $"The nodes have Dike:Strict, and the restore has warnings. {string.Join(' ', warnings)} "
+                $"The restore has warnings. {string.Join(' ', warnings)} "
                 + "To restore regardless, add --yes (in code: RestoreOptions.AcceptWarnings).");
         }
 
@@ -217,7 +217,6 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         NodeTerms[] terms = [.. checks.Select(check => Payloads.Decode(check.Value, NodeTerms.ReadAfterBuild))];
         _terms = new NodeTerms(
             [.. terms.Select(one => one.Unsized.AsEnumerable()).Aggregate(Enumerable.Intersect)],
-            terms.Any(one => one.IsStrict),
             [.. terms.SelectMany(one => one.IdlePeriods).Distinct().OrderBy(period => period.Ticks)]);
         ulong[] ids = [.. _builds.DistinctBy(build => build.Contracts).Select(build => RestoreCheck.IdFor(manifest, build)).Distinct()];
         _idOfBuild = ids is [ulong id] ? id : throw new ContractMismatchException(

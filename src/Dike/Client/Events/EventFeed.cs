@@ -68,7 +68,7 @@ internal sealed class EventFeed<TClient>(KeyChannel channel, ClientContract<TCli
                 throw Misused();
             }
 
-            KeyedRequest request = channel.RequestOf(method, channel.EncodeArguments(method, arguments, encode)) with
+            KeyedRequest request = channel.RequestOf(method, KeyChannel.EncodeArguments(method, arguments, encode)) with
             {
                 Consistency = Consistency.Linearizable,
                 Aim = new Aim(new Scan(ScanKind.ValueInFeed), null, null),

@@ -72,7 +72,7 @@ public sealed class DikeIndexChannel : IDikeIndexKeys
         MethodContract method, TArguments arguments, Encode<TArguments> encode, Decode<TResult> decode, CancellationToken cancellationToken) =>
         new IndexScan<(string, TResult)>(
             _channel.Shell,
-            _channel.RequestOf(method, _channel.EncodeArguments(method, arguments, encode, _channel.Machine.HasPackables)),
+            _channel.RequestOf(method, KeyChannel.EncodeArguments(method, arguments, encode, _channel.Machine.HasPackables)),
             ScanKind.IndexValues,
             _query,
             (key, value) => (key, KeyChannel.DecodeValue(method, value, decode, _channel.Machine.HasPackables)),
