@@ -34,7 +34,7 @@ public static class DikeS3BackupExtensions
     public static DikeBackupPlan UseS3(this DikeBackupPlan plan, IAmazonS3? client = null)
     {
         ArgumentNullException.ThrowIfNull(plan);
-        plan.OpenS3 = location => new S3Store(location, client);
+        plan.OpenS3 = location => new S3Store(location, client) { KeepsVersions = plan.KeepVersions };
         return plan;
     }
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -19,7 +20,8 @@ internal sealed class S3Store(S3Location location, IAmazonS3? given = null) : IB
     private readonly string _prefix = location.Key is "" ? "" : location.Key + "/";
     private AmazonS3Client? _own;
 
-    public bool KeepsDeletedFiles { get; private set; }
+    /// <inheritdoc cref="Node.DikeBackupPlan.KeepVersions"/>
+    public bool KeepsVersions { get; init; }
 
     public static int PartBytes(long length) => checked((int)Math.Max(Math.Min(length, LeastPartBytes), (length / MaxParts) + 1));
 
@@ -68,11 +70,28 @@ internal sealed class S3Store(S3Location location, IAmazonS3? given = null) : IB
         (await CallAsync(s3 => s3.GetObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken).ConfigureAwait(false))
         .ResponseStream;
 
+    /// <summary>In a bucket with versioning, a delete without a version would only hide the object, and keep its erased data.</summary>
     public async Task DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        DeleteObjectResponse deleted =
-            await CallAsync(s3 => s3.DeleteObjectAsync(_bucket, _prefix + name, cancellationToken), cancellationToken).ConfigureAwait(false);
-        KeepsDeletedFiles |= string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase);
+        string key = _prefix + name;
+        string? version = KeepsVersions ? null : await FindVersionAsync(key, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await DeleteAsync(key, version, cancellationToken).ConfigureAwait(false);
+        }
+        catch (IOException error) when (version is not null && StatusOf(error) == HttpStatusCode.NotImplemented)
+        {
+            // A compatible service may name versions although it keeps none.
+            await DeleteAsync(key, version: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (IOException error) when (version is not null && StatusOf(error) == HttpStatusCode.Forbidden)
+        {
+            // The backup stays listed, so that a later pruning deletes it.
+            throw new IOException(
+                $"The bucket '{_bucket}' has versioning, and refuses to delete the version of '{key}'. Allow s3:DeleteObjectVersion. "
+                + "If the bucket must keep versions, as with Object Lock, set Dike:Backups:KeepVersions and let a lifecycle rule delete them.",
+                error);
+        }
     }
 
     /// <summary>One page of uploads is enough, because the next backup continues.</summary>
@@ -112,6 +131,30 @@ internal sealed class S3Store(S3Location location, IAmazonS3? given = null) : IB
         }
 
         return new AmazonS3Client(config);
+    }
+
+    private static HttpStatusCode? StatusOf(IOException error) => (error.InnerException as AmazonS3Exception)?.StatusCode;
+
+    /// <summary>Null in a bucket that has never had versioning.</summary>
+    private async Task<string?> FindVersionAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            GetObjectMetadataResponse head =
+                await CallAsync(s3 => s3.GetObjectMetadataAsync(_bucket, key, cancellationToken), cancellationToken).ConfigureAwait(false);
+            return string.IsNullOrEmpty(head.VersionId) ? null : head.VersionId;
+        }
+        catch (IOException error) when (StatusOf(error) == HttpStatusCode.NotFound)
+        {
+            // Another node has pruned it.
+            return null;
+        }
+    }
+
+    private async Task DeleteAsync(string key, string? version, CancellationToken cancellationToken)
+    {
+        var request = new DeleteObjectRequest { BucketName = _bucket, Key = key, VersionId = version };
+        await CallAsync(s3 => s3.DeleteObjectAsync(request, cancellationToken), cancellationToken).ConfigureAwait(false);
     }
 
     private async Task AddPartAsync(CompleteMultipartUploadRequest upload, byte[] buffer, int length, CancellationToken cancellationToken)

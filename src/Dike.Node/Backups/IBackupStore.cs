@@ -3,9 +3,6 @@ namespace Dike.Node.Backups;
 /// <summary>A folder or an S3 prefix. Names are relative to it, with '/' after a subfolder. Any call may block.</summary>
 internal interface IBackupStore : IDisposable
 {
-    /// <summary>Whether a delete has only hidden its file, as in a bucket with versioning.</summary>
-    bool KeepsDeletedFiles => false;
-
     /// <summary>The files of a subfolder, or with "" those of the store and of its direct subfolders.</summary>
     Task<List<StoredBackup>> ListAsync(string folder, CancellationToken cancellationToken);
 

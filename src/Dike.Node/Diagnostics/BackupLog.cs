@@ -26,8 +26,4 @@ internal static partial class BackupLog
 
     [LoggerMessage(2806, LogLevel.Warning, "Node {Node}: a scheduled backup to {Location} failed, and is retried: {Reason}")]
     public static partial void Failed(ILogger logger, string node, string location, string reason);
-
-    [LoggerMessage(2820, LogLevel.Warning, "Node {Node}: the bucket of {Location} has versioning, so pruning only hides old backups. "
-        + "They stay billed and keep erased data, unless a lifecycle rule expires noncurrent versions. Add that rule if the bucket has none")]
-    public static partial void KeepsVersions(ILogger logger, string node, string location);
 }

@@ -105,6 +105,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["Location"] = Text(value => plan.Location = value),
         ["Every"] = Time(value => plan.Every = value),
         ["KeepFor"] = Time(value => plan.KeepFor = value),
+        ["KeepVersions"] = Switch(value => plan.KeepVersions = value),
         ["MaxNodeMemoryBytes"] = LargeSize(value => plan.MaxNodeMemoryBytes = value),
     });
 

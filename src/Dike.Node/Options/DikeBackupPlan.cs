@@ -20,6 +20,12 @@ public sealed class DikeBackupPlan
     /// <inheritdoc cref="BackupOptions.MaxNodeMemoryBytes"/>
     public long MaxNodeMemoryBytes { get; set; } = BackupOptions.DefaultNodeMemoryBytes;
 
+    /// <summary>
+    /// Whether pruning only hides a backup in an S3 bucket with versioning. Its data, erased keys too, then stays until a lifecycle rule
+    /// deletes it. Default: false, so the version is deleted.
+    /// </summary>
+    public bool KeepVersions { get; set; }
+
     internal Func<S3Location, IBackupStore>? OpenS3 { get; set; }
 
     internal bool IsEnabled => !string.IsNullOrEmpty(Location);

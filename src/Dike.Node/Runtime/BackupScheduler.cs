@@ -27,7 +27,6 @@ internal sealed class BackupScheduler(NodeParts parts, BackupCondition condition
     private readonly string _node = parts.Files.Identity.Name;
     private Task _round = Task.CompletedTask;
     private IBackupStore? _store;
-    private bool _hasWarnedOfVersions;
 
     /// <summary>This node's last upload, unless it was verified and the series pruned.</summary>
     private string? _unfinished;
@@ -114,13 +113,6 @@ internal sealed class BackupScheduler(NodeParts parts, BackupCondition condition
             {
                 await BackUpAsync(series, earlier, onProgress, token).ConfigureAwait(false);
             }
-        }
-
-        // Once and not in status, because a node cannot see whether a lifecycle rule deletes the versions.
-        if (_store.KeepsDeletedFiles && !_hasWarnedOfVersions)
-        {
-            _hasWarnedOfVersions = true;
-            BackupLog.KeepsVersions(parts.Logger, _node, _plan.Location);
         }
 
         if (!HasRings || (!condition.IsDue && condition.NewestName != _unfinished))

@@ -28,7 +28,11 @@ internal sealed class MockAws : IAsyncDisposable
     /// <summary>Each request's head and body.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
-    public bool IsVersioned { get; init; }
+    /// <summary>The version of every object, or null for a bucket without versioning.</summary>
+    public string? Version { get; init; }
+
+    /// <summary>The status with which it answers the delete of a version.</summary>
+    public string VersionDelete { get; init; } = "204 No Content";
 
     public async ValueTask DisposeAsync()
     {
@@ -82,7 +86,10 @@ internal sealed class MockAws : IAsyncDisposable
     private string Answer(string request) => request.Split(' ', '?') switch
     {
         ["GET", "/backups" or "/backups/", ..] => Ok("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"),
-        ["DELETE", ..] => $"204 No Content\r\n{(IsVersioned ? "x-amz-delete-marker: true\r\n" : "")}\r\n",
+        ["HEAD", ..] => $"200 OK\r\nContent-Length: 0\r\n{(Version is null ? "" : $"x-amz-version-id: {Version}\r\n")}\r\n",
+        ["DELETE", _, string query, ..] when query.StartsWith("versionId", StringComparison.Ordinal) =>
+            $"{VersionDelete}\r\nContent-Length: 0\r\n\r\n",
+        ["DELETE", ..] => "204 No Content\r\n\r\n",
         ["POST", "/", ..] => Role(request.Contains("WithWebIdentity", StringComparison.Ordinal) ? "AssumeRoleWithWebIdentity" : "AssumeRole"),
         ["POST", "/token", ..] => Ok("""{ "accessToken": "renewed", "expiresIn": 3600, "refreshToken": "again" }"""),
         ["GET", "/federation/credentials", ..] => Ok($$"""

@@ -72,6 +72,25 @@ public sealed class S3BackupTests
     }
 
     [Fact]
+    public async Task Delete_InABucketWithVersioning_LeavesNoVersion()
+    {
+        using AmazonS3Client client = Connect();
+        string bucket = $"versions-{Guid.NewGuid():N}";
+        await client.PutBucketAsync(bucket, Token);
+        await client.PutBucketVersioningAsync(new() { BucketName = bucket, VersioningConfig = new() { Status = VersionStatus.Enabled } }, Token);
+        using var store = new S3Store(new(bucket, "shop"), client);
+        foreach (string name in new[] { "old", "new" })
+        {
+            using var content = new MemoryStream([1]);
+            await store.PutAsync(name, content, () => { }, Token);
+        }
+
+        await store.DeleteAsync("old", Token);
+
+        Assert.Equal("shop/new", Assert.Single((await client.ListVersionsAsync(bucket, Token)).Versions).Key);
+    }
+
+    [Fact]
     public async Task Listing_HasMoreThanOnePage()
     {
         using AmazonS3Client client = Connect();

@@ -14,18 +14,24 @@ public sealed class S3MockTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Delete_NoticesAMarker(bool isVersioned)
+    [InlineData(null, "204 No Content", false, "old")]
+    [InlineData("v7", "204 No Content", false, "old?versionId=v7")]
+    [InlineData("v7", "501 Not Implemented", false, "old?versionId=v7 old")]
+    [InlineData("v7", "403 Forbidden", true, "old")]
+    [InlineData("v7", "403 Forbidden", false, "old?versionId=v7")]
+    public async Task Delete_NamesTheVersion_AndHidesNothingUnasked(string? version, string answer, bool keepsVersions, string deleted)
     {
-        await using var aws = new MockAws { IsVersioned = isVersioned };
-        var config = new AmazonS3Config { ServiceURL = aws.Url, AuthenticationRegion = "us-east-1", ForcePathStyle = true };
+        await using var aws = new MockAws { Version = version, VersionDelete = answer };
+        var config = new AmazonS3Config { ServiceURL = aws.Url, AuthenticationRegion = "us-east-1", ForcePathStyle = true, MaxErrorRetry = 0 };
         using var client = new AmazonS3Client("test", "test-secret", config);
-        using var store = new S3Store(new("backups", "shop"), client);
+        using var store = new S3Store(new("backups", "shop"), client) { KeepsVersions = keepsVersions };
 
-        await store.DeleteAsync("old", Token);
+        Exception? error = await Record.ExceptionAsync(() => store.DeleteAsync("old", Token));
 
-        Assert.Equal(isVersioned, store.KeepsDeletedFiles);
+        IEnumerable<string[]> deletes = aws.Requests.Select(request => request.Split(' ')).Where(words => words[0] == "DELETE");
+        Assert.Equal(deleted, string.Join(' ', deletes.Select(words => words[1]["/backups/shop/".Length..])));
+        bool isRefused = answer == "403 Forbidden" && !keepsVersions;
+        Assert.Matches(isRefused ? "s3:DeleteObjectVersion.*KeepVersions" : "^$", error?.Message ?? "");
     }
 
     [Fact]

@@ -15,8 +15,6 @@ internal sealed class MemoryStore : IBackupStore
 
     public bool Damages { get; set; }
 
-    public bool KeepsDeletedFiles { get; set; }
-
     public int Puts { get; private set; }
 
     public StoredBackup[] All => StoredBackup.InOrder(Files.Keys.Select(name => StoredBackup.Parse(name)));

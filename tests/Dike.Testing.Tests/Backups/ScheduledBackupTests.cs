@@ -171,19 +171,6 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task StoreThatKeepsDeletedFiles_IsLoggedOnce()
-    {
-        await StartAsync(nodes: 1);
-        await UntilAsync(() => _store.Puts == 2);
-        Assert.Equal(0, _log.Count(2820));
-        _store.KeepsDeletedFiles = true;
-
-        await UntilAsync(() => _store.Puts == 5);
-
-        Assert.Contains("lifecycle rule", _log.Single(2820).Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task TestCluster_IgnoresTheApplicationsLocation()
     {
         _cluster = await DikeTestCluster.StartAsync(
