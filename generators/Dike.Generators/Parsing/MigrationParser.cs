@@ -152,7 +152,7 @@ internal sealed class MigrationParser
     {
         StoredPlace[] siblings = [.. _places.All.Where(other => other.Owner == place.Owner)];
         return !IsName(name) ? $"\"{name}\" is no name. Write the member's earlier name"
-            : siblings.Any(other => other.Name == name) ? $"its earlier name \"{name}\" is still in use. Reuse a name only in a later deploy"
+            : siblings.Any(other => other.Name == name) ? $"its earlier name \"{name}\" is still in use. Give the other member another name"
             : siblings.Count(other => OldNamesOf(other).Contains(name)) > 1 ? $"another member is also renamed from \"{name}\". Only one can be"
             : _notes.Exists(note => note.Kind == SchemaNote.Removed && SchemaNote.Names(note.Value, place.Owner, name))
                 ? $"\"{name}\" is both renamed and listed in Removed. Choose one"

@@ -36,6 +36,7 @@ internal sealed class BuildAdmission(NodeParts parts)
             directory, node, parts.Options.StateMachines, machine => SnapshotCheck.MayHaveOneOf(machine, snapshots, logs), parts.Logger)
         {
             Release = upgrade.Note,
+            IsRescue = revisions.IsRescue,
         };
         try
         {

@@ -27,6 +27,9 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     /// <summary>See <see cref="ReleaseUpgrade.Note"/>. Empty for no such comment.</summary>
     public string Release { get; init; } = "";
 
+    /// <inheritdoc cref="Groups.IDeployBarrier.IsRescue"/>
+    public bool IsRescue { get; init; }
+
     /// <summary>Notes the contracts of this build, durably, unless one of them does not fit.</summary>
     /// <param name="isGuarded">Whether revisions guard all data of a machine, so that its earlier contracts do not matter.</param>
     /// <exception cref="DikeConfigurationException">One does not fit; the document is as it was.</exception>
@@ -34,7 +37,7 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     public void Admit(Predicate<MachineType>? isGuarded = null)
     {
         Stored[]? stored = Read();
-        Stored[] own = [.. machines.Names.Select(name => new Stored(TextOf(name), HasStates: true)).Where(one => one.Text.Length > 0)];
+        Stored[] own = [.. machines.Names.Select(name => new Stored(TextOf(name, stored), HasStates: true)).Where(one => one.Text.Length > 0)];
         Stored[] next = [.. (stored ?? []).Except(own).Select(one => WhatIsLeftOf(one, isGuarded)).OfType<Stored>().Distinct(), .. own];
         if (stored is null || !stored.SequenceEqual(next))
         {
@@ -90,10 +93,28 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         }
     }
 
-    private string TextOf(string machine)
+    /// <exception cref="DikeConfigurationException">A member has the name that another had before a rename.</exception>
+    private string NoteFormerNames(MachineType type, Stored[]? stored)
+    {
+        if (type.Contract.Sheet is null)
+        {
+            return "";
+        }
+
+        Stored? last = stored?.LastOrDefault(one => new ContractSet(one.Text).Sheets.Single().Machine == type.Contract.Name);
+        var names = new FormerNames(type.Schema, last?.Text ?? "");
+        if (names.Reuse is { } reuse && !IsRescue)
+        {
+            throw Refusal.Configuration($"{reuse} Until then, start the previous build on '{directory.Location}'.");
+        }
+
+        return names.Notes;
+    }
+
+    private string TextOf(string machine, Stored[]? stored)
     {
         MachineType type = machines.Find(machine)!;
-        string text = type.Contract.Text + SubclassHistory.NoteOf(type);
+        string text = type.Contract.Text + SubclassHistory.NoteOf(type) + NoteFormerNames(type, stored);
         return text.Length == 0 || Release.Length == 0 ? text : text + new SchemaNote(ReleaseUpgrade.NoteKind, "", Release).ToLine(machine);
     }
 

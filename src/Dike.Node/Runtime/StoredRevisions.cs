@@ -1,3 +1,4 @@
+using Dike.Backup;
 using Dike.Migration;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
@@ -90,6 +91,7 @@ internal sealed class StoredRevisions
         }
 
         Stored[] changed = [.. Changed.SelectMany(all => all)];
+        RequireSameNames(changed, location);
         foreach ((MachineType type, int count) in changed.Where(one => one.Snapshot is not null).CountBy(one => one.Type))
         {
             onCheck(type.Contract.Name, count);
@@ -106,6 +108,21 @@ internal sealed class StoredRevisions
             {
                 throw Refusal.Configuration(
                     $"{DeployStatus.CannotMigrate(refused).Text}. Until then, start the previous build on '{location}'.");
+            }
+        }
+    }
+
+    /// <summary>A directory that has skipped some builds can meet one that reuses a name. Only the ids of contract files show that.</summary>
+    private static void RequireSameNames(Stored[] changed, string location)
+    {
+        foreach (Stored stored in changed.DistinctBy(one => one.Revision))
+        {
+            string machine = stored.Type.Contract.Name;
+            if (new NameReuse(MachineSchema.Parse(stored.Revision.Schema, machine), stored.Type.Schema).Conflict is { } conflict)
+            {
+                throw Refusal.Configuration(
+                    $"This build cannot read the data of {machine} in '{location}': {conflict}. Deploy the builds in between first, in order. "
+                    + "If the other nodes already run this build, replace this node instead.");
             }
         }
     }

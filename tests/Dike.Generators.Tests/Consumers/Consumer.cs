@@ -77,6 +77,10 @@ internal sealed class Consumer
     /// <summary>A project with these lines in its contract file.</summary>
     public static Consumer Recorded(string contracts, params string[] sources) => Run(Driver().AddAdditionalTexts([new ContractFile(contracts)]), Compile(sources));
 
+    /// <summary>As <see cref="Recorded"/>, with the code hashes that a deploy needs.</summary>
+    public static Consumer Hashed(string contracts, string source) =>
+        Run(Driver().AddGenerators([new IdentityGenerator().AsSourceGenerator()]).AddAdditionalTexts([new ContractFile(contracts)]), Compile(source));
+
     /// <summary>The project as a build has it that runs the analyzers, in which commands that are marked as proven count as such.</summary>
     public static Consumer Trusting(CSharpCompilation project) => Built(project, "DIKE_PROOFS");
 

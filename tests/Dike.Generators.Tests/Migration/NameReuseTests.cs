@@ -1,5 +1,7 @@
+using System.Reflection;
 using Dike.Backup;
 using Dike.Generators.Tests.Consumers;
+using Dike.Generators.Tests.Deploys;
 using static Dike.Generators.Tests.Migration.Builds;
 
 namespace Dike.Generators.Tests.Migration;
@@ -8,6 +10,7 @@ namespace Dike.Generators.Tests.Migration;
 public sealed class NameReuseTests
 {
     private const string First = "long balance;";
+    private const string Renamed = """[RenamedFrom("balance")] long total;""";
     private const string Last = "long balance, total;";
 
     private static readonly string Lines = Build(First).Contract.Text;
@@ -24,6 +27,30 @@ public sealed class NameReuseTests
         var refusal = Assert.Throws<ContractMismatchException>(() => RestoreCheck.RequireReadable(manifest, [new("new", last.Type.Schema.Text, 1)]));
 
         Assert.Matches("balance was renamed to total.*Nothing was restored.*build that was backed up", refusal.Message);
+    }
+
+    [Fact]
+    public async Task ContractFilesShowTheReuse_ADirectoryThatSkipsItIsRefused()
+    {
+        string lines = Deployable(First).Probe.Contract.Text;
+        string reused = lines.Replace("state balance", "state total", StringComparison.Ordinal) + "M state balance | 2 | Int64 = default\n";
+
+        List<RolloutOutcome> outcomes = await DeployAsync([Deployable(First, lines), Deployable(Last, reused)]);
+
+        Assert.Matches("balance was renamed to total.*builds in between", Assert.Single(outcomes).Refusal);
+    }
+
+    [Theory]
+    [InlineData("balance has the earlier name", First, Renamed, "long total;", Last)]
+    [InlineData("balance has the earlier name", First, Renamed, """[RenamedFrom("total")] long sum;""", "long sum;", "long sum, balance;")]
+    [InlineData(null, First, Renamed, "long total;", "long total, other;")]
+    [InlineData(null, First, Renamed, First, Last)]
+    public async Task WithoutContractFiles_NodesRememberAName_WhileItsMemberLives(string? refusal, params string[] builds)
+    {
+        List<RolloutOutcome> outcomes = await DeployAsync([.. builds.Select(build => Deployable(build))]);
+
+        Assert.Equal(builds.Length - 1, outcomes.Count);
+        Assert.Matches(refusal ?? "^$", outcomes[^1].Refusal ?? "");
     }
 
     [Fact]
@@ -45,4 +72,14 @@ public sealed class NameReuseTests
 
         Assert.Equal((null, doubtful), (found.Conflict, string.Join(' ', found.Doubtful)));
     }
+
+    private static (MachineProbe Probe, Assembly Assembly) Deployable(string members, string contracts = "")
+    {
+        const string Caller = """public static class Caller { public static Task Touch(IDikeClient client) => client.M("key").TouchAsync(); }""";
+        Assembly assembly = Consumer.Hashed(contracts, Caller + Source(members + "[Command] public void Touch() { }")).Load();
+        return (MachineProbe.Of(assembly, "M"), assembly);
+    }
+
+    private static Task<List<RolloutOutcome>> DeployAsync((MachineProbe Probe, Assembly Assembly)[] builds) => Rollout.RunAsync(
+        [.. builds.Select(build => build.Probe)], builds[0].Assembly.GetType("Caller")!.GetMethod("Touch")!.CreateDelegate<Func<IDikeClient, Task>>());
 }
