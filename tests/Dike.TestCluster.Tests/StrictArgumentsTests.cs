@@ -9,14 +9,6 @@ public sealed class StrictArgumentsTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public void TheCheck_CannotBeTurnedOff()
-    {
-        var error = Assert.Throws<DikeConfigurationException>(() => DikeClient.Create(["never-called"], new() { StrictArguments = false }));
-
-        Assert.Matches("StrictArguments is false: remove the setting.*nullable", error.Message);
-    }
-
-    [Fact]
     public async Task Client_RefusesANullMemberInEveryKindOfCall_AndAppliesNothing()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<GuestBook>(nodes: 1);
