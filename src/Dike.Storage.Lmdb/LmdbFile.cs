@@ -94,7 +94,9 @@ internal sealed class LmdbFile : IDisposable
         try
         {
             file = new LmdbFile(path, identity, options);
-            file._environment.Open(EnvironmentOpenFlags.NoSubDir | EnvironmentOpenFlags.NoThreadLocalStorage);
+            Files.OwnerOnly.Restrict(path);
+            file._environment.Open(
+                EnvironmentOpenFlags.NoSubDir | EnvironmentOpenFlags.NoThreadLocalStorage, UnixAccessMode.OwnerRead | UnixAccessMode.OwnerWrite);
             file.CheckOwner(isKnown);
             if (!isKnown)
             {

@@ -25,6 +25,7 @@ internal sealed class RocksFolder(DataDirectory directory)
         try
         {
             directory.Files.OpenDirectory(Location);
+            directory.Files.Restrict(Location);
             IReadOnlyList<string> names = directory.Files.FileNames(Location);
             if (names.Contains("CURRENT"))
             {

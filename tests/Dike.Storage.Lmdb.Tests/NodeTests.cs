@@ -37,7 +37,9 @@ public sealed class NodeTests : IDisposable
         Assert.Equal(100, await running[^1].Client.Sum("key 1").ReadAsync().WaitAsync(Bound));
         Assert.Equal(5 + 10 + 15 + 20, await running[^1].Client.Sum("key 0").ReadAsync().WaitAsync(Bound));
         await StopAsync(running);
-        Assert.Equal(nodes, Directory.GetFiles(_root, "log.lmdb", SearchOption.AllDirectories).Length);
+        string[] logs = Directory.GetFiles(_root, "log.lmdb", SearchOption.AllDirectories);
+        Assert.Equal(nodes, logs.Length);
+        Assert.True(OperatingSystem.IsWindows() || File.GetUnixFileMode(logs[0]) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
         Assert.Empty(Directory.GetFiles(_root, "*.segment", SearchOption.AllDirectories));
     }
 

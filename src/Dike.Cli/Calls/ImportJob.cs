@@ -67,7 +67,7 @@ internal sealed class ImportJob(Terminal terminal, string path, string directory
     {
         try
         {
-            return RowSpool.Scratch(Directory.CreateDirectory(journal).FullName);
+            return RowSpool.Scratch(JournalFolder.Create(journal).FullName);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

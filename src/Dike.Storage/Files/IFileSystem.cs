@@ -19,6 +19,11 @@ internal interface IFileSystem
         SyncDirectory(path);
     }
 
+    /// <summary>Closes one of Dike's own files or directories to other users, if it was left open to all.</summary>
+    void Restrict(string path)
+    {
+    }
+
     /// <summary>The names, without path, of the files in a directory.</summary>
     IReadOnlyList<string> FileNames(string directory);
 

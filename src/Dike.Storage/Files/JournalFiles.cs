@@ -72,6 +72,7 @@ internal sealed class JournalFiles
     {
         string path = Path.Combine(directory.Location, DirectoryName);
         directory.Files.OpenDirectory(path);
+        directory.Files.Restrict(path);
         JournalManifest? manifest = JournalManifest.Read(directory);
         long[] numbers = [.. Numbers(directory.Files, path)];
         List<Segment> segments =

@@ -65,6 +65,7 @@ public sealed class SnapshotFiles : ISnapshotStore
         ArgumentNullException.ThrowIfNull(directory);
         var store = new SnapshotFiles(directory);
         store._files.OpenDirectory(store._path);
+        store._files.Restrict(store._path);
         string[] names = [.. store._files.FileNames(store._path).Order(StringComparer.Ordinal)];
         foreach (string leftOver in names.Where(name => name.EndsWith(PackSuffix + NewSuffix, StringComparison.Ordinal) || name.EndsWith(LeftDrafts.Suffix, StringComparison.Ordinal)))
         {

@@ -14,25 +14,9 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
     private const int LinuxWouldBlock = 11;
     private const int MacWouldBlock = 35;
 
-    public void CreateDirectory(string path)
-    {
-        if (Directory.Exists(path))
-        {
-            return;
-        }
+    public void CreateDirectory(string path) => CreateDirectory(path, OwnerOnly.CreateDirectory);
 
-        string? parent = Path.GetDirectoryName(Path.GetFullPath(path));
-        if (parent is not null)
-        {
-            CreateDirectory(parent);
-        }
-
-        Directory.CreateDirectory(path);
-        if (parent is not null)
-        {
-            SyncDirectory(parent);
-        }
-    }
+    public void Restrict(string path) => OwnerOnly.Restrict(path);
 
     public IReadOnlyList<string> FileNames(string directory) =>
         [.. Directory.EnumerateFiles(directory).Select(Path.GetFileName).OfType<string>()];
@@ -44,7 +28,7 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
 
     public IStorageFile Create(string path)
     {
-        SharingRetry.Default.Run(path, () => File.OpenHandle(path, FileMode.Create, FileAccess.Write)).Dispose();
+        SharingRetry.Default.Run(path, () => OwnerOnly.CreateFile(path)).Dispose();
         return Open(path, writable: true);
     }
 
@@ -125,6 +109,27 @@ internal sealed class SystemFileSystem(WriteMode best = WriteMode.DirectSynced) 
 
         file.Dispose();
         return isTaken ? null : throw new NotSupportedException($"{Marshal.GetPInvokeErrorMessage(error)} (error {error}).");
+    }
+
+    /// <summary>Missing parents get the usual rights, because they may hold the directories of other users too.</summary>
+    private void CreateDirectory(string path, Action<string> create)
+    {
+        if (Directory.Exists(path))
+        {
+            return;
+        }
+
+        string? parent = Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
+        if (parent is not null)
+        {
+            CreateDirectory(parent, static missing => Directory.CreateDirectory(missing));
+        }
+
+        create(path);
+        if (parent is not null)
+        {
+            SyncDirectory(parent);
+        }
     }
 
     /// <summary>Windows caches a file's metadata, including its name, until the file is flushed.</summary>

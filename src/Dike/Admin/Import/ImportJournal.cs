@@ -87,7 +87,14 @@ internal sealed class ImportJournal
     private static long Write(string path, long offset, bool syncs, Action<WireWriter> write)
     {
         ReadOnlySpan<byte> content = Payloads.Encode(write).Span;
-        using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.Write);
+        var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows())
+        {
+            // A rejection may quote its row.
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        using var file = new FileStream(path, options);
         using var writer = new BinaryWriter(file);
         file.SetLength(offset);
         file.Position = offset;

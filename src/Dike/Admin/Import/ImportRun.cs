@@ -18,7 +18,7 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
     {
         ImportTarget target = await ImportTarget.FindAsync(client, options, token).ConfigureAwait(false);
         RingRoute ring = await RingChannel.RingAsync(target.Tools.Shell, target.Request, token).ConfigureAwait(false);
-        Directory.CreateDirectory(options.JournalDirectory);
+        JournalFolder.Create(options.JournalDirectory);
         using var rows = new RowSpool(options.JournalDirectory);
         return await new ImportRun(target, ring, rows, options, token).RunAsync(source).ConfigureAwait(false);
     }

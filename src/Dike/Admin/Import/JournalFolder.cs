@@ -10,6 +10,11 @@ internal sealed class JournalFolder(string directory, string scope) : IDisposabl
 
     private readonly FileStream _lock = Lock(Path.Combine(directory, scope + ".lock"));
 
+    /// <summary>Makes the directory for its owner alone, unless it exists.</summary>
+    public static DirectoryInfo Create(string path) => OperatingSystem.IsWindows()
+        ? Directory.CreateDirectory(path)
+        : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+
     /// <summary>The journal that these rows continue, or null if they are new.</summary>
     /// <exception cref="InvalidDataException">Sending them could apply a row twice.</exception>
     public async Task<ImportJournal?> FindAsync(ImportIdentity identity, RowSpool rows, Func<Task<bool>> isRingEmpty)
