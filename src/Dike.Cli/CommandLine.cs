@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Help;
+using Dike.Cli.Commands;
 using Dike.Cli.Help;
 
 namespace Dike.Cli;
@@ -21,6 +22,12 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default)
     {
+        // The parser's own message would repeat the value.
+        if (arguments.TakeWhile(word => word != "--").Any(word => word.Split('=', ':')[0] is "--secret" or "--token"))
+        {
+            return await RefuseAsync([SecretSource.NoArgument]);
+        }
+
         var help = new HelpOption { Action = new HelpText() };
 
         // A RootCommand is named after the assembly, which cannot be "dike" beside Dike.dll. Only it knows the [suggest] of shell completion.

@@ -13,6 +13,9 @@ internal sealed record DeployedNode(string Host, string Volume, Dictionary<strin
 /// <summary>Reads the Bank sample's deployment files, and expands them as their platforms do.</summary>
 internal static class DeploymentFiles
 {
+    /// <summary>What the operator has put into the Secret, the variable or the environment file.</summary>
+    public const string Secret = "0123456789abcdef0123456789abcdef";
+
     private const string Namespace = "shop";
 
     public static JsonNode StatefulSet => Spec("StatefulSet");
@@ -34,25 +37,11 @@ internal static class DeploymentFiles
         {
             string name = $"{variable!["name"]}";
             settings[name] = declared[name] = variable["valueFrom"] is { } source
-                ? fields[$"{source["fieldRef"]!["fieldPath"]}"]
+                ? (source["secretKeyRef"] is null ? fields[$"{source["fieldRef"]!["fieldPath"]}"] : Secret)
                 : Regex.Replace($"{variable["value"]}", @"\$\((\w+)\)", match => declared[match.Groups[1].Value]);
         }
 
         return new($"bank-{ordinal}.{StatefulSet["serviceName"]}.{Namespace}.svc", $"{Container["volumeMounts"]![0]!["mountPath"]}", settings);
-    }
-
-    /// <summary>A pod with the TLS patch, whose Secret is a local directory.</summary>
-    public static DeployedNode TlsPod(int ordinal, string secret)
-    {
-        string patch = $"{Yaml("kustomization.yaml").Single()["patches"]![0]!["path"]}";
-        JsonNode container = Yaml(patch).Single()["spec"]!["template"]!["spec"]!["containers"]![0]!;
-        DeployedNode pod = Pod(ordinal);
-        foreach (JsonNode? variable in container["env"]!.AsArray())
-        {
-            pod.Settings[$"{variable!["name"]}"] = Regex.Replace($"{variable["value"]}", $"^{container["volumeMounts"]![0]!["mountPath"]}", secret);
-        }
-
-        return pod;
     }
 
     public static DeployedNode ComposeService(int index)
@@ -61,16 +50,19 @@ internal static class DeploymentFiles
         Dictionary<string, string> settings = Image();
         foreach ((string key, JsonNode? value) in service!["environment"]!.AsObject())
         {
-            settings[key] = $"{value}";
+            settings[key] = Regex.Replace($"{value}", @"^\$\{DIKE_SECRET:\?.*\}$", Secret);
         }
 
         return new(name, $"{service["volumes"]![0]}".Split(':')[1], settings);
     }
 
-    public static DeployedNode SystemdMachine(int index) => new(
-        $"bank-{index}",
-        $"/var/lib/{Unit("StateDirectory")}",
-        Assignments(Read("bank.service").Replace("%H", $"bank-{index}", StringComparison.Ordinal), "Environment="));
+    public static DeployedNode SystemdMachine(int index)
+    {
+        string unit = Read("bank.service")
+            .Replace("%H", $"bank-{index}", StringComparison.Ordinal)
+            .Replace("EnvironmentFile=/etc/bank.env", $"Environment=Dike__Cluster__Secret={Secret}", StringComparison.Ordinal);
+        return new($"bank-{index}", $"/var/lib/{Unit("StateDirectory")}", Assignments(unit, "Environment="));
+    }
 
     private static Dictionary<string, string> Image() => Assignments(Read("Dockerfile"), "ENV ");
 

@@ -20,6 +20,7 @@ public sealed class DeploymentTests
 
             Assert.All(nodes, node => Assert.Equal(node["Dike__Node__Listen"], node["Dike__Node__Advertise"]));
             Assert.All(nodes, node => Assert.Equal(nodes.Select(one => one["Dike__Node__Listen"]), node["Dike__Cluster__Seeds"].Split(',')));
+            Assert.All(nodes, node => Assert.Equal(Secret, node["Dike__Cluster__Secret"]));
             Assert.Distinct(nodes.Select(node => node["Dike__Node__Name"]));
         }
     }
@@ -77,14 +78,9 @@ public sealed class DeploymentTests
     }
 
     [Fact]
-    public async Task Kubernetes_WithTls_PodsShareACertificate_AndTheToolNeedsIt()
+    public async Task Kubernetes_PodsShareASecret_AndTheToolNeedsIt()
     {
-        using var secret = new TemporaryDirectory();
-        using LoopbackBank bank = Deploy(ordinal => TlsPod(ordinal, secret.Path), 3);
-        using WatchedProcess certs = new(["Dike.Cli.dll", "certs", secret.Path, "--nodes", "bank"]);
-        Assert.Equal(0, await certs.ExitAsync());
-        File.Move(Path.Combine(secret.Path, "bank.crt"), Path.Combine(secret.Path, "tls.crt"));
-        File.Move(Path.Combine(secret.Path, "bank.key"), Path.Combine(secret.Path, "tls.key"));
+        using LoopbackBank bank = Deploy(Pod, 3);
         bank.Start(0, 1, 2);
         await TransferOnceAsync(bank, 0, 1, 2);
 
@@ -93,7 +89,7 @@ public sealed class DeploymentTests
 
         Assert.True(await inPod.ExitAsync() == 0, inPod.Output);
         Assert.NotEqual(0, await outside.ExitAsync());
-        Assert.Contains("TLS", outside.Output, StringComparison.Ordinal);
+        Assert.Contains("DIKE_SECRET", outside.Output, StringComparison.Ordinal);
     }
 
     [Fact]

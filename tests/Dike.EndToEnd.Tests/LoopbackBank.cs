@@ -46,7 +46,20 @@ internal sealed class LoopbackBank(params DeployedNode[] nodes) : IDisposable
     public Task ServesAsync(string path, params int[] indexes) =>
         Task.WhenAll(indexes.Select(index => this[index].ServesAsync(_http, Url(index, path))));
 
-    public Task<string> ToolAsync(string line) => Tool.RunAsync(0, [.. line.Split(' '), "--node", SettingsOf(0)["Dike__Node__Listen"]]);
+    public async Task<string> ToolAsync(string line)
+    {
+        Dictionary<string, string> settings = SettingsOf(0);
+        using var files = new TemporaryDirectory();
+        List<string> arguments = [.. line.Split(' '), "--node", settings["Dike__Node__Listen"]];
+        if (settings.TryGetValue("Dike__Cluster__Secret", out string? secret))
+        {
+            string path = Path.Combine(files.Path, "secret");
+            await File.WriteAllTextAsync(path, secret);
+            arguments.AddRange("--secret-file", path);
+        }
+
+        return await Tool.RunAsync(0, [.. arguments]);
+    }
 
     /// <summary>Gets a path, or posts a body to it. Returns the status and the content.</summary>
     public async Task<string> SendAsync(int index, string path, object? body = null, string? key = null)

@@ -11,6 +11,7 @@ RUN ln -s /opt/dike/Dike.Cli /usr/local/bin/dike && install -d -o $APP_UID /var/
 USER $APP_UID
 WORKDIR /opt/bank
 ENV ASPNETCORE_HTTP_PORTS=8080
+# A container must also get Dike__Cluster__Secret. Never put it into the image.
 ENV Dike__Node__Listen=0.0.0.0:7400
 ENV Dike__Node__DataDirectory=/var/lib/bank/dike
 EXPOSE 7400 8080

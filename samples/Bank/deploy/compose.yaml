@@ -17,6 +17,7 @@ x-settings: &settings
   ASPNETCORE_ENVIRONMENT: Development
   Dike__Cluster__Name: bank
   Dike__Cluster__Seeds: bank-0:7400,bank-1:7400,bank-2:7400
+  Dike__Cluster__Secret: ${DIKE_SECRET:?Set it to the output of openssl rand -hex 32}
 
 services:
   bank-0:

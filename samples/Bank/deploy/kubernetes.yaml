@@ -47,6 +47,10 @@ spec:
               value: $(Dike__Node__Name).$(DOMAIN):7400
             - name: Dike__Cluster__Name
               value: bank
+            # Create it once: kubectl create secret generic bank-secret --from-file=secret=<(openssl rand -hex 32)
+            - name: Dike__Cluster__Secret
+              valueFrom:
+                secretKeyRef: { name: bank-secret, key: secret }
             # These stay the same at any replica count.
             - name: Dike__Cluster__Seeds
               value: bank-0.$(DOMAIN):7400,bank-1.$(DOMAIN):7400,bank-2.$(DOMAIN):7400
@@ -112,7 +116,7 @@ spec:
   selector:
     matchLabels: { app: bank }
 ---
-# Without TLS, the Dike port gives full control. This policy needs a network plugin that enforces it.
+# Keeps other pods away from the Dike port. This policy needs a network plugin that enforces it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

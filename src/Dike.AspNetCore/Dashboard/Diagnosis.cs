@@ -16,11 +16,11 @@ internal static class Diagnosis
     }
 
     private static Problem OfError(Exception error) => error is DikeAccessDeniedException
-        ? Make(Severity.Critical, "Access denied", "Give this app's Dike client a certificate or token with the admin role.", [error.Message])
+        ? Make(Severity.Critical, "Access denied", "Give this app's Dike client the cluster's secret, or the admin role.", [error.Message])
         : Make(
             Severity.Critical,
             "Cluster unreachable",
-            "Start the nodes; a new cluster waits for all its seeds. If they run, check this app's endpoints and TLS settings.",
+            "Start the nodes; a new cluster waits for all its seeds. If they run, check this app's endpoints, secret and TLS settings.",
             [error.Message]);
 
     private static Problem[] OfNodes(ClusterView view) =>

@@ -45,6 +45,7 @@ internal static class ConnectionOptions
     /// <summary>Adds the flags that <see cref="ClientOptions"/> reads. No flag takes a secret, because other users can see arguments.</summary>
     public static void AddTls(Command command)
     {
+        command.Options.Add(SecretSource.FileOption());
         Add("--tls-ca", "Connects with TLS and trusts the CAs in this PEM file. Default: DIKE_TLS_CA.");
         Add("--tls-cert", "Your certificate, as PEM or PFX. Default: DIKE_TLS_CERT. Put its password, if any, in DIKE_TLS_PASSWORD.");
         Add("--tls-key", "The private key of a PEM certificate. Default: DIKE_TLS_KEY.");
@@ -61,25 +62,46 @@ internal static class ConnectionOptions
             command.Options.Add(new Option<string>(name) { HelpName = value, Description = description });
     }
 
-    /// <exception cref="UsageException">The flags do not fit together, or the token cannot be read.</exception>
+    /// <exception cref="UsageException">The flags do not fit together, or the secret or token cannot be read.</exception>
     public static DikeClientOptions ClientOptions(ParseResult parsed, TimeSpan timeout, Func<string, string?>? variable = null)
     {
+        var options = new DikeClientOptions { Timeout = timeout, Secret = SecretSource.Read(parsed, variable ?? Environment.GetEnvironmentVariable) };
         variable ??= Variable;
-        var options = new DikeClientOptions { Timeout = timeout };
         ReadTls(parsed, variable, options.Tls);
         if (parsed.GetValue<string>("--token-file") is { } path)
         {
-            options.Token = ReadToken(path);
+            options.Token = ReadPrivateFile("--token-file", path, "token");
         }
-        else if (variable("DIKE_TOKEN") is { } token && !(parsed.GetValue<string>("--tls-cert") is not null && MayHaveRole(options.Tls)))
+        else if (variable("DIKE_TOKEN") is { } token && !HasCredentialFlag(parsed, options))
         {
             options.Token = token;
         }
 
-        return options.Tls.TrustedCa is null && (options.Tls.IsEnabled || options.Token is not null)
+        return options.Secret is null && options.Tls.TrustedCa is null && (options.Tls.IsEnabled || options.Token is not null)
             ? throw new UsageException("A certificate or token needs TLS: give the cluster's CA with --tls-ca or DIKE_TLS_CA.")
             : options;
     }
+
+    /// <exception cref="UsageException">The file cannot be read.</exception>
+    public static string ReadPrivateFile(string flag, string path, string content)
+    {
+        try
+        {
+            using var reader = new StreamReader(path);
+            char[] text = new char[8 << 10];
+            return new string(text, 0, reader.ReadBlock(text));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            // The path is left out, because it may be the secret itself.
+            throw new UsageException($"{flag} cannot be read: give the path of a readable file that holds the {content}.");
+        }
+    }
+
+    /// <summary>Whether a flag gives the caller a role, which then overrides the variable of the token.</summary>
+    private static bool HasCredentialFlag(ParseResult parsed, DikeClientOptions options) => parsed.GetValue<string>("--tls-cert") is null
+        ? parsed.GetValue<string>(SecretSource.Flag) is not null
+        : MayHaveRole(options);
 
     private static void ReadTls(ParseResult parsed, Func<string, string?> variable, DikeTlsOptions tls)
     {
@@ -98,13 +120,13 @@ internal static class ConnectionOptions
     }
 
     // A certificate without a role only accompanies the token, for nodes that require both. Roles from lists are known only to the nodes.
-    private static bool MayHaveRole(DikeTlsOptions tls)
+    private static bool MayHaveRole(DikeClientOptions options)
     {
         try
         {
-            using var source = new CertificateSource(tls);
+            using var source = new CertificateSource(options.Tls, options.Secret is null ? null : new ClusterSecret(options.Secret));
             TlsCredentials read = source.Read();
-            return tls.Roles.Node.Count > 0 || read.Rules.Read(read.Own!.TargetCertificate).Role is not null;
+            return options.Tls.Roles.Node.Count > 0 || read.Rules.Read(read.Own!.TargetCertificate).Role is not null;
         }
         catch (TlsException)
         {
@@ -114,21 +136,6 @@ internal static class ConnectionOptions
     }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
-
-    private static string ReadToken(string path)
-    {
-        try
-        {
-            using var reader = new StreamReader(path);
-            Span<char> text = stackalloc char[1024];
-            return text[..reader.ReadBlock(text)].ToString();
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            // The path is left out, because it may be the token itself.
-            throw new UsageException("--token-file cannot be read: give the path of a readable file that holds the token.");
-        }
-    }
 
     // With one colon, "00:30" could be seconds or minutes.
     private static bool TryParseTimeout(string text, out TimeSpan timeout) =>

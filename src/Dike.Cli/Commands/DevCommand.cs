@@ -46,6 +46,7 @@ internal sealed class DevCommand : ICliVerb
                 address, parsed.GetValue(port), parsed.GetValue(httpPort))
             {
                 DeployTimeout = TimeSpan.FromSeconds(parsed.GetValue(patience)),
+                Secret = SecretSource.Read(parsed, Environment.GetEnvironmentVariable),
                 Client = timeout => ConnectionOptions.ClientOptions(parsed, timeout),
             };
             await using var cluster = new DevCluster(terminal, options, kept);

@@ -114,6 +114,11 @@ internal sealed class DevNode(int number, DevOptions options, string dataRoot, T
         start.Environment.TryAdd("DOTNET_ENVIRONMENT", Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT") ?? "Development");
         start.Environment.TryAdd("Logging__Console__FormatterName", "simple");
         start.Environment.TryAdd("Logging__Console__FormatterOptions__SingleLine", "true");
+        if (options.Secret is not null)
+        {
+            start.Environment["Dike__Cluster__Secret"] = options.Secret;
+        }
+
         if (Build.UsesCopiedSettings)
         {
             start.Environment["DOTNET_CONTENTROOT"] = Build.Folder;

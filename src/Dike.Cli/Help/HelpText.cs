@@ -21,7 +21,7 @@ internal sealed class HelpText : SynchronousCommandLineAction
           simulate  Test Dike under faults      move       Move a replica
                                                 transfer   Change a partition's leader
         Data                                    snapshot   Save snapshots, compact logs
-          keys      List or look up keys        certs      Create trial TLS certificates
+          keys      List or look up keys        certs      Create TLS certificates
           state     Show what a key holds
           import    Load CSV or JSON lines    Repair
           export    Write CSV or JSON lines     check      Compare the replicas

@@ -2,12 +2,13 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dike.Node.Security;
+using Dike.Security;
 using Dike.Settings;
 
 namespace Dike.Cli.Security;
 
 /// <summary>Does what <c>certs</c> was asked for. Checks all names before it writes a file.</summary>
-internal sealed class CertsJob(Terminal terminal, string directory, int days)
+internal sealed class CertsJob(Terminal terminal, string directory, int days, ClusterSecret? secret)
 {
     public const int AuthorityDays = 3650;
 
@@ -23,7 +24,7 @@ internal sealed class CertsJob(Terminal terminal, string directory, int days)
         DateTime start = now.AddHours(-1);
         try
         {
-            using X509Certificate2 authority = OpenAuthority(start, now.AddDays(AuthorityDays));
+            using X509Certificate2 authority = secret is null ? OpenAuthority(start, now.AddDays(AuthorityDays)) : ExportAuthorities(secret);
             DateTime end = new[] { now.AddDays(days), authority.NotAfter.ToUniversalTime() }.Min();
             foreach ((string name, DikeRole role) in holders)
             {
@@ -38,13 +39,15 @@ internal sealed class CertsJob(Terminal terminal, string directory, int days)
             return ExitCode.Failed;
         }
 
-        terminal.Output.WriteLine("Give each process ca.crt and its own two files. Keep ca.key off the nodes: it can issue any role.");
+        terminal.Output.WriteLine(secret is null
+            ? "Give each process ca.crt and its own two files. Keep ca.key off the nodes: it can issue any role."
+            : $"Give each caller {PathOf(Authority, "crt")}, and its own two files or a token. They work as long as the nodes have this secret.");
         return ExitCode.Done;
     }
 
     private void RequireFreeNames(string[] names)
     {
-        if (names.Length == 0)
+        if (names.Length == 0 && secret is null)
         {
             throw new UsageException("Name at least one holder, as in --nodes a,b,c --admins ops --clients shop.");
         }
@@ -76,6 +79,27 @@ internal sealed class CertsJob(Terminal terminal, string directory, int days)
         X509Certificate2 authority = TrialCertificates.CreateAuthority(start, end);
         Save(authority, Authority);
         return authority;
+    }
+
+    /// <summary>Writes the CAs of all listed secrets, so that a caller trusts the nodes throughout a rotation.</summary>
+    private X509Certificate2 ExportAuthorities(ClusterSecret source)
+    {
+        string path = PathOf(Authority, "crt");
+        if (!HasFiles(Authority))
+        {
+            Directory.CreateDirectory(directory);
+            File.WriteAllText(path, source.Authorities.ExportCertificatePems() + "\n");
+            return source.OpenAuthority();
+        }
+
+        X509Certificate2Collection written = [];
+        written.ImportFromPemFile(path);
+        if (!source.Authorities.All(own => written.Any(other => other.GetPublicKey().AsSpan().SequenceEqual(own.GetPublicKey()))))
+        {
+            throw new UsageException($"{SettingText.Quote(path)} is not from this secret. Give a new directory.");
+        }
+
+        return source.OpenAuthority();
     }
 
     private void Save(X509Certificate2 certificate, string name)

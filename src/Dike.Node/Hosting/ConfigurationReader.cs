@@ -27,6 +27,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["Client"] = client => ReadClient(client, options.Client),
             ["Limits"] = limits => ReadLimits(limits, options.Limits),
             ["Tls"] = tls => ReadTls(tls, options.Tls),
+            ["Insecure"] = Switch(value => options.Insecure = value),
             ["Access"] = access => ReadSettings(access, new()
             {
                 ["Tokens"] = ReadTokens,
@@ -61,6 +62,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
     private void ReadCluster(IConfigurationSection section, ClusterOptions cluster) => ReadSettings(section, new()
     {
         ["Name"] = Text(value => cluster.Name = value),
+        ["Secret"] = Secret(value => cluster.Secret = value),
         ["MaxFeatureLevel"] = Number(value => cluster.MaxFeatureLevel = value),
         ["Seeds"] = seeds =>
         {

@@ -1,6 +1,6 @@
 namespace Dike.Node;
 
-/// <summary>Tokens and the host's own access rule. Both need TLS, and should be the same on all nodes.</summary>
+/// <summary>Tokens and the host's own access rule. Both need a secret or certificates, and should be the same on all nodes.</summary>
 public sealed class AccessOptions
 {
     /// <summary>The accepted tokens, by the name of their caller. Default: none.</summary>

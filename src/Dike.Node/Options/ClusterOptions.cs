@@ -15,6 +15,12 @@ public sealed class ClusterOptions
     public IList<string> Seeds { get; } = [];
 
     /// <summary>
+    /// One string, shared by all nodes, that gives the cluster mutual TLS without files. Its holder has full control. 32 to 512 random
+    /// characters, as from <c>openssl rand -hex 32</c>. To rotate it, list several, separated by commas. Default: none.
+    /// </summary>
+    public string? Secret { get; set; }
+
+    /// <summary>
     /// The highest feature level that this node lets the cluster rise to, 1 or more. Set it to the active level during an upgrade of Dike
     /// to keep a downgrade possible. It never lowers the level. Default: no limit.
     /// </summary>

@@ -6,10 +6,9 @@ internal static class DeploymentRisks
     /// <summary>The warnings for the node's status.</summary>
     public static IEnumerable<string> Warnings(DikeNodeOptions options)
     {
-        if (options.Tls.AcceptsPlaintext && options.ListensBeyondLoopback)
+        if (SecurityCheck.OpenPortWarning(options) is { } openPort)
         {
-            string fix = options.Tls.IsEnabled ? "Dike:Tls:Mode to Required" : "Dike:Tls";
-            yield return $"It accepts connections without TLS, so any process that reaches its port has full control of the cluster. Set {fix}.";
+            yield return openPort;
         }
     }
 }

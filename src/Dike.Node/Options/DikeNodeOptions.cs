@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Net;
 using Dike.Client;
 using Dike.Node.Persistence;
 using Dike.Paxos;
@@ -32,8 +33,14 @@ public sealed class DikeNodeOptions
     /// <summary>Limits on work and sizes.</summary>
     public LimitOptions Limits { get; set; } = new();
 
-    /// <summary>The node's certificate and the cluster's CA. Default: none, so the node speaks plaintext and trusts every caller.</summary>
+    /// <summary>The node's certificate and the cluster's CA, in place of <see cref="ClusterOptions.Secret"/> or beside it. Default: none.</summary>
     public NodeTlsOptions Tls { get; internal set; } = new();
+
+    /// <summary>
+    /// Whether the node may listen beyond loopback with neither a secret nor certificates. Any process that reaches its port then has full
+    /// control of the cluster. It does not turn a secret or certificates off. Default: false.
+    /// </summary>
+    public bool Insecure { get; set; }
 
     /// <summary>Tokens and the host's own access rule.</summary>
     public AccessOptions Access { get; internal set; } = new();
@@ -196,11 +203,17 @@ public sealed class DikeNodeOptions
 
     private bool IsLocalDevelopment => IsDevelopment && IsOnOneHost;
 
+    internal bool HasTls => Cluster.Secret is not null || Tls.IsEnabled;
+
+    internal bool AcceptsPlaintext => !HasTls || Tls.Mode is TlsMode.Allowed or TlsMode.Preferred;
+
     /// <summary>Whether other hosts can reach the node's port. A node without threads is on a virtual network.</summary>
     internal bool ListensBeyondLoopback =>
         Platform.HasThreads && AddressSetting.Parse(Node.Listener?.Address ?? Node.Listen) is { } listen && !IsLoopback(listen.Text);
 
-    private static bool IsLoopback(string address) => Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri) && uri.IsLoopback;
+    // Any other name may resolve to another address at the next start.
+    private static bool IsLoopback(string address) => AddressSetting.Parse(address)?.Canonical.Host is { } host
+        && (IPAddress.TryParse(host, out IPAddress? ip) ? IPAddress.IsLoopback(ip) : host.Equals("localhost", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
     /// Keeps the node's log in another store than the journal in files: what an adapter's own extension calls. Only for a node with an empty data directory, and from then on for good: the node's

@@ -33,7 +33,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             AddressCheck.Normalize(options.Node, options.Cluster.Seeds);
         }
 
-        options.Certificates = options.Tls.IsEnabled ? SecurityCheck.LoadCertificates(options) : null;
+        options.Certificates = options.HasTls ? SecurityCheck.LoadCertificates(options) : null;
     }
 
     /// <summary>Why the options cannot be used, one line for each problem, or null.</summary>
@@ -50,7 +50,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.Machines(options.StateMachines);
         check.Limits(options.Limits);
         check.Backups(options.Backups);
-        check._problems.AddRange(SecurityCheck.Problems(options.Tls, options.Access));
+        check._problems.AddRange(SecurityCheck.Problems(options));
         check.Switches();
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
     }

@@ -1,8 +1,8 @@
 namespace Dike.Node;
 
 /// <summary>
-/// How a node with a certificate treats plaintext. A running cluster moves to TLS through <see cref="Allowed"/>, <see cref="Preferred"/> and
-/// <see cref="Required"/>, with one rolling restart each.
+/// How a node with a secret or a certificate treats plaintext. A running cluster moves to TLS through <see cref="Allowed"/>,
+/// <see cref="Preferred"/> and <see cref="Required"/>, with one rolling restart each.
 /// </summary>
 public enum TlsMode
 {

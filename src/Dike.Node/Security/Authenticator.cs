@@ -6,21 +6,22 @@ using Dike.Wire;
 namespace Dike.Node.Security;
 
 /// <summary>Decides who a connection belongs to, from its certificate and its Hello. Changes nothing.</summary>
-internal sealed class Authenticator(NodeTlsOptions tls, AccessOptions access)
+internal sealed class Authenticator(DikeNodeOptions options)
 {
     /// <summary>Ample for a client's Hello. A peer's Hello carries contracts, but its certificate has authenticated it by then.</summary>
     public const int MaxHelloBytes = 4 << 10;
 
-    private readonly bool _acceptsPlaintext = tls.AcceptsPlaintext;
-    private readonly bool _requiresCertificate = tls.RequireClientCertificate;
+    private readonly bool _acceptsPlaintext = options.AcceptsPlaintext;
+    private readonly string _tlsSetting = options.Cluster.Secret is null ? "Tls:TrustedCa (dike: --tls-ca)" : SecretFormat.Names;
+    private readonly bool _requiresCertificate = options.Tls.RequireClientCertificate;
     private readonly (byte[] Hash, Principal Holder)[] _tokens =
-        [.. access.Tokens.Select(token => (Hash(token.Value.Secret), new Principal(token.Key, token.Value.Role, "token")))];
+        [.. options.Access.Tokens.Select(token => (Hash(token.Value.Secret), new Principal(token.Key, token.Value.Role, "token")))];
 
     /// <summary>Why no Hello could authenticate this connection, or null.</summary>
     /// <param name="remote">Null in plaintext.</param>
     public string? RefuseTransport(TlsIdentity? remote) => remote switch
     {
-        null when !_acceptsPlaintext => "the connection is plaintext, but the node requires TLS; set Tls:TrustedCa (dike: --tls-ca)",
+        null when !_acceptsPlaintext => $"the connection is plaintext, but the node requires TLS; set {_tlsSetting}",
         { Name: null } when _requiresCertificate => "the node requires a client certificate; set Tls:Certificate (dike: --tls-cert)",
         _ => remote?.Problem,
     };

@@ -11,7 +11,7 @@ internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger, Fu
     private readonly int _maxClients = options.Limits.MaxConnections;
     private readonly int _maxPending = options.Limits.MaxPendingHandshakes;
     private readonly int _maxClientFrameBytes = options.Limits.MaxFrameBytes;
-    private readonly Authenticator _authenticator = new(options.Tls, options.Access);
+    private readonly Authenticator _authenticator = new(options);
     private readonly LogThrottle _refusals = new(options.Platform);
     private readonly LogThrottle _limits = new(options.Platform);
     private readonly Lock _lock = new();

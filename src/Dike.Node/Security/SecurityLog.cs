@@ -1,5 +1,3 @@
-using System.Net;
-using Dike.Transport;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Security;
@@ -9,15 +7,9 @@ internal static partial class SecurityLog
 {
     public static void WarnIfExposed(ILogger logger, DikeNodeOptions options, string address)
     {
-        bool isLoopback = HostAndPort.TryParse(address, out HostAndPort bound)
-            && (IPAddress.TryParse(bound.Host, out IPAddress? ip)
-                ? IPAddress.IsLoopback(ip)
-                : bound.Host.Equals("localhost", StringComparison.OrdinalIgnoreCase));
-
-        // A node without threads is on a virtual network.
-        if (!isLoopback && options.Tls.AcceptsPlaintext && options.Platform.HasThreads)
+        if (SecurityCheck.OpenPortWarning(options) is { } warning)
         {
-            Exposed(logger, options.Node.Name, address, options.Tls.IsEnabled ? "Dike:Tls:Mode to Required" : "Dike:Tls");
+            Exposed(logger, options.Node.Name, address, warning);
         }
     }
 
@@ -36,7 +28,6 @@ internal static partial class SecurityLog
     [LoggerMessage(EventId = 2715, Message = "Node {Node} closed the connection from {Remote}: {Limit}")]
     public static partial void LimitReached(ILogger logger, LogLevel level, string node, string remote, string limit);
 
-    [LoggerMessage(2710, LogLevel.Warning, "Node {Node} accepts connections without TLS at {Address}. "
-        + "Any process that reaches this port has full control of the cluster. Set {Fix}")]
-    private static partial void Exposed(ILogger logger, string node, string address, string fix);
+    [LoggerMessage(2710, LogLevel.Warning, "Node {Node} listens at {Address}. {Warning}")]
+    private static partial void Exposed(ILogger logger, string node, string address, string warning);
 }

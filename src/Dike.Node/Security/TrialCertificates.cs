@@ -11,34 +11,14 @@ internal static class TrialCertificates
     {
         // Distinct names let messages, and a bundle of an old and a new CA, tell them apart.
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN=Dike trial CA {RandomNumberGenerator.GetHexString(8)}", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
-        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        CertificateRequest request = CertificateRequests.ForAuthority($"CN=Dike trial CA {RandomNumberGenerator.GetHexString(8)}", key);
         return request.CreateSelfSigned(notBefore, notAfter);
     }
 
     public static X509Certificate2 Issue(X509Certificate2 authority, string name, DikeRole? role, DateTimeOffset notBefore, DateTimeOffset notAfter)
     {
-        var subject = new X500DistinguishedNameBuilder();
-        subject.AddCommonName(name);
-        if (role is not null)
-        {
-            subject.AddOrganizationalUnitName(TlsIdentity.UnitOf(role.Value));
-        }
-
-        OidCollection usages = [new Oid(TlsCredentials.ClientAuth)];
-        if (role == DikeRole.Node)
-        {
-            usages.Add(new Oid(TlsCredentials.ServerAuth));
-        }
-
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
-        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension(usages, critical: false));
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, true, false));
+        CertificateRequest request = CertificateRequests.ForHolder(CertificateRequests.SubjectOf(name, role).Build(), role, key, authority);
         using X509Certificate2 issued = request.Create(authority, notBefore, notAfter, RandomNumberGenerator.GetBytes(16));
         return issued.CopyWithPrivateKey(key);
     }

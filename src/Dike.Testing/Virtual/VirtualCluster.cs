@@ -131,6 +131,8 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         // The virtual network has no TLS, so a host's production settings must not ask for it.
         (options.Tls, options.Access) = (new(), new() { ShowData = options.Access.ShowData });
+        options.Cluster.Secret = null;
+        options.Insecure = true;
         options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory", Zone = node.Zone };
         (options.LoggerFactory, options.DiskProbeInterval, options.CollectionPause) = (_problems, TimeSpan.Zero, TimeSpan.Zero);
         options.Cluster.Seeds.Clear();

@@ -62,7 +62,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
 
         ImmutableArray<string> addresses =
             [.. endpoints.SelectMany(AddressSetting.ValidItems).DistinctBy(address => address.Canonical).Select(address => address.Text)];
-        TlsContext? tls = options.Tls.IsEnabled ? LoadTls(options) : null;
+        TlsContext? tls = options.HasTls ? LoadTls(options) : null;
         return new ClientSettings(addresses, options.Timeout, options.MaxInFlight, options.MaxFrameBytes, options.ClusterName ?? "")
         {
             MaxQueuedBytes = options.MaxQueuedBytes,
@@ -77,7 +77,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     {
         try
         {
-            return new TlsContext(options.Tls, node: null, options.LoggerFactory.CreateLogger<DikeClient>());
+            return new TlsContext(options.Tls, node: null, options.LoggerFactory.CreateLogger<DikeClient>(), options.Secret);
         }
         catch (TlsException error)
         {
@@ -140,7 +140,12 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
             yield return Fail.BadOption("Token", "malformed", TokenFormat.Advice);
         }
 
-        if (options.Token is not null && !options.Tls.IsEnabled)
+        if (options.Secret is not null && SecretFormat.Refuse(options.Secret) is var (fault, fix))
+        {
+            yield return Fail.BadOption("Secret", fault, fix);
+        }
+
+        if (options.Token is not null && !options.HasTls)
         {
             yield return Fail.BadOption("Token", "set without TLS", "set Tls.TrustedCa, because a token is never sent in plaintext");
         }

@@ -39,7 +39,13 @@ public sealed class DikeClientOptions
     /// </summary>
     public string? ClusterName { get; set; }
 
-    /// <summary>The cluster's CA and this client's certificate. Default: none, so the client speaks plaintext.</summary>
+    /// <summary>
+    /// The nodes' <c>Dike:Cluster:Secret</c>, or several separated by commas. It turns TLS on, and gives full control of the cluster.
+    /// A <see cref="Token"/> or a certificate in <see cref="Tls"/> decides the role instead. Default: none.
+    /// </summary>
+    public string? Secret { get; set; }
+
+    /// <summary>The cluster's CA and this client's certificate. Default: none, so a client without a secret speaks plaintext.</summary>
     public DikeTlsOptions Tls { get; } = new();
 
     /// <summary>A secret that the nodes list under <c>Dike:Access:Tokens</c>. Needs <see cref="Tls"/>. It is trimmed. Default: none.</summary>
@@ -50,4 +56,6 @@ public sealed class DikeClientOptions
 
     /// <summary>The clock of deadlines and pauses. Default: the system's.</summary>
     public TimeProvider TimeProvider { get; set; } = TimeProvider.System;
+
+    internal bool HasTls => Secret is not null || Tls.IsEnabled;
 }

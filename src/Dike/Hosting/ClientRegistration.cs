@@ -1,3 +1,4 @@
+using Dike.Security;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -36,7 +37,9 @@ internal sealed record ClientRegistration(string? Name)
         options.LoggerFactory = services.GetService<ILoggerFactory>() ?? options.LoggerFactory;
         if (services.GetService<IConfiguration>() is { } configuration)
         {
-            new ClientSettingsReader(options).Read(configuration.GetSection(Section), configuration.GetSection(ConnectionString));
+            // A named client calls another cluster, whose secret differs.
+            IConfigurationSection? secret = Name is null ? configuration.GetSection(SecretFormat.Setting) : null;
+            new ClientSettingsReader(options).Read(secret, configuration.GetSection(Section), configuration.GetSection(ConnectionString));
         }
     }
 

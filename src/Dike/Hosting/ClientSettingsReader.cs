@@ -1,3 +1,4 @@
+using Dike.Security;
 using Dike.Settings;
 using Microsoft.Extensions.Configuration;
 
@@ -6,11 +7,21 @@ namespace Dike.Hosting;
 /// <summary>Reads a client's section, and then its connection string, which takes the same settings.</summary>
 internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionReader
 {
+    private static readonly string[] SecretNames = ["Secret=", "Token=", "Password="];
+
     private readonly List<string> _problems = [];
 
+    /// <param name="clusterSecret">The nodes' setting, which the two others override. Null for a named client.</param>
+    /// <param name="section">The client's section.</param>
+    /// <param name="connectionString">Its connection string.</param>
     /// <exception cref="DikeConfigurationException">Lists every setting that could not be read.</exception>
-    public void Read(IConfigurationSection section, IConfigurationSection connectionString)
+    public void Read(IConfigurationSection? clusterSecret, IConfigurationSection section, IConfigurationSection connectionString)
     {
+        if (clusterSecret.Exists())
+        {
+            Secret(value => options.Secret = value)(clusterSecret);
+        }
+
         ReadClient(section);
         if (!string.IsNullOrWhiteSpace(connectionString.Value))
         {
@@ -35,9 +46,11 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         {
             string[] pair = part.Split('=', 2, StringSplitOptions.TrimEntries);
             string path = $"{setting.Path}:{(pair.Length == 2 ? pair[0] : nameof(options.Endpoints))}";
-            bool lacksSemicolon = pair[^1].Contains("Token=", StringComparison.OrdinalIgnoreCase)
-                || pair[^1].Contains("Password=", StringComparison.OrdinalIgnoreCase);
-            if ((pair.Length == 1 && index > 0) || lacksSemicolon || settings[path] is not null)
+            bool lacksSemicolon = SecretNames.Any(name => pair[^1].Contains(name, StringComparison.OrdinalIgnoreCase));
+
+            // A secret in Base64 ends with '=', and would pass for a name.
+            bool lacksName = pair.Length == 1 ? index > 0 : SecretFormat.Resembles(pair[0]);
+            if (lacksName || lacksSemicolon || settings[path] is not null)
             {
                 // The part is not shown: it may be a piece of a secret.
                 Refuse(setting, $"is malformed or repeats a name in part {index + 1}: write it as Endpoints=a:7400,b:7400;Timeout=5s");
@@ -60,6 +73,7 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         ["MaxWatches"] = Number(value => options.MaxWatches = value),
         ["StrictArguments"] = Switch(value => options.StrictArguments = value),
         ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),
+        ["Secret"] = Secret(value => options.Secret = value),
         ["Token"] = Text(value => options.Token = value),
         ["Tls"] = tls => ReadSettings(tls, TlsSettings(options.Tls)),
     });

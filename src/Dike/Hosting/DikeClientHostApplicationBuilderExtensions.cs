@@ -7,8 +7,8 @@ namespace Microsoft.Extensions.Hosting;
 public static class DikeClientHostApplicationBuilderExtensions
 {
     /// <summary>
-    /// Adds an <see cref="IDikeClient"/> that connects with its first call. Its settings are the section <c>Dike:Client</c>, then the connection
-    /// string <c>Dike</c>, then <paramref name="configure"/>.
+    /// Adds an <see cref="IDikeClient"/> that connects with its first call. Its settings are <c>Dike:Cluster:Secret</c>, then the section
+    /// <c>Dike:Client</c>, then the connection string <c>Dike</c>, then <paramref name="configure"/>.
     /// </summary>
     public static TBuilder AddDikeClient<TBuilder>(this TBuilder builder, Action<DikeClientOptions>? configure = null)
         where TBuilder : IHostApplicationBuilder

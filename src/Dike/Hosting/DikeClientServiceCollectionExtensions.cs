@@ -7,8 +7,8 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class DikeClientServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds an <see cref="IDikeClient"/> that connects with its first call. Its settings are the section <c>Dike:Client</c>, then the connection
-    /// string <c>Dike</c>, then <paramref name="configure"/>.
+    /// Adds an <see cref="IDikeClient"/> that connects with its first call. Its settings are <c>Dike:Cluster:Secret</c>, then the section
+    /// <c>Dike:Client</c>, then the connection string <c>Dike</c>, then <paramref name="configure"/>.
     /// </summary>
     public static IServiceCollection AddDikeClient(this IServiceCollection services, Action<DikeClientOptions>? configure = null)
     {

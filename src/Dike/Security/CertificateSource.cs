@@ -5,8 +5,11 @@ using System.Text;
 
 namespace Dike.Security;
 
-/// <summary>Reads the files and selectors of <see cref="DikeTlsOptions"/>. Not thread-safe.</summary>
-internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
+/// <summary>Reads the files and selectors of <see cref="DikeTlsOptions"/>, and adds what a secret gives. Not thread-safe.</summary>
+/// <param name="options">Where the certificates are.</param>
+/// <param name="secret">The cluster's secret, if this process has it.</param>
+/// <param name="node">The name for the secret's certificate, or null for a client.</param>
+internal sealed class CertificateSource(DikeTlsOptions options, ClusterSecret? secret = null, string? node = null) : IDisposable
 {
     private const int MaxFileBytes = 1 << 20;
 
@@ -22,6 +25,7 @@ internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
     private readonly List<WeakReference<X509Certificate2>> _loaded = [];
     private byte[] _digest = [];
     private TlsCredentials? _last;
+    private SslStreamCertificateContext? _issued;
 
     /// <summary>Schannel cannot use a key that exists only in memory. An import writes it to a file, which disposal deletes.</summary>
     public bool ImportsKeys { get; init; } = OperatingSystem.IsWindows();
@@ -50,7 +54,9 @@ internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
             throw new TlsException($"the certificate '{own.Subject}' has no private key");
         }
 
-        _last = new TlsCredentials(own is null ? null : SslStreamCertificateContext.Create(own, chain, offline: true), authorities, _rules);
+        _issued ??= IssueFromSecret();
+        SslStreamCertificateContext? context = own is null ? _issued : SslStreamCertificateContext.Create(own, chain, offline: true);
+        _last = new TlsCredentials(context, [.. authorities, .. secret?.Authorities ?? []], _rules) { Secret = secret, FromSecret = _issued };
         _digest = digest;
         return _last;
     }
@@ -93,6 +99,18 @@ internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
         }
     }
 
+    private SslStreamCertificateContext? IssueFromSecret()
+    {
+        if (secret is null)
+        {
+            return null;
+        }
+
+        // The CA is not sent along: each process has its own copy.
+        X509Certificate2 issued = secret.Issue(node ?? ClusterSecret.ClientName, node is null ? DikeRole.Admin : DikeRole.Node);
+        return SslStreamCertificateContext.Create(Import(Track(issued)), additionalCertificates: null, offline: true);
+    }
+
     private X509Certificate2 Track(X509Certificate2 certificate)
     {
         _loaded.RemoveAll(loaded => !loaded.TryGetTarget(out _));
@@ -123,7 +141,7 @@ internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
 
     private void RequireOneSourceEach()
     {
-        if ((_caPath is null) == (_selectAuthorities is null))
+        if (_caPath is null ? _selectAuthorities is null && secret is null : _selectAuthorities is not null)
         {
             throw new TlsException("set either TrustedCa, the PEM file of the cluster's CA, or TrustedCaSelector");
         }
@@ -145,7 +163,7 @@ internal sealed class CertificateSource(DikeTlsOptions options) : IDisposable
             throw new TlsException($"TrustedCa '{_caPath}' holds a damaged certificate", error);
         }
 
-        if (authorities.Count == 0)
+        if (authorities.Count == 0 && (_caPath is not null || _selectAuthorities is not null))
         {
             throw new TlsException(_caPath is null ? "TrustedCaSelector returned no certificate" : $"TrustedCa '{_caPath}' holds no PEM certificate");
         }

@@ -17,7 +17,9 @@ internal static class ChainCheck
         string subject = TlsIdentity.Describe(certificate);
         if ((lacksRoot && !isAnchored) || faults.HasFlag(X509ChainStatusFlags.NotSignatureValid))
         {
-            return $"{subject} was issued by {TlsIdentity.Quote(certificate.Issuer)}, which does not lead to a trusted CA (TrustedCa)";
+            return ClusterSecret.IsNamedBy(certificate)
+                ? ClusterSecret.Mismatch
+                : $"{subject} was issued by {TlsIdentity.Quote(certificate.Issuer)}, which does not lead to a trusted CA (TrustedCa)";
         }
 
         return RefuseDatesOrUsage(certificate, chain) ?? (lacksRoot && (faults & ~NoTrustedRoot) == 0 ? null : $"{subject} is invalid: {faults}");

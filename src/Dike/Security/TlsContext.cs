@@ -22,10 +22,11 @@ internal sealed partial class TlsContext : IDisposable
     /// <param name="options">Where the certificates are.</param>
     /// <param name="node">The name that the certificate must have, or null for a client.</param>
     /// <param name="logger">Told about reloads and failed handshakes.</param>
+    /// <param name="secret">The cluster's secrets, as <see cref="SecretFormat"/> accepts them, or null.</param>
     /// <exception cref="TlsException">The certificates cannot be used.</exception>
-    public TlsContext(DikeTlsOptions options, string? node, ILogger logger)
+    public TlsContext(DikeTlsOptions options, string? node, ILogger logger, string? secret = null)
     {
-        _source = new CertificateSource(options);
+        _source = new CertificateSource(options, secret is null ? null : new ClusterSecret(secret), node);
         _node = node;
         _logger = new PlainTextLogger(logger);
         try
@@ -47,7 +48,7 @@ internal sealed partial class TlsContext : IDisposable
     /// <summary>The clock of expiry warnings. Handshakes use the system's.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>The time until the certificate or one of its CAs expires; null without a certificate. Never blocks.</summary>
+    /// <summary>The time until the certificate or one of its CAs expires; null if nothing expires. Never blocks.</summary>
     public TimeSpan? TimeLeft => _validities is [var first, ..] ? first.NotAfter - Time.GetUtcNow() : null;
 
     /// <summary>What expires soon or has expired, with the remedy; null if all is well. Never blocks.</summary>

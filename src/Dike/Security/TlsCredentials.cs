@@ -10,6 +10,14 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Cert
     public const string ServerAuth = "1.3.6.1.5.5.7.3.1";
     public const string ClientAuth = "1.3.6.1.5.5.7.3.2";
 
+    /// <summary>Null unless this process has the cluster's secret.</summary>
+    public ClusterSecret? Secret { get; init; }
+
+    /// <summary>The certificate from <see cref="Secret"/>. It is also <see cref="Own"/>, unless the settings name another.</summary>
+    public SslStreamCertificateContext? FromSecret { get; init; }
+
+    public bool PresentsSecret => FromSecret is not null && Own == FromSecret;
+
     /// <summary>Validates offline, so that a stranger's certificate cannot make this process fetch a URL.</summary>
     public X509ChainPolicy Policy(string usage)
     {
@@ -28,6 +36,12 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Cert
     /// <summary>What a certificate proves, given the chain that .NET has built for it under <see cref="Policy"/>.</summary>
     public TlsIdentity Identify(X509Certificate2 certificate, X509Chain chain, bool isChainValid)
     {
+        if (Secret?.IsProvenBy(certificate) == true)
+        {
+            // The settings' rules describe the names of another issuer.
+            return NamingRules.Default.Read(certificate);
+        }
+
         TlsIdentity claimed = Rules.Read(certificate);
         return !isChainValid && ChainCheck.Refuse(certificate, chain, Authorities) is { } problem ? new(claimed.Name, null, problem) : claimed;
     }
@@ -37,7 +51,7 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Cert
     {
         if (Own is null)
         {
-            return "a node needs a certificate; set Certificate:Path";
+            return "a node needs a certificate; set Certificate:Path, or Dike:Cluster:Secret";
         }
 
         using X509Chain chain = ChainFor(Own);
@@ -57,10 +71,10 @@ internal sealed record TlsCredentials(SslStreamCertificateContext? Own, X509Cert
         return chain.Build(Own.TargetCertificate) ? null : ChainCheck.RefuseDatesOrUsage(Own.TargetCertificate, chain);
     }
 
-    /// <summary>The dates of the certificate and its CAs, the first to expire first.</summary>
+    /// <summary>The dates of the certificate and its CAs, the first to expire first. Empty if nothing expires.</summary>
     public Validity[] ReadValidities()
     {
-        if (Own is null)
+        if (Own is null || PresentsSecret)
         {
             return [];
         }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dike.Security;
 using Microsoft.Extensions.Configuration;
 
 namespace Dike.Settings;
@@ -63,6 +64,25 @@ internal abstract class SectionReader
             Refuse(section, $"is {SettingText.Quote(section.Value)} and also the list {list}: remove one, or use the same form in all sources");
         }
     }
+
+    /// <summary>A cluster's secret, or a list of them in one value or in an array. Unlike <see cref="ReadList"/>, it quotes nothing.</summary>
+    protected Action<IConfigurationSection> Secret(Action<string> set) => setting =>
+    {
+        string?[] items = [.. setting.GetChildren().Select(child => child.Value)];
+        string list = items.Length == 0 ? setting.Value ?? "" : string.Join(',', items);
+        if (items.Length > 0 && !string.IsNullOrEmpty(setting.Value))
+        {
+            Refuse(setting, "is one value and also an array: remove one, or use the same form in all sources");
+        }
+        else if (SecretFormat.Refuse(list) is var (fault, fix))
+        {
+            Refuse(setting, $"is {fault}: {fix}");
+        }
+        else
+        {
+            set(list);
+        }
+    };
 
     protected void ReadSettings(IConfigurationSection section, Dictionary<string, Action<IConfigurationSection>> settings)
     {
@@ -150,6 +170,7 @@ internal abstract class SectionReader
     // A secret may have been put one level too high, or inside JSON that was given as one value.
     private static string Shown(IConfigurationSection setting) =>
         SecretMarks.Any(mark => $"{setting.Path} {setting.Value}".Contains(mark, StringComparison.OrdinalIgnoreCase))
+        || SecretFormat.Resembles(setting.Value)
             ? "set to a value that may be secret"
             : SettingText.Quote(setting.Value);
 

@@ -338,7 +338,7 @@ internal sealed class TcpConnection : IConnection
             if (_limits.Tls is null)
             {
                 // Any plaintext answer lets the other end name the cause.
-                const string Reason = "the connection began with TLS, but this node speaks only plaintext; set Dike:Tls";
+                const string Reason = "the connection began with TLS, but this node speaks only plaintext; set Dike:Cluster:Secret or Dike:Tls";
                 Send(new Refused(Reason));
                 await EndsInTimeAsync(_sender.EndAsync()).ConfigureAwait(false);
                 throw new InvalidFrameException(Reason);

@@ -96,7 +96,11 @@ internal sealed class TlsChannel : IDisposable
             AllowRenegotiation = false,
             AllowTlsResume = false,
         };
-        if (isBlocking)
+        if (credentials.FromSecret is not null && !credentials.PresentsSecret)
+        {
+            await AcceptWithEitherAsync(options, credentials.FromSecret, isBlocking).ConfigureAwait(false);
+        }
+        else if (isBlocking)
         {
             Stream.AuthenticateAsServer(options);
         }
@@ -117,11 +121,34 @@ internal sealed class TlsChannel : IDisposable
 
     public void Dispose() => Stream.Dispose();
 
+    /// <summary>For a node with two certificates. Only the asynchronous handshake can choose a chain by the server name.</summary>
+    private Task AcceptWithEitherAsync(SslServerAuthenticationOptions options, SslStreamCertificateContext fromSecret, bool isBlocking)
+    {
+        Task handshake = Stream.AuthenticateAsServerAsync(
+            (_, hello, _, _) =>
+            {
+                if (hello.ServerName == ClusterSecret.ServerName)
+                {
+                    options.ServerCertificateContext = fromSecret;
+                }
+
+                return ValueTask.FromResult(options);
+            },
+            state: null);
+        if (isBlocking)
+        {
+            // The reader must continue on its own thread.
+            handshake.GetAwaiter().GetResult();
+        }
+
+        return handshake;
+    }
+
     private void Connect(string host, TlsCredentials credentials)
     {
         Stream.AuthenticateAsClient(new SslClientAuthenticationOptions
         {
-            TargetHost = host,
+            TargetHost = credentials.PresentsSecret ? ClusterSecret.ServerName : host,
             ClientCertificateContext = credentials.Own,
             CertificateChainPolicy = credentials.Policy(TlsCredentials.ServerAuth),
             RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>

@@ -103,7 +103,8 @@ internal sealed class TlsSocketStream(SocketReader reader, ReadOnlyMemory<byte> 
 
         if (_handshakeBytes == 0 && bytes is [not (HandshakeRecord or AlertRecord), ..])
         {
-            throw new TlsException("the other end answered in plaintext; set Dike:Tls on that node, or connect without TLS");
+            throw new TlsException(
+                $"the other end answered in plaintext; set {SecretFormat.Setting} or Dike:Tls on that node, or connect without a secret and TLS");
         }
 
         _handshakeBytes += bytes.Length;

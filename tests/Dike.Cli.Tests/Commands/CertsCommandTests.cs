@@ -36,6 +36,34 @@ public sealed class CertsCommandTests : IDisposable
         string[] As(string name) => ["--tls-cert", _cli.PathOf($"{name}.crt"), "--tls-key", _cli.PathOf($"{name}.key")];
     }
 
+    [Fact]
+    public async Task Certs_FromTheSecret_GiveLesserRoles_AndWriteNoCaKey()
+    {
+        const string Secret = Token + Token;
+        await File.WriteAllLinesAsync(_cli.PathOf("secret"), [Secret], TestContext.Current.CancellationToken);
+        await File.WriteAllLinesAsync(_cli.PathOf("other"), [$"other{Secret}"], TestContext.Current.CancellationToken);
+        await File.WriteAllLinesAsync(_cli.PathOf("token"), [Token], TestContext.Current.CancellationToken);
+        string[] certs = ["certs", _cli.Directory, "--from-secret", "--secret-file"];
+        var options = new DikeNodeOptions
+        {
+            Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = _cli.PathOf("data") },
+            Cluster = { Secret = Secret },
+            Access = { Tokens = { ["robot"] = new() { Secret = Token, Role = DikeRole.Admin } } },
+        };
+        await using DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken);
+        string[] trusting = ["--node", node.Address, "--tls-ca", _cli.PathOf("ca.crt")];
+
+        Assert.Equal(ExitCode.Done, await _cli.RunAsync([.. certs, _cli.PathOf("secret")]));
+        Assert.Equal(ExitCode.Done, await _cli.RunAsync([.. certs, _cli.PathOf("secret"), "--clients", "shop"]));
+        Assert.Equal(ExitCode.WrongUsage, await _cli.RunAsync([.. certs, _cli.PathOf("other"), "--clients", "guest"]));
+
+        await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, ["status", "--node", node.Address, "--secret-file", _cli.PathOf("secret")]);
+        await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, ["status", .. trusting, "--token-file", _cli.PathOf("token")]);
+        await _cli.RunAsync(["skip", "0", "1", .. trusting, "--tls-cert", _cli.PathOf("shop.crt"), "--tls-key", _cli.PathOf("shop.key")]);
+        Assert.Contains("needs the role Admin", _cli.Error, StringComparison.Ordinal);
+        Assert.False(File.Exists(_cli.PathOf("ca.key")));
+    }
+
     [Theory]
     [InlineData("a,kept")]
     [InlineData("a,A")]

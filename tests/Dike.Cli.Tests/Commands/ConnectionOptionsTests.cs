@@ -34,6 +34,34 @@ public sealed class ConnectionOptionsTests
     }
 
     [Fact]
+    public async Task Secret_ComesFromItsFile_OrElseFromAVariable()
+    {
+        const string Secret = "0123456789abcdef0123456789abcdef";
+        using var cli = new RecordedCommandLine(_ => null);
+        await File.WriteAllTextAsync(cli.PathOf("secret"), $"file{Secret}", TestContext.Current.CancellationToken);
+        Dictionary<string, string> all = new() { ["DIKE_SECRET"] = Secret, ["Dike__Cluster__Secret"] = $"node{Secret}", ["DIKE_TOKEN"] = "token" };
+
+        Assert.True(ReadTls(["--secret-file", cli.PathOf("secret")], all) is { Secret: $"file{Secret}", Token: null });
+        Assert.True(ReadTls([], all) is { Secret: Secret, Token: "token" });
+        Assert.Equal(Secret, ReadTls([], new() { ["Dike__Cluster__Secret"] = Secret }).Secret);
+        Assert.Matches("^DIKE_SECRET is empty", Assert.Throws<UsageException>(() => ReadTls([], new() { ["DIKE_SECRET"] = "" })).Message);
+    }
+
+    [Theory]
+    [InlineData("status --node a --secret hunter2")]
+    [InlineData("call Ring k Add --secret=hunter2")]
+    [InlineData("status --node a --secret-file hunter2")]
+    public async Task Secret_AsAnArgument_IsRefusedAndNotRepeated(string arguments)
+    {
+        using var cli = new RecordedCommandLine(_ => null);
+
+        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
+
+        Assert.Contains("--secret-file", cli.Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", cli.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void NamingOptions_ComeFromFlagsOrVariables()
     {
         DikeClientOptions[] both =

@@ -8,6 +8,8 @@ namespace Dike.Node.Tests.Hosting;
 
 public sealed class AddDikeClientTests
 {
+    private const string Secret = "hidden+0123456789/abcdef0123456789abcdef012=";
+
     [Fact]
     public async Task Clients_StartBeforeTheirClusters_AndShareIdempotencyKeys()
     {
@@ -48,6 +50,27 @@ public sealed class AddDikeClientTests
     }
 
     [Theory]
+    [InlineData(Secret, null, $"Dike:Cluster:Secret={Secret}")]
+    [InlineData($"{Secret},2{Secret}", null, $"Dike:Cluster:Secret:0={Secret}", $"Dike:Cluster:Secret:1=2{Secret}")]
+    [InlineData($"2{Secret}", null, $"Dike:Cluster:Secret={Secret}", $"Dike:Client:Secret=2{Secret}")]
+    [InlineData($"{Secret},2{Secret}", null, $"ConnectionStrings:Dike=a,b;Secret={Secret},2{Secret};Timeout=2s")]
+    [InlineData(null, Secret, $"Dike:Clients:billing:Secret={Secret}")]
+    [InlineData(null, Secret, $"ConnectionStrings:billing=Secret={Secret};Endpoints=a")]
+    public void Secret_OfTheNodes_ReachesOnlyTheDefaultClient(string? ofDefault, string? ofNamed, params string[] settings)
+    {
+        using IHost host = Builder(settings).AddDikeClient().AddDikeClient("billing").Build();
+
+        var read = host.Services.GetRequiredService<IOptionsMonitor<DikeClientOptions>>();
+
+        Assert.Equal((ofDefault, ofNamed), (read.CurrentValue.Secret, read.Get("billing").Secret));
+    }
+
+    [Theory]
+    [InlineData("Dike:Cluster:Secret=", "Dike:Cluster:Secret is empty")]
+    [InlineData("Dike:Client:Secret=hidden", "Dike:Client:Secret is too short")]
+    [InlineData("ConnectionStrings:Dike=a;Secret=", "ConnectionStrings:Dike:Secret is empty")]
+    [InlineData($"ConnectionStrings:Dike=a;{Secret}", "part 2")]
+    [InlineData($"ConnectionStrings:Dike=Endpoints=a,Secret={Secret}", "part 1")]
     [InlineData("Dike:Client:Timeout=1s", "Endpoints.*Dike:Client and ConnectionStrings:Dike")]
     [InlineData("Dike:Client:Endpoint=a", "Dike:Client:Endpoint is no setting")]
     [InlineData("Dike:Client=a;Token=hidden", "a section takes no value")]

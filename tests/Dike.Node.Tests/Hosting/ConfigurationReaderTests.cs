@@ -46,7 +46,7 @@ public sealed class ConfigurationReaderTests
     [Fact]
     public void Read_ListenAndAdvertise_GetThePortAndTheSpellingOfTheSeed()
     {
-        NodeOptions node = Valid("Node:Listen=tcp://0.0.0.0", "Node:Advertise=tcp://B", "Cluster:Seeds=a,b,c").Node;
+        NodeOptions node = Valid("Node:Listen=tcp://0.0.0.0", "Node:Advertise=tcp://B", "Cluster:Seeds=a,b,c", "Insecure=true").Node;
 
         Assert.Equal(("0.0.0.0:7400", "b:7400"), (node.Listen, node.Advertise));
     }
@@ -115,8 +115,8 @@ public sealed class ConfigurationReaderTests
     [InlineData("Dike:Lease:Unit", "Lease=1s", "Lease:Unit=ms")]
     [InlineData("'tcp://A.:7400', which is already listed as 'a'", "Cluster:Seeds=a,b,tcp://A.:7400")]
     [InlineData("already listed as '[::1]'", "Cluster:Seeds=[::1],b,[0::0:1]")]
-    [InlineData("'a', but the node listens on 0.0.0.0:1", "Node:Listen=0.0.0.0:1", "Node:Advertise=a")]
-    [InlineData("'a,b,c', but the node listens on 0.0.0.0:1", "Node:Listen=0.0.0.0:1", "Cluster:Seeds=a,b,c")]
+    [InlineData("'a', but the node listens on 0.0.0.0:1", "Node:Listen=0.0.0.0:1", "Node:Advertise=a", "Insecure=true")]
+    [InlineData("'a,b,c', but the node listens on 0.0.0.0:1", "Node:Listen=0.0.0.0:1", "Cluster:Seeds=a,b,c", "Insecure=true")]
     [InlineData("MaxFrameBytes is 'big'", "Limits:MaxFrameBytes=big", "Limits:MaxCommandBytes=32MB")]
     [InlineData("Replicas is 2: give 1, 3 or 5", "StateMachines:Tally:Replicas=2")]
     [InlineData(@"'a\r'", "Node:Name=a\r")]

@@ -8,6 +8,7 @@ namespace Dike.Node.Tests.Security;
 public sealed class SecuritySettingsTests
 {
     private const string Secret = "hunter2-hunter2-hunter2";
+    private const string Long = SecretTests.New;
 
     [Fact]
     public void Read_EverySetting_Arrives()
@@ -44,6 +45,20 @@ public sealed class SecuritySettingsTests
     [InlineData("at most one '*'", "Tls:Roles:Node=*.*.svc")]
     [InlineData("NodeName is '{name}.svc'", "Tls:NodeName={name}.svc")]
     [InlineData("'48:00:00', which means 48 days, not hours. Write 48h", "Cluster:ReplaceAfter=48:00:00")]
+    [InlineData("Dike:Cluster:Secret is empty", "Cluster:Secret=")]
+    [InlineData("Dike:Cluster:Secret is empty", "Cluster:Secret= ", "Insecure=true")]
+    [InlineData("Dike:Cluster:Secret is too short", $"Cluster:Secret={Secret}")]
+    [InlineData("item 2 is empty", $"Cluster:Secret={Long},")]
+    [InlineData("item 2 is too short", $"Cluster:Secret:0={Long}", $"Cluster:Secret:1={Secret}")]
+    [InlineData("one value and also an array", $"Cluster:Secret={Long}", $"Cluster:Secret:0={Long}")]
+    [InlineData("without spaces", $"Cluster:Secret={Long} {Long}")]
+    [InlineData("was not expanded", "Cluster:Secret=$(hunter2_FOR_THE_CLUSTER_IN_PRODUCTION)")]
+    [InlineData("a section takes no value", $"Cluster={Long}")]
+    [InlineData("give true or false", $"Insecure={Long}")]
+    [InlineData("also the cluster's secret", $"Cluster:Secret={Long}", $"Access:Tokens:a:Secret={Long}")]
+    [InlineData("TrustedCa '' cannot be read", $"Cluster:Secret={Long}", "Tls:TrustedCa=")]
+    [InlineData("openssl rand -hex 32", "Node:Listen=0.0.0.0:7400", "Tls:Mode=Allowed")]
+    [InlineData("set either TrustedCa", "Node:Listen=0.0.0.0:7400", "Tls:NodeName=shop")]
     [InlineData("holds PEM text", "Tls:TrustedCa=a", $"Tls:Certificate:Path=-----BEGIN {Secret}")]
     public void Validate_WrongSetting_NamesItButNoSecret(string expected, params string[] settings)
     {
@@ -51,6 +66,42 @@ public sealed class SecuritySettingsTests
 
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "0.0.0.0:7400")]
+    [InlineData(true, "tcp://0.0.0.0", "Insecure=false")]
+    [InlineData(true, "[::]:7400")]
+    [InlineData(true, "[::ffff:192.0.2.1]:7400")]
+    [InlineData(true, "192.0.2.1:0")]
+    [InlineData(true, "dike-0:7400")]
+    [InlineData(true, "loopback:7400")]
+    [InlineData(true, "localhost.example.com:7400")]
+    [InlineData(false, "LOCALHOST:7400")]
+    [InlineData(false, "127.1.2.3:7400")]
+    [InlineData(false, "[::1]:7400")]
+    [InlineData(false, "0.0.0.0:7400", "Insecure=true")]
+    [InlineData(false, "0.0.0.0:7400", "Tls:TrustedCa=a")]
+    [InlineData(false, "0.0.0.0:7400", $"Cluster:Secret={Long}")]
+    [InlineData(false, "0.0.0.0:7400", $"Cluster:Secret:0={Long}", $"Cluster:Secret:1={SecretTests.Old}", "Tls:Mode=Allowed")]
+    public void Listening_BeyondLoopback_NeedsProtectionOrConsent(bool isRefused, string address, params string[] settings)
+    {
+        DikeNodeOptions options = Read([$"Node:Listen={address}", .. settings]);
+        options.IsDevelopment = true;
+
+        Assert.Matches(isRefused ? "^Dike:Cluster:Secret is not set.*openssl rand.*Dike:Insecure=true.$" : "^$", OptionsCheck.Invalid(options) ?? "");
+    }
+
+    [Fact]
+    public void Secret_InCode_IsCheckedToo()
+    {
+        DikeNodeOptions options = Read();
+        options.Cluster.Secret = "";
+
+        var error = Assert.Throws<DikeConfigurationException>(() => DikeClient.Create(["a"], new DikeClientOptions { Secret = Secret }));
+
+        Assert.StartsWith("Dike:Cluster:Secret is empty", OptionsCheck.Invalid(options), StringComparison.Ordinal);
+        Assert.StartsWith("The client option Secret is too short", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -68,12 +119,15 @@ public sealed class SecuritySettingsTests
     [InlineData(1, "0.0.0.0:7400")]
     [InlineData(1, "dike-0:7400")]
     [InlineData(0, "0.0.0.0:7400", "Tls:TrustedCa=a")]
+    [InlineData(0, "0.0.0.0:7400", $"Cluster:Secret={Long}", "Insecure=true")]
+    [InlineData(1, "0.0.0.0:7400", $"Cluster:Secret={Long}", "Tls:Mode=Allowed")]
+    [InlineData(1, "0.0.0.0:7400", $"Cluster:Secret={Long}", "Tls:Mode=Preferred")]
     [InlineData(1, "[::]:7400", "Tls:TrustedCa=a", "Tls:Mode=Preferred")]
     public void WarnIfExposed_OnlyForPlaintextBeyondLoopback(int warnings, string address, params string[] settings)
     {
         using var log = new RecordingLoggers();
 
-        SecurityLog.WarnIfExposed(log.CreateLogger("node"), Read(settings), address);
+        SecurityLog.WarnIfExposed(log.CreateLogger("node"), Read([$"Node:Listen={address}", .. settings]), address);
 
         Assert.Equal(warnings, log.Count(2710));
     }
