@@ -82,6 +82,7 @@ public static class DikeClusterBuilderExtensions
         {
             RequireSingleProcesses(cluster);
             layout.RequireAllStoredNodes();
+            layout.CreateDataDirectory();
             return layout.RequireFreePortsAsync(token);
         });
 
@@ -109,6 +110,18 @@ public static class DikeClusterBuilderExtensions
         }
 
         return cluster;
+    }
+
+    /// <summary>Gives the nodes a <c>Dike:Cluster:Secret</c>, and adds it to the connection string. A local cluster also runs without one.</summary>
+    /// <param name="cluster">The cluster.</param>
+    /// <param name="secret">A parameter with 32 or more random characters, as from <c>AddParameter("dike-secret", secret: true)</c>.</param>
+    public static IResourceBuilder<DikeClusterResource> WithSecret(
+        this IResourceBuilder<DikeClusterResource> cluster, IResourceBuilder<ParameterResource> secret)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        ArgumentNullException.ThrowIfNull(secret);
+        cluster.Resource.Secret = secret.Resource;
+        return cluster.WithNodes((node, _) => node.WithEnvironment("Dike__Cluster__Secret", secret));
     }
 
     /// <summary>The port has no proxy, because a node finds itself among the seeds by its address.</summary>

@@ -13,8 +13,12 @@ public sealed class DikeClusterResource : Resource, IResourceWithConnectionStrin
     /// <summary>The nodes, named <c>NAME-0</c>, <c>NAME-1</c> and so on.</summary>
     public IReadOnlyList<ProjectResource> Nodes { get; }
 
-    /// <summary>The addresses of all nodes, as <c>AddDikeClient</c> reads them.</summary>
-    public ReferenceExpression ConnectionStringExpression => ReferenceExpression.Create($"{Layout.Addresses}");
+    /// <summary>The addresses of all nodes, and their secret if they have one, as <c>AddDikeClient</c> reads them.</summary>
+    public ReferenceExpression ConnectionStringExpression => Secret is null
+        ? ReferenceExpression.Create($"{Layout.Addresses}")
+        : ReferenceExpression.Create($"Endpoints={Layout.Addresses};Secret={Secret}");
+
+    internal ParameterResource? Secret { get; set; }
 
     internal LocalLayout Layout { get; }
 }

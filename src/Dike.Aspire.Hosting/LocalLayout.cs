@@ -59,6 +59,16 @@ internal sealed record LocalLayout(string Name, int Count, int Port, string Data
         }
     }
 
+    /// <summary>The data lies in the AppHost's project, so Git must ignore it. A directory that exists may hold other files too.</summary>
+    public void CreateDataDirectory()
+    {
+        if (!Directory.Exists(DataDirectory))
+        {
+            Directory.CreateDirectory(DataDirectory);
+            File.WriteAllText(Path.Combine(DataDirectory, ".gitignore"), "*\n");
+        }
+    }
+
     /// <summary>Groups may need a node of an earlier run for their quorum.</summary>
     public void RequireAllStoredNodes()
     {

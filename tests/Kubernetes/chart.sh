@@ -8,6 +8,8 @@ upgrade() {
 
 rollback() { helm rollback "$release" "$@" --wait --timeout 3m >"$scratch/helm.log" 2>&1; }
 tool() { "$images/hook/dike/bin/dike" "$@" --node "$(field "pod/$release-0" .status.podIP)"; }
+secret() { field "secret/$release-secret" .data.secret | base64 --decode; }
+set_secret() { kubectl patch secret "$release-secret" -p '{"stringData": {"secret": "'"$1"'"}}' >/dev/null; }
 logged() { grep -qF "$2" "$scratch/pod-$release-$1.log" || fail "The log of $1 lacks '$2'."; }
 events() { grep -E "$1" "$scratch/events.log" | paste -sd ' '; }
 expect() { [ "$1" = "$2" ] || fail "Expected '$2', but got '$1'."; }
@@ -29,7 +31,10 @@ check_builds() {
     echo "A first install with a wrong image fails, and an upgrade corrects it."
     if upgrade --set image=shop:missing,hookImage=hook:kubectl --timeout 8s; then fail "Helm installed a missing image."; fi
     logged rollout "shop-0 (ImagePullBackOff)"
+    local first
+    first=$(secret)
     upgrade --set image=shop:1 || fail "The template's app does not start."
+    expect "${#first} $(secret)" "64 $first"
     for ordinal in 0 1 2; do expect_step "$ordinal" 1; done
     for path in live ready health/{started,live,ready,caught-up,deployed,quorum,backup,outbox}; do
         eventually curl --silent --fail --noproxy '*' "http://$(field pod/shop-0 .status.podIP):8080/$path"
@@ -61,13 +66,49 @@ check_builds() {
     expect_step 0 1
 }
 
+check_secrets() {
+    release=open count=0
+    echo "A plaintext cluster gets a secret only in steps."
+    upgrade --set image=shop:1,hookImage=hook:kubectl,insecure=true || fail "The install has failed."
+    expect_step 0 1
+    if upgrade --set insecure=false; then fail "Helm skipped the steps."; fi
+    grep -qF tlsMode=Allowed "$scratch/helm.log" || fail "The refusal names no way out."
+    for mode in Allowed Preferred Required; do
+        upgrade --set "insecure=false,tlsMode=$mode" || fail "The step $mode has failed."
+        expect_step 0 1
+    done
+    if tool nodes list >"$scratch/tool.log" 2>&1; then fail "A caller without the secret was served."; fi
+
+    echo "The secret is rotated."
+    local old new
+    old=$(secret) new=$(openssl rand -hex 32)
+    set_secret "$old,$new"
+    upgrade --set secretVersion=2 || fail "Adding a secret has failed."
+    set_secret "$new"
+    upgrade --set secretVersion=3 || fail "Dropping a secret has failed."
+    expect_step 0 1
+    DIKE_SECRET=$new expect_nodes Active Active Active
+    if DIKE_SECRET=$old tool nodes list >"$scratch/tool.log" 2>&1; then fail "The old secret still works."; fi
+}
+
+check_certificates() {
+    release=certified count=0
+    echo "A cluster with certificates needs no secret."
+    "$images/hook/dike/bin/dike" certs "$scratch/certs" --nodes certified >/dev/null
+    kubectl create secret generic tls --from-file={ca.crt="$scratch/certs/ca.crt",tls.crt="$scratch/certs/certified.crt"} \
+        --from-file=tls.key="$scratch/certs/certified.key" >/dev/null
+    upgrade --set image=shop:1,hookImage=hook:kubectl,tlsSecret=tls || fail "The install has failed."
+    expect_step 0 1
+    expect "$(kubectl get secret certified-secret --ignore-not-found)" ""
+}
+
 check_scaling() {
     release=safe count=0
-    echo "A cluster with TLS is installed, and grows."
-    "$images/hook/dike/bin/dike" certs "$scratch/certs" --nodes safe >/dev/null
-    export DIKE_TLS_CA=$scratch/certs/ca.crt DIKE_TLS_CERT=$scratch/certs/safe.crt DIKE_TLS_KEY=$scratch/certs/safe.key DIKE_TLS_NODE_NAME=safe
-    kubectl create secret generic safe-tls --from-file={ca.crt="$DIKE_TLS_CA",tls.crt="$DIKE_TLS_CERT",tls.key="$DIKE_TLS_KEY"} >/dev/null
-    upgrade --set image=shop:1,hookImage=hook:kubectl,tlsSecret=safe-tls || fail "The install has failed."
+    echo "A cluster with an existing secret is installed, and grows."
+    local -x DIKE_SECRET
+    DIKE_SECRET=$(openssl rand -hex 32)
+    kubectl create secret generic ours --from-file=secret=/dev/stdin <<<"$DIKE_SECRET" >/dev/null
+    upgrade --set image=shop:1,hookImage=hook:kubectl,existingSecret=ours || fail "The install has failed."
     expect_step 0 1
     upgrade --set replicas=5 || fail "Scaling up has failed."
     expect "$(events stopping)" ""

@@ -161,8 +161,13 @@ class Pod:
     def environment(self):
         variables = {}
         for one in self.container["env"]:
-            is_name = one.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath") == "metadata.name"
-            variables[one["name"]] = self.name if is_name else expand(one["value"], variables)
+            source = one.get("valueFrom", {})
+            if secret := source.get("secretKeyRef"):
+                variables[one["name"]] = base64.b64decode(api("GET", f"secrets/{secret['name']}")["data"][secret["key"]]).decode()
+            elif source.get("fieldRef", {}).get("fieldPath") == "metadata.name":
+                variables[one["name"]] = self.name
+            else:
+                variables[one["name"]] = expand(one["value"], variables)
 
         folders = {mount["mountPath"]: self.mount(mount["name"]) for mount in self.container.get("volumeMounts", [])}
         folders["/tmp"] = scratch / "tmp" / self.uid

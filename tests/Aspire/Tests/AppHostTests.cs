@@ -52,6 +52,24 @@ public sealed class AppHostTests : IDisposable
     }
 
     [Fact]
+    public async Task Secret_ReachesTheNodesAndTheClient_AndGitIgnoresTheData()
+    {
+        const string Secret = "0123456789+abcdef/0123456789abcdef01234567=";
+        string data = Path.Combine(_data, "new");
+        await using IDistributedApplicationTestingBuilder builder = CreateBuilder();
+        IResourceBuilder<DikeClusterResource> dike = builder.AddDikeCluster<CounterApp>("dike", 1, _port, data)
+            .WithSecret(builder.AddParameter("dike-secret", Secret, secret: true));
+        AddClient(builder, dike);
+        DistributedApplication app = await builder.BuildAsync(Token);
+        await app.StartAsync(Token);
+
+        Assert.Equal("1", await AddAsync(app));
+        Assert.Equal($"Endpoints=127.0.0.1:{_port};Secret={Secret}", await app.GetConnectionStringAsync("dike", Token));
+        Assert.Equal("*\n", await File.ReadAllTextAsync(Path.Combine(data, ".gitignore"), Token));
+        await app.StopAsync(Token);
+    }
+
+    [Fact]
     public async Task Start_OnATakenPort_IsRefusedBeforeAnyNodeRuns()
     {
         using var other = new TcpListener(IPAddress.Loopback, _port + 1);
@@ -136,12 +154,15 @@ public sealed class AppHostTests : IDisposable
         return Enumerable.Range(8400, 1000).First(first => !Enumerable.Range(first, count).Intersect(taken).Any());
     }
 
+    private static void AddClient(IDistributedApplicationTestingBuilder builder, IResourceBuilder<DikeClusterResource> dike) =>
+        builder.AddProject<CounterApp>("client", launchProfileName: null).WithArgs("client").WithHttpEndpoint().WithHttpHealthCheck("/ready")
+            .WithEnvironment("DOTNET_ENVIRONMENT", "Production").WithReference(dike).WaitFor(dike);
+
     private async Task RunAsync(int nodes, int port, Func<DistributedApplication, Task> test)
     {
         await using IDistributedApplicationTestingBuilder builder = CreateBuilder();
         IResourceBuilder<DikeClusterResource> dike = builder.AddDikeCluster<CounterApp>("dike", nodes, port, _data);
-        builder.AddProject<CounterApp>("client", launchProfileName: null).WithArgs("client").WithHttpEndpoint().WithHttpHealthCheck("/ready")
-            .WithEnvironment("DOTNET_ENVIRONMENT", "Production").WithReference(dike).WaitFor(dike);
+        AddClient(builder, dike);
         DistributedApplication app = await builder.BuildAsync(Token);
         await app.StartAsync(Token);
         await Task.WhenAll(dike.Resource.Nodes.Select(node => HealthyAsync(app, node.Name)));

@@ -24,8 +24,20 @@ storageClass: ""
 # A service account of yours, such as one with an IAM role for backups.
 serviceAccountName: ""
 
-# For a new cluster: a Secret with ca.crt, tls.crt and tls.key. The certificate has the release's name.
+# A Secret of yours whose key "secret" holds the cluster's secret. Without one, a hook creates RELEASE-secret, once.
+existingSecret: ""
+
+# Raise it after you edit that Secret. The pods then restart in turn, and read it.
+secretVersion: 1
+
+# For a cluster that runs in plaintext: upgrade with Allowed, then with Preferred, then with Required.
+tlsMode: ""
+
+# Certificates in place of the secret: a Secret with ca.crt, tls.crt and tls.key. The certificate has the release's name.
 tlsSecret: ""
+
+# Runs without a secret. Any process that reaches a pod's Dike port then has full control of the cluster.
+insecure: false
 
 # Ends a hook that still runs after Helm has given up.
 hookDeadlineSeconds: 3600

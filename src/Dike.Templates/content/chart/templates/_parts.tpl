@@ -34,6 +34,25 @@ volumes:
 {{- end }}
 {{- end }}
 
+{{/* The name of the Secret with the cluster's secret. Empty if the cluster has none. */}}
+{{- define "dike.secret" -}}
+{{- if .Values.existingSecret -}}
+{{ .Values.existingSecret }}
+{{- else if not (or .Values.tlsSecret .Values.insecure) -}}
+{{ .Release.Name }}-secret
+{{- end -}}
+{{- end }}
+
+{{/* A pod with TLS alone could not talk to the plaintext pods that still run. Without access to the cluster, lookup finds nothing. */}}
+{{- define "dike.requireSteps" -}}
+{{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- if and $live (include "dike.secret" .) (not .Values.tlsMode) }}
+{{- if not (regexMatch "Dike__Cluster__Secret|Dike__Tls__" (toJson $live.spec.template)) }}
+{{- fail "The running pods speak plaintext. Upgrade with tlsMode=Allowed, then Preferred, then Required. Or set insecure=true." }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The certificate for the dike tool, in a hook or under kubectl exec. */}}
 {{- define "dike.toolTls" -}}
 - { name: DIKE_TLS_CA, value: /tls/ca.crt }

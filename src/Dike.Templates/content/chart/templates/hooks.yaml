@@ -1,5 +1,12 @@
 {{- $name := .Release.Name }}
 {{- $events := dict "drain" "pre-upgrade,pre-rollback" "rollout" "post-install,post-upgrade,post-rollback" }}
+{{- $secret := include "dike.secret" . }}
+{{- $createsSecret := and $secret (not .Values.existingSecret) }}
+{{- if $createsSecret }}
+{{- $_ := set $events "secret" "pre-install,pre-upgrade" }}
+{{- end }}
+{{- /* During the first step from plaintext, some nodes do not accept TLS yet. */}}
+{{- $usesTls := ne (.Values.tlsMode | default "") "Allowed" }}
 {{- $pods := list }}
 {{- $claims := list }}
 {{- range until 32 }}
@@ -9,7 +16,7 @@
 {{- end }}
 {{- end }}
 {{- /* The permissions are hooks too, so they exist only while a hook runs. */}}
-{{- $access := dict "helm.sh/hook" (printf "%s,%s" $events.drain $events.rollout) "helm.sh/hook-weight" "-1" }}
+{{- $access := dict "helm.sh/hook" (printf "pre-install,%s,%s" $events.drain $events.rollout) "helm.sh/hook-weight" "-2" }}
 {{- $_ := set $access "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 apiVersion: v1
 kind: ServiceAccount
@@ -28,6 +35,9 @@ rules:
   - { apiGroups: [""], resources: [pods], verbs: [delete], resourceNames: {{ toJson $pods }} }
   - { apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }} }
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch, delete], resourceNames: {{ toJson $claims }} }
+  {{- if $createsSecret }}
+  - { apiGroups: [""], resources: [secrets], verbs: [create] }
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -45,6 +55,9 @@ metadata:
   name: {{ $name }}-{{ $job }}
   annotations:
     helm.sh/hook: {{ $when }}
+    {{- if eq $job "secret" }}
+    helm.sh/hook-weight: "-1"
+    {{- end }}
     # A failed Job stays for its log, until the next run.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
@@ -74,7 +87,12 @@ spec:
             - { name: NAMESPACE, value: {{ $.Release.Namespace | quote }} }
             - { name: REPLICAS, value: {{ $.Values.replicas | quote }} }
             - { name: SEEDS, value: {{ include "dike.seeds" $ | quote }} }
-            {{- if $.Values.tlsSecret }}
+            {{- if and $secret $usesTls (ne $job "secret") }}
+            - name: DIKE_SECRET
+              valueFrom:
+                secretKeyRef: { name: {{ quote $secret }}, key: secret }
+            {{- end }}
+            {{- if and $.Values.tlsSecret $usesTls }}
             {{- include "dike.toolTls" $ | nindent 12 }}
           volumeMounts:
             - { name: tls, mountPath: /tls, readOnly: true }

@@ -19,7 +19,7 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
-# Without TLS, the Dike port gives full control. This policy needs a network plugin that enforces it.
+# Keeps other pods away from the Dike port. This policy needs a network plugin that enforces it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

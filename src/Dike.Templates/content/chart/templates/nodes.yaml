@@ -1,3 +1,4 @@
+{{- include "dike.requireSteps" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -14,6 +15,7 @@ spec:
   template:
     metadata:
       labels: {{ include "dike.nodeLabels" . }}
+      annotations: { dike-secret-version: {{ .Values.secretVersion | default 1 | int64 | quote }} }
     spec:
       {{- include "dike.pod" . | nindent 6 }}
       {{- with .Values.serviceAccountName }}
@@ -47,6 +49,17 @@ spec:
             - { name: Dike__Node__DataDirectory, value: /var/lib/dike/node }
             - { name: Dike__Cluster__Name, value: {{ .Release.Name | quote }} }
             - { name: Dike__Cluster__Seeds, value: {{ include "dike.seeds" . | quote }} }
+            {{- with include "dike.secret" . }}
+            - name: Dike__Cluster__Secret
+              valueFrom:
+                secretKeyRef: { name: {{ quote . }}, key: secret }
+            {{- end }}
+            {{- with .Values.tlsMode }}
+            - { name: Dike__Tls__Mode, value: {{ quote . }} }
+            {{- end }}
+            {{- if .Values.insecure }}
+            - { name: Dike__Insecure, value: "true" }
+            {{- end }}
             {{- if .Values.tlsSecret }}
             - { name: Dike__Tls__TrustedCa, value: /tls/ca.crt }
             - { name: Dike__Tls__Certificate__Path, value: /tls/tls.crt }
