@@ -51,13 +51,14 @@ public sealed class CertsCommandTests : IDisposable
             Access = { Tokens = { ["robot"] = new() { Secret = Token, Role = DikeRole.Admin } } },
         };
         await using DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken);
+        string[] holding = ["--node", node.Address, "--secret-file", _cli.PathOf("secret")];
         string[] trusting = ["--node", node.Address, "--tls-ca", _cli.PathOf("ca.crt")];
 
         Assert.Equal(ExitCode.Done, await _cli.RunAsync([.. certs, _cli.PathOf("secret")]));
         Assert.Equal(ExitCode.Done, await _cli.RunAsync([.. certs, _cli.PathOf("secret"), "--clients", "shop"]));
         Assert.Equal(ExitCode.WrongUsage, await _cli.RunAsync([.. certs, _cli.PathOf("other"), "--clients", "guest"]));
 
-        await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, ["status", "--node", node.Address, "--secret-file", _cli.PathOf("secret")]);
+        await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, ["status", .. holding]);
         await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, ["status", .. trusting, "--token-file", _cli.PathOf("token")]);
         await _cli.RunAsync(["skip", "0", "1", .. trusting, "--tls-cert", _cli.PathOf("shop.crt"), "--tls-key", _cli.PathOf("shop.key")]);
         Assert.Contains("needs the role Admin", _cli.Error, StringComparison.Ordinal);
