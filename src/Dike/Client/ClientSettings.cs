@@ -54,7 +54,7 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
     /// <exception cref="DikeConfigurationException">An option or endpoint is out of its range; the message names it, its value and the fix.</exception>
     public static ClientSettings Check(IReadOnlyList<string> endpoints, DikeClientOptions options)
     {
-        string[] problems = [.. Problems(endpoints, options).Select(problem => problem.Message)];
+        string[] problems = [.. Problems(endpoints, options).Concat(CredentialProblems(options)).Select(problem => problem.Message)];
         if (problems.Length > 0)
         {
             throw new DikeConfigurationException(string.Join(Environment.NewLine, problems), CommandId.None);
@@ -135,6 +135,14 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
                 "ClusterName", $"'{clusterName}'", $"give at most {FrameLimits.MaxNameBytes} bytes of UTF-8 without control characters, or null");
         }
 
+        if (options.LoggerFactory is null || options.TimeProvider is null)
+        {
+            yield return Fail.BadOption("LoggerFactory and TimeProvider", "null", "leave them at their defaults");
+        }
+    }
+
+    private static IEnumerable<DikeConfigurationException> CredentialProblems(DikeClientOptions options)
+    {
         if (options.Token is not null && !TokenFormat.IsValid(options.Token))
         {
             yield return Fail.BadOption("Token", "malformed", TokenFormat.Advice);
@@ -148,11 +156,6 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         if (options.Token is not null && !options.HasTls)
         {
             yield return Fail.BadOption("Token", "set without TLS", "set Tls.TrustedCa, because a token is never sent in plaintext");
-        }
-
-        if (options.LoggerFactory is null || options.TimeProvider is null)
-        {
-            yield return Fail.BadOption("LoggerFactory and TimeProvider", "null", "leave them at their defaults");
         }
     }
 }
