@@ -32,7 +32,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     {
         string?[] findings = [Exclusion, parts.Rings.Obstacle, MissingRings()];
         string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, parts.Backups?.Warning, Seedless, .. Refusals(), .. PostponedRings()];
-        warnings = [.. warnings, .. DeploymentRisks.Warnings(parts.Options)];
+        warnings = [.. warnings, SecurityCheck.OpenPortWarning(parts.Options)];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]) { Backup = parts.Backups?.Status };
     }
 

@@ -73,7 +73,7 @@ public sealed class DeploymentRisksTests
     [InlineData(false, "Node:Listen=0.0.0.0:7400", "Tls:TrustedCa=a")]
     [InlineData(true, "Node:Listen=[::]:7400", "Tls:TrustedCa=a", "Tls:Mode=Preferred")]
     public void OpenPort_IsPlaintextBeyondLoopback(bool isOpen, params string[] settings) =>
-        Assert.Equal(isOpen, DeploymentRisks.Warnings(Read(settings)).Any());
+        Assert.Equal(isOpen, SecurityCheck.OpenPortWarning(Read(settings)) is not null);
 
     [Fact]
     public async Task OpenPort_IsAWarningInTheStatus()
