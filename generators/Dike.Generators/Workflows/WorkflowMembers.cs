@@ -175,8 +175,7 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
             "[",
             .. workflow.Methods.Select(MethodOf),
             "],",
-            $"{SpanOf(workflow.KeepFor)})"
-                + (workflow.KeepEarlySignalsFor is { } time ? $" {{ KeepEarlySignalsFor = {SpanOf(time)} }};" : ";"),
+            $"{SpanOf(workflow.KeepFor)}){EngineOptions(calls)};",
         ];
         writer.Code.Line(GeneratedCode);
         writer.Method(
@@ -184,6 +183,25 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
         writer.Code.Line(GeneratedCode).Open("private static class DikeWorkflow");
         writer.Code.Line($"internal static readonly {Space}.WorkflowEngine<{_machine}> Engine = new(");
         writer.Code.Line(string.Join("\n", arguments.Select(line => "    " + line))).Close();
+    }
+
+    /// <summary>The object initializer of the engine; empty if it needs none.</summary>
+    private string EngineOptions(string calls)
+    {
+        List<string> options = [];
+        if (workflow.KeepEarlySignalsFor is { } time)
+        {
+            options.Add($"KeepEarlySignalsFor = {SpanOf(time)}");
+        }
+
+        if (workflow.Signals.Length > 0)
+        {
+            IEnumerable<string> senders = workflow.Signals.Select(signal =>
+                $"[{Text("signal " + signal.Name)}] = static (to, signal) => {calls}.Signal(to, ({TypeNames.ForClient(signal.Type)})signal)");
+            options.Add($"Signals = {{ {List(senders)} }}");
+        }
+
+        return options.Count == 0 ? "" : $" {{ {List(options)} }}";
     }
 
     private string StepType(string name, uint shape, bool isCompensation, ITypeSymbol? value) =>

@@ -28,8 +28,8 @@ public sealed class WorkflowAttribute : Attribute
     public string? KeepFor { get; init; }
 
     /// <summary>
-    /// How long a signal waits for the start of its instance, such as <c>7d</c>. It then becomes a dead letter.
-    /// Default: 30 days, or one day with <see cref="KeepFor"/>, because a late signal may then find the key empty.
+    /// How long a signal waits for the start of its instance, such as <c>7d</c>. It then becomes a dead letter, which keeps it.
+    /// Default: 30 days. With <see cref="KeepFor"/>, such a signal is rejected by default, because it may be meant for a deleted instance.
     /// </summary>
     public string? KeepEarlySignalsFor { get; init; }
 }

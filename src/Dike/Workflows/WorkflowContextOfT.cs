@@ -42,7 +42,7 @@ public sealed class WorkflowContext<T> : WorkflowContext
     [EditorBrowsable(EditorBrowsableState.Never)]
     public TValue ReadInput<TValue>(string name, ReadOnlySpan<TValue> fallback)
     {
-        if (Replay.Catalog.Inputs[name].TryGet(Replay.Machine, 0, out object? value))
+        if (!Replay.History.MissingInputs.Contains(name) && Replay.Catalog.Inputs[name].TryGet(Replay.Machine, 0, out object? value))
         {
             return (TValue)value!;
         }

@@ -145,7 +145,7 @@ partial class M
             [
                 new("Place", [], static flow => global::M.Place(flow.ReadInput<long>("cents", []), flow, flow.ReadInput<int>("tries", [2]))),
             ],
-            null);
+            null) { Signals = { ["signal Approval"] = static (to, signal) => global::MScheduleExtensions.Signal(to, (global::Approval)signal) } };
     }
 }
 

@@ -47,7 +47,7 @@ public sealed partial class Shelf
 [StateMachine, Awaits<Approval>]
 public sealed partial class Purchase
 {
-    [Workflow(KeepFor = "90d")]
+    [Workflow(KeepFor = "90d", KeepEarlySignalsFor = "1d")]
     private static async WorkflowTask<string?> Buy(int count, WorkflowContext<Purchase> flow)
     {
         int left = await flow.Ask<Shelf>("pens").Reserve(count);

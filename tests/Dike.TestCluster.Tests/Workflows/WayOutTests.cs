@@ -32,7 +32,9 @@ public sealed class WayOutTests : JobCluster
         Outside.Broken.Clear();
         await (cancels ? Job.CancelAsync() : Job.RetryAsync());
         Assert.Equal((end, calls), ((await RecoverAsync()).Phase, string.Join(' ', Outside.Calls.Order(StringComparer.Ordinal))));
-        Assert.Empty(await OutboxAsync());
+
+        // A helper that is cancelled reads no signal.
+        Assert.Equal(cancels ? "WorkflowSignalApproval" : null, (await OutboxAsync()).SingleOrDefault()?.Method);
     }
 
     [Fact]

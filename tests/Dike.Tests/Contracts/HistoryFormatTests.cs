@@ -2,7 +2,7 @@ using Dike.Workflows;
 
 namespace Dike.Tests.Contracts;
 
-/// <summary>The stored bytes of workflow history 2.</summary>
+/// <summary>The stored bytes of workflow histories 2 and 3.</summary>
 public sealed class HistoryFormatTests
 {
     private const string Rules = "02 01 00 00";
@@ -29,5 +29,31 @@ public sealed class HistoryFormatTests
 
         Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
         Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+    }
+
+    [Fact]
+    public void StartingSignalAndMissingInput_HaveTheGoldenBytes()
+    {
+        const string Starts = "03 01000000 0100000069 01000000 01000000";
+        const string RulesOfLevel8 = "03 0000000000000000 0400000000000000 00 00 00 00";
+        const string Signals = "0800000000000000 ffffffff 0100000073 00000000 01 0900000000000000 ffffffff 0100000073 01000000 01";
+        var history = new WorkflowHistory
+        {
+            Rules = WorkflowRules.YieldingLosers,
+            Secret = new IdSecret(4),
+            Phase = WorkflowPhase.Running,
+            Pin = "a",
+            Seed = 5,
+            StartedAt = 6,
+            ChangedAt = 7,
+        };
+        history.MissingInputs.Add("i");
+        history.Steps.Add(new StoredStep("u") { IsAwaited = true, DueAt = 8, Digest = [9] });
+        history.Events.AddRange([new(8, -1, "s", 0, IsUnread: true), new(9, -1, "s", 1, IsUnread: true) { Input = 1 }]);
+        byte[] golden = Convert.FromHexString(string.Concat($"{Starts} {RulesOfLevel8} 01 {Head} {Update} {Signals}".Split(' ')));
+
+        Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
+        Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+        Assert.Equal(8, HistoryCodec.LevelOf([.. golden]));
     }
 }

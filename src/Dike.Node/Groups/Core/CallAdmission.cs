@@ -37,6 +37,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
         static (_, ref call) => call.Node?.RefuseWithFullSessions(call),
         static (_, ref call) => RefuseBeforeLevel(call),
+        static (group, ref call) => group.Signals.Refuse(call),
         static (group, ref call) => group.Outbox.Refuse(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
         static (group, ref call) => group.RefuseOverLimit(call),
@@ -54,6 +55,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     public required RevisionPlan Revisions { get; init; }
 
     public required OutboxLimit Outbox { get; init; }
+
+    public required EarlySignalHold Signals { get; init; }
 
     public required TransactionJob Transactions { get; init; }
 

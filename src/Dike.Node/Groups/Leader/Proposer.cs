@@ -40,6 +40,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     public RevisionPlan Revisions { get; } = new(replica, applier, options);
 
+    public EarlySignalHold Signals { get; } = new(replica, applier, options);
+
     /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
     public void AddStateCheck(ulong checkId) => _stateChecks.Add(checkId);
 
@@ -250,7 +252,10 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         {
             foreach (LogEntry entry in command.FollowUps(self))
             {
-                Add(entry, null, now, outputs);
+                if (entry.Kind != LogEntryKind.Receive || !Signals.Holds(entry.Key, command: null, LogTimeAt(now)))
+                {
+                    Add(entry, null, now, outputs);
+                }
             }
         }
     }

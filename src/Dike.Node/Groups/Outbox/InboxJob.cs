@@ -14,17 +14,13 @@ internal sealed class InboxJob(Replica replica, Applier applier, Proposer propos
 
     public override bool IsBusy => applier.Outbox.Inbox.Count > 0 && replica.IsLeader;
 
-    /// <summary>A key for each item that can run.</summary>
-    private IEnumerable<string> Next => applier.Outbox.Receivers.Where(receiver => !applier.Transactions.IsLocked(receiver.Key))
-        .SelectMany(receiver => Enumerable.Repeat(receiver.Key, receiver.Count)).Take(MostAtOnce);
-
     private bool CanPropose => IsBusy && !applier.IsClosed && !proposer.HoldsWork && !proposer.IsUnderWay(_proposedThrough);
 
     public override void AddDue(in Moment now, GroupOutputs outputs)
     {
         if (CanPropose)
         {
-            foreach (string key in Next)
+            foreach (string key in FindNext(proposer.LogTimeAt(now)))
             {
                 _proposedThrough = proposer.AddDue(LogEntry.Receive(proposer.Self, key), now, outputs);
             }
@@ -34,7 +30,7 @@ internal sealed class InboxJob(Replica replica, Applier applier, Proposer propos
     /// <summary>A key that this turn has unlocked need not wait for the next turn.</summary>
     public override bool Advance(in Moment now, GroupOutputs outputs)
     {
-        if (!CanPropose || !Next.Any())
+        if (!CanPropose || !FindNext(proposer.LogTimeAt(now)).Any())
         {
             return false;
         }
@@ -42,4 +38,9 @@ internal sealed class InboxJob(Replica replica, Applier applier, Proposer propos
         proposer.ProposeOwn([], now, outputs);
         return true;
     }
+
+    /// <summary>A key for each item that can run.</summary>
+    private IEnumerable<string> FindNext(long logTime) => applier.Outbox.Receivers
+        .Where(receiver => !applier.Transactions.IsLocked(receiver.Key) && !proposer.Signals.Holds(receiver.Key, command: null, logTime))
+        .SelectMany(receiver => Enumerable.Repeat(receiver.Key, receiver.Count)).Take(MostAtOnce);
 }

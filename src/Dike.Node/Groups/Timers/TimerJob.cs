@@ -26,8 +26,9 @@ internal sealed class TimerJob(Replica replica, Applier applier, Proposer propos
         }
 
         // The timers of a locked key stay, because the transaction may forget the key.
-        IEnumerable<PendingTimer> due = applier.Timers.DueAt(proposer.LogTimeAt(now)).Select(id => applier.Timers.Find(id)!)
-            .Where(timer => !applier.Transactions.IsLocked(timer.Key));
+        long time = proposer.LogTimeAt(now);
+        IEnumerable<PendingTimer> due = applier.Timers.DueAt(time).Select(id => applier.Timers.Find(id)!)
+            .Where(timer => !applier.Transactions.IsLocked(timer.Key) && !proposer.Signals.Holds(timer.Key, timer.Method, time));
         foreach (PendingTimer timer in due.Take(MostAtOnce))
         {
             LogEntry entry = timer.PlansAfter == 0 ? LogEntry.FireTimer(timer.Id, proposer.Self) : Plan(timer, proposer.LogTimeAt(now));

@@ -295,6 +295,7 @@ internal sealed class Applier
             Level = () => _tables.Level,
             OwnSettings = () => OwnSettings?.Invoke(),
             Erasure = new ErasureGuard(_tables, _description.Ring),
+            HasPendingWork = key => Timers.Of(key).Any() || Outbox.OwnedBy(key).Length > 0,
         };
         TransactionRunner = new TransactionRunner(this, _runner);
         _evictor = new Evictor(_type, States, Transactions);
@@ -658,6 +659,7 @@ internal sealed class Applier
         if (hasRun && isHolder && !outcome.Result.AwaitsLevel)
         {
             Activity?.Count(Contract.Find(entry.Method)!, HandlerKind.Command, entry.Key, result.Status);
+            outcome.Output.ReportDeadLetters(Contract, outputs.FailedWork);
         }
 
         _tables.Layouts.Sign(result, entry);

@@ -23,7 +23,7 @@ internal sealed record CommandOutput(
     /// <param name="at">Where in the log it ran.</param>
     /// <param name="firstTimer">How many timers earlier commands of the slot have set.</param>
     public static CommandOutput Of(CommandContext? context, StateScope scope, in Occasion at, int firstTimer = 0) =>
-        context is null or { IsForgotten: false, Timers.Count: 0, Completions.Count: 0, Requests.Count: 0 }
+        context is null or { IsForgotten: false, Timers.Count: 0, Completions.Count: 0, Requests.Count: 0, DeadLetters.Count: 0 }
             ? None
             : Collect(context, context.IsForgotten && scope == StateScope.Key, at, firstTimer);
 
@@ -74,6 +74,18 @@ internal sealed record CommandOutput(
 
     public bool IsSameAs(CommandOutput other) =>
         Forgotten.SequenceEqual(other.Forgotten) && Payloads.Encode(WriteAll).Span.SequenceEqual(Payloads.Encode(other.WriteAll).Span);
+
+    /// <summary>Tells the node's log of the dead letters that it leaves.</summary>
+    public void ReportDeadLetters(MachineContract contract, List<FailedWork> failed)
+    {
+        foreach (OutboxDraft draft in Drafts)
+        {
+            if (draft.Item is { Failure: { } reason } letter)
+            {
+                failed.Add(new FailedWork($"{contract.Name}.{contract.Find(letter.Method)?.Name}", letter.Key, reason));
+            }
+        }
+    }
 
     /// <summary>Makes it part of the replicated state. It cannot fail, because a transaction has promised it with its vote.</summary>
     public void Commit(RecordTable table, List<AppliedCommand> applied)
@@ -153,7 +165,11 @@ internal sealed record CommandOutput(
             dropsTimers ? [] : [.. context.Timers.Select(TimerOf)],
             [.. context.Completions.Select(completion => (completion.CommandId, StoredResult.Of(completion)))])
         {
-            Drafts = [.. context.Requests.Select(request => OutboxDraft.Of(request, context, dropsTimers, origins.Of(request)))],
+            Drafts =
+            [
+                .. context.Requests.Select(request => OutboxDraft.Of(request, context, dropsTimers, origins.Of(request))),
+                .. context.DeadLetters.Select(letter => OutboxDraft.OfDeadLetter(letter.Command, letter.Reason, context)),
+            ],
         };
 
         PendingTimer TimerOf(TimerRequest timer, int index) => PendingTimer.Of(timer, context.Key, at, firstTimer + index, origins.Of(timer));

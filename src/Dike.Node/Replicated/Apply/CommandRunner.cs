@@ -45,6 +45,9 @@ internal sealed class CommandRunner
     // Keys too large to rehearse. With state collections, only the rehearsal would export them, again and again.
     private readonly HashSet<string> _unrehearsed = [];
 
+    // The first slot of each level at which a command has asked for its context. A rollback must run that command under the same rules.
+    private readonly List<(Slot First, int Level)> _levels = [];
+
     // What the context of the command being run is made from; one delegate for all commands, because few handlers ask for it.
     private readonly Func<CommandContext> _makeContext;
     private string _key = "";
@@ -88,6 +91,9 @@ internal sealed class CommandRunner
 
     /// <summary>The group's logged level.</summary>
     public Func<int> Level { get; init; } = static () => 0;
+
+    /// <inheritdoc cref="CommandContext.HasPendingWork"/>
+    public Func<string, bool>? HasPendingWork { get; init; }
 
     /// <inheritdoc cref="Applier.OwnSettings"/>
     public Func<string?> OwnSettings { get; init; } = static () => null;
@@ -236,10 +242,10 @@ internal sealed class CommandRunner
                 + "Start this node with the build that the other members run.");
         }
 
-        if (_type.HasOldWorkflow && Level() >= FeatureLevels.WorkflowScopes)
+        if (_type.MaxLevel is { } most && Level() > most)
         {
             throw new GroupHaltedException(
-                at.Slot, $"Dike 0.4 has compiled the workflow {_type.Contract.Name}, and the group is at feature level 7. Recompile its project.");
+                at.Slot, $"An earlier Dike has compiled the workflow {_type.Contract.Name}, for feature level {most} at most. Recompile its project.");
         }
 
         Invariant.Require(_lines is null, $"lines of an earlier handler at slot {at.Slot}");
@@ -302,13 +308,27 @@ internal sealed class CommandRunner
         Contract = _type.Contract,
         DueAt = _held?.DueAt,
         Sender = (_held as OutboxItem)?.Sender,
-        Level = Level(),
+        Level = NoteLevel(),
         Secret = _at.Header.Secret,
         Settings = _at.Header.Settings,
         HeldOrigin = _held?.OriginOfRun(),
         Handover = _handover,
         WasErased = _type.HasWorkflow && Erasure.WasErased(_key),
+        HasPendingWork = HasPendingWork,
     };
+
+    private int NoteLevel()
+    {
+        int level = Level();
+        if (_levels.Count == 0 || _levels[^1].Level != level)
+        {
+            _levels.Add((_at.Slot, level));
+        }
+
+        return level;
+    }
+
+    private int LevelAt(Slot slot) => _levels.FindLast(one => one.First <= slot).Level;
 
     private bool RefusesErasure() => Erasure.Refuses(_key, _at.Header);
 
@@ -613,6 +633,7 @@ internal sealed class CommandRunner
         Contract = _type.Contract,
         DueAt = command.Held?.DueAt,
         Sender = (command.Held as OutboxItem)?.Sender,
+        Level = LevelAt(command.Slot),
         Secret = command.Stretch.Secret,
         Settings = command.Stretch.Settings,
         HeldOrigin = command.Held?.OriginOfRun(),

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Dike.Compatibility;
+using Dike.Inspection;
 using Dike.Migration;
 
 namespace Dike.Node.Replicated;
@@ -14,8 +15,14 @@ internal sealed class StateMigration
 
     private readonly MachineType _type;
     private readonly ValueConverter _converter;
+    private readonly ContractSheet _stored;
 
-    private StateMigration(MachineType type, ValueConverter converter) => (_type, _converter) = (type, converter);
+    private StateMigration(MachineType type, ValueConverter converter, ContractSheet stored)
+    {
+        _type = type;
+        _converter = converter;
+        _stored = stored;
+    }
 
     /// <summary>What is stored with a state, so that another build can convert it.</summary>
     public static string SchemaOf(MachineType type) => type.Schema.Text;
@@ -44,6 +51,9 @@ internal sealed class StateMigration
         return type.Contract.SchemaWith(type.MigrationSteps, settings, type.Contract.Sheet is null ? [] : ExportNew(type));
     }
 
+    /// <summary>Whether the stored build has the member with the values of a workflow's step or signal.</summary>
+    public bool HadValuesOf(string step) => _stored.Find(LineKind.State, GeneratedMembers.FieldOf(step)) is not null;
+
     /// <summary>Returns bytes that <see cref="MachineType.Import"/> takes. A caller that imports them anyway needs no trial.</summary>
     /// <exception cref="MigrationException">That would take a guess, or lose data.</exception>
     public byte[] Convert(string key, ReadOnlySpan<byte> state, bool triesImport = true)
@@ -68,7 +78,7 @@ internal sealed class StateMigration
         var stored = MachineSchema.Parse(storedSchema, type.Contract.Name);
         return stored.Sheet.Head is not null && type.Contract.Sheet is not null
             && (RefuseLeftover(stored.Sheet, type) ?? ValueConverter.ForState(stored, type.Schema)) is { } converter
-            ? new StateMigration(type, converter)
+            ? new StateMigration(type, converter, stored.Sheet)
             : null;
     }
 

@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -34,6 +35,20 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             IdOrigin = origin,
         };
         return new OutboxDraft(item, signature, request.Machine?.Name == context.Kind);
+    }
+
+    /// <summary>A dead letter that the key leaves itself. A retry runs it as a message from that key.</summary>
+    public static OutboxDraft OfDeadLetter(TimerRequest command, string reason, CommandContext context)
+    {
+        var item = new OutboxItem(WorkKind.Received, context.Key, command.Method, command.Arguments)
+        {
+            PeerRing = context.Ring!,
+            PeerKey = context.Key,
+            Failure = reason,
+            Origin = context.CommandId,
+        };
+        Invariant.Require(!item.IsTimer && context.Level >= FeatureLevels.KeptSignals, $"a dead letter of key '{item.Key}' at level {context.Level}");
+        return new OutboxDraft(item, Signature: null, IsOwn: true);
     }
 
     public static OutboxDraft Read(ref WireReader reader) => new(OutboxItem.Read(ref reader), reader.Bool() ? Signature.Read(ref reader) : null);

@@ -111,7 +111,7 @@ internal sealed class OutboxTable
         }
 
         long sequence = NextSequence();
-        MessageChain? chain = Cause.Message is { } cause ? MessageChain.After(cause, Cause.Ring) : null;
+        MessageChain? chain = Cause.Message is { } cause && draft.Item.Failure is null ? MessageChain.After(cause, Cause.Ring) : null;
         Add(draft.Item with { Sequence = sequence, Since = LogTime, Source = (Head.Id, sequence), Chain = chain, LeftAtSlot = _slot.Value });
         if (chain is { HasLooped: true })
         {

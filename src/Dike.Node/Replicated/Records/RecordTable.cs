@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Node.Stored;
 using Dike.Paxos;
 using Dike.Wire;
+using Dike.Workflows;
 
 namespace Dike.Node.Replicated;
 
@@ -85,6 +86,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
         Level = Math.Max(Level, level);
         States.KeepsRecords = Level >= FeatureLevels.Records;
         Timers.Calls.ComparesValues = Level >= FeatureLevels.EqualArguments;
+        Timers.Hold(Level == FeatureLevels.WorkflowScopes && Type.HasSignals ? IsSignalExpiry : null);
         States.Indexes?.MaySave = Level >= FeatureLevels.Background;
         if (Disk is null && layers is not null && States.KeepsBytes)
         {
@@ -110,4 +112,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public static int RequireKnown(long level) => level is >= FeatureLevels.Records and <= FeatureLevels.Newest
         ? (int)level
         : throw new InvalidFrameException($"the group is at feature level {level}, and this build supports only level {FeatureLevels.Newest}");
+
+    /// <summary>At feature level 7 this timer deletes signals, so it waits for the level that moves them into dead letters.</summary>
+    private bool IsSignalExpiry(PendingTimer timer) =>
+        Type.Contract.Find(timer.Method) is { } method && WorkflowCatalog.IsSignalExpiry(method, timer.Arguments.Span);
 }

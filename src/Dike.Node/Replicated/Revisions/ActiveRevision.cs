@@ -53,7 +53,7 @@ internal sealed class ActiveRevision(MachineType type)
 
         if (IsForeign)
         {
-            type.RequireCode(key, state);
+            type.RequireCode(key, state, _migration);
         }
 
         return state;

@@ -82,8 +82,11 @@ internal abstract class MachineType
 
     public bool HasUniqueRules => Contract.UniqueRules.Length > 0;
 
-    /// <summary>Whether Dike 0.4 has compiled its workflow, which then lacks what a cancel needs from level 7 on.</summary>
-    public virtual bool HasOldWorkflow => false;
+    /// <summary>Null unless an earlier Dike has compiled its workflow, which then lacks what the feature levels above this one need.</summary>
+    public int? MaxLevel { get; protected init; }
+
+    /// <summary>Whether its workflow awaits a signal.</summary>
+    public bool HasSignals { get; protected init; }
 
     public virtual ImmutableArray<EffectPolicy> Effects => [];
 
@@ -113,9 +116,13 @@ internal abstract class MachineType
 
     /// <summary>Checks a state from another build, in this build's layout, against the code that its workflow is pinned to.</summary>
     /// <exception cref="MigrationException">This build would strand the workflow.</exception>
-    public virtual void RequireCode(string key, ReadOnlySpan<byte> state)
+    /// <remarks>The migration is the one that has converted the state, if any.</remarks>
+    public virtual void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration)
     {
     }
+
+    /// <inheritdoc cref="WorkflowEngine{T}.HasOverdueSignal"/>
+    public virtual bool HasOverdueSignal(object machine, long time) => false;
 
     /// <summary>The feature level that a state from a backup needs, in this build's layout. Only a workflow's history needs one.</summary>
     public virtual int LevelOf(ReadOnlySpan<byte> state) => FeatureLevels.Initial;
@@ -219,7 +226,12 @@ internal sealed class MachineType<T> : MachineType
     private readonly WorkflowEngine<T>? _workflow = T.FindRefusal?.Target as WorkflowEngine<T>;
     private FrozenSet<uint>? _advancing;
 
-    public MachineType() => Guards = T.VersionGuards;
+    public MachineType()
+    {
+        Guards = T.VersionGuards;
+        MaxLevel = _workflow?.MaxLevel;
+        HasSignals = _workflow is { HasSignals: true };
+    }
 
     public override MachineContract Contract { get; } = T.Contract;
 
@@ -238,8 +250,6 @@ internal sealed class MachineType<T> : MachineType
 
     public override bool HasWorkflow => T.FindRefusal is not null;
 
-    public override bool HasOldWorkflow => _workflow is { HasBlockTables: false };
-
     public override ImmutableArray<EffectPolicy> Effects { get; } = [.. T.Effects().Select(effect => new EffectPolicy(T.Contract, effect))];
 
     protected override uint[] ProvenCommands { get; } = T.ProvenCommands;
@@ -249,14 +259,21 @@ internal sealed class MachineType<T> : MachineType
     public override bool AdvancesWorkflow(uint tag) => _workflow is not null
         && (_advancing ??= Contract.Methods.Where(_workflow.Catalog.Advances).Select(command => command.Tag).ToFrozenSet()).Contains(tag);
 
-    public override void RequireCode(string key, ReadOnlySpan<byte> state)
+    public override void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration)
     {
-        if (T.FindRefusal is { } find && IsInDevelopment?.Invoke() != true && TryImport(state, out object? machine, out _)
-            && find((T)machine, key) is { } refusal)
+        if (_workflow is null || IsInDevelopment?.Invoke() == true || !TryImport(state, out object? machine, out _))
+        {
+            return;
+        }
+
+        var check = new WorkflowRefusal<T>(_workflow, (T)machine, key);
+        if ((check.Find() ?? check.FindDeletedSignal(step => migration?.HadValuesOf(step) == true)) is { } refusal)
         {
             throw new MigrationException(refusal);
         }
     }
+
+    public override bool HasOverdueSignal(object machine, long time) => _workflow?.HasOverdueSignal((T)machine, time) == true;
 
     public override int LevelOf(ReadOnlySpan<byte> state)
     {

@@ -1,12 +1,14 @@
+using Dike.Wire;
 using Dike.Workflows;
 
 namespace Dike.Testing.Workloads;
 
-/// <summary>Starts, updates and cancels the <see cref="Tab"/>, and checks each answer against what was poured.</summary>
+/// <summary>Starts, updates and cancels the <see cref="Tab"/>, and checks each answer against what was poured, and that no guest is lost.</summary>
 internal sealed class Bar
 {
     private readonly Dictionary<int, int> _answers = [];
     private readonly HashSet<int> _refused = [];
+    private readonly HashSet<int> _guests = [];
     private int _drinks;
 
     public async Task CallAsync(SimulationContext run)
@@ -20,9 +22,13 @@ internal sealed class Bar
             {
                 _answers[drink] = await tab.UpdateAsync(new Drink(drink)).ConfigureAwait(true);
             }
+            else if (kind == 0)
+            {
+                await tab.CancelAsync().ConfigureAwait(true);
+            }
             else
             {
-                await (kind == 0 ? tab.CancelAsync() : tab.SignalOrStartAsync(new Guest())).ConfigureAwait(true);
+                await AdmitAsync(run, new Guest(drink), mayStart: kind > 1).ConfigureAwait(true);
             }
         }
         catch (DikeException error) when (error is not CommandFailedException)
@@ -36,7 +42,7 @@ internal sealed class Bar
     }
 
     /// <summary>Call it once no workflow has a call or timer left.</summary>
-    public async Task AuditAsync(SimulationContext run)
+    public async Task AuditAsync(SimulationContext run, SignalClerk clerk)
     {
         (int Drink, Guid Instance)[] poured = await run.Client.Tap(Tap.Key).PouredAsync().ConfigureAwait(true);
         int[] drinks = Array.ConvertAll(poured, one => one.Drink);
@@ -52,5 +58,32 @@ internal sealed class Bar
 
         WorkflowStatus status = await run.Client.Tab(Tab.Key).StatusAsync().ConfigureAwait(true);
         run.Require(status.Phase is not (WorkflowPhase.Running or WorkflowPhase.Failed), $"The tab stays {status.Phase}: {status.Error}");
+        await AuditGuestsAsync(run, clerk).ConfigureAwait(true);
+    }
+
+    private async Task AdmitAsync(SimulationContext run, Guest guest, bool mayStart)
+    {
+        ITab tab = run.Client.Tab(Tab.Key);
+        bool isKept = run.Cluster.Replicas.Any(replica => replica is { Machine: nameof(Tab), Applier.Tables.Level: >= FeatureLevels.KeptSignals });
+
+        // A plain signal before the first start could keep its timer for weeks.
+        bool isPlain = !mayStart && _guests.Count > 0;
+        await (isPlain ? tab.SignalAsync(guest) : tab.SignalOrStartAsync(guest, host: guest.Number)).ConfigureAwait(true);
+        if (isKept)
+        {
+            _guests.Add(guest.Number);
+        }
+    }
+
+    private async Task AuditGuestsAsync(SimulationContext run, SignalClerk clerk)
+    {
+        (int Guest, int Host)[] greeted = await run.Client.Tap(Tap.Key).GreetedAsync().ConfigureAwait(true);
+        int[] kept = [.. greeted.Select(one => one.Guest), .. clerk.Guests];
+        run.Require(kept.Distinct().Count() == kept.Length, "A guest was read twice, or was read and is in a dead letter.");
+        run.Require(!_guests.Except(kept).Any(), $"Guest {_guests.Except(kept).FirstOrDefault()} was acknowledged, and is lost.");
+        foreach (IGrouping<int, int> instance in greeted.GroupBy(one => one.Host, one => one.Guest))
+        {
+            run.Require(instance.First() == instance.Key, $"Guest {instance.First()} has started the tab with the arguments of {instance.Key}.");
+        }
     }
 }

@@ -7,7 +7,8 @@ namespace Dike.Testing.Workloads;
 
 /// <summary>Workflows book trips while callers signal, cancel and retry them. Even seeds also deploy an inserted step, and roll it back.</summary>
 /// <remarks>
-/// Every third seed also sends updates to a workflow that starts again and again. Every eighth deploys a patch in place of the inserted step.
+/// Every third seed also sends updates and signals to a workflow that starts again and again.
+/// Every eighth deploys a patch in place of the inserted step.
 /// </remarks>
 internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 {
@@ -19,6 +20,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     private readonly List<Traveller> _travellers = [];
     private readonly Bar? _bar = seed % 3 == 0 ? new() : null;
     private Agency _agency = null!;
+    private SignalClerk _clerk = null!;
 
     public override int Acknowledged => _travellers.Sum(traveller => traveller.Acknowledged);
 
@@ -65,6 +67,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     protected override Task OperateAsync(SimulationContext run)
     {
         _agency = new Agency(run);
+        _clerk = new SignalClerk(run);
         run.Cluster.Services = _agency;
         return _deployer?.RunAsync(run) ?? Task.CompletedTask;
     }
@@ -75,6 +78,11 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         {
             // Deploys last many times as long as other seeds.
             await PauseAsync(run, 1500).ConfigureAwait(true);
+        }
+
+        if (run.Random.Next(8) == 0)
+        {
+            await _clerk.SweepAsync().ConfigureAwait(true);
         }
 
         if (_harbour is not null && run.Random.Next(3) == 0)
@@ -118,19 +126,24 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
-        await Task.WhenAll(_travellers.Select(traveller => traveller.FinishAsync())).ConfigureAwait(true);
-        await run.Cluster.UntilAsync("the workflows to leave no call or timer", () => run.Cluster.Replicas.All(IsIdle)).ConfigureAwait(true);
+        await _clerk.SweepDuringAsync(FinishAsync()).ConfigureAwait(true);
         await _agency.Porter.AuditAsync().ConfigureAwait(true);
         (Seat[] held, Seat[] released) = await run.Client.Coach(Coach.Key).SeatsAsync().ConfigureAwait(true);
         await Task.WhenAll(_travellers.Select(traveller => traveller.AuditAsync(_agency, held, released))).ConfigureAwait(true);
 
-        await (_bar?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
+        await (_bar?.AuditAsync(run, _clerk) ?? Task.CompletedTask).ConfigureAwait(true);
         await (_harbour?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
 
         WorkflowStatus[] fares = await Task.WhenAll(held.Select(seat => run.Client.Fare($"{seat.Ticket}").StatusAsync())).ConfigureAwait(true);
         run.Require(fares.All(fare => fare.Phase != WorkflowPhase.Running), "A child workflow still runs after its parent has ended.");
         OutboxReport outbox = await run.Client.Admin.GetOutboxAsync(new(OutboxParts.DeadLetters) { Ring = Machine }).ConfigureAwait(true);
         run.Require(outbox.Entries.IsEmpty, $"All trips have ended, and a dead letter is left: {outbox.Entries.FirstOrDefault()}");
+
+        async Task FinishAsync()
+        {
+            await Task.WhenAll(_travellers.Select(traveller => traveller.FinishAsync())).ConfigureAwait(true);
+            await run.Cluster.UntilAsync("the workflows to leave no call or timer", () => run.Cluster.Replicas.All(IsIdle)).ConfigureAwait(true);
+        }
 
         static bool IsIdle(Node.Groups.GroupCore replica) =>
             replica.Members.Role != Paxos.ReplicaRole.Voter || replica.Applier is { Outbox.HasWork: false, Timers.Count: 0 };

@@ -33,7 +33,8 @@ internal static class GeneratedMembers
     {
         if (name.StartsWith(InputPrefix, StringComparison.Ordinal))
         {
-            return value is JsonArray { Count: <= 1 };
+            // A key that can start again also keeps the arguments of its starting signals.
+            return value is JsonArray values && (values.Count <= 1 || sheet.Methods.Any(line => line.Name == GeneratedCommands.OutcomeQuery));
         }
 
         string method = name switch

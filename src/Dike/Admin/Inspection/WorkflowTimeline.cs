@@ -60,8 +60,10 @@ internal sealed class WorkflowTimeline
     {
         IEnumerable<string> inputs =
             from member in _fields
-            where member.Key.StartsWith(GeneratedMembers.InputPrefix, StringComparison.Ordinal) && member.Value is JsonArray { Count: 1 }
-            select $"{member.Key[GeneratedMembers.InputPrefix.Length..]}: {ValueOf(member.Key, 0)}";
+            where member.Key.StartsWith(GeneratedMembers.InputPrefix, StringComparison.Ordinal) && member.Value is JsonArray { Count: > 0 }
+            let name = member.Key[GeneratedMembers.InputPrefix.Length..]
+            where !_history.MissingInputs.Contains(name)
+            select $"{name}: {ValueOf(member.Key, 0)}";
         SignalRow[] signals =
         [
             .. from one in _history.Events

@@ -5,6 +5,15 @@ namespace Dike;
 // What a workflow needs to write a request at one point of a replay, and to make it only if the replay holds.
 public sealed partial class CommandContext
 {
+    private List<(TimerRequest Command, string Reason)>? _deadLetters;
+
+    /// <summary>The commands of this key that this command turns into dead letters. An erasure takes them along.</summary>
+    internal IReadOnlyList<(TimerRequest Command, string Reason)> DeadLetters =>
+        (IsErased ? null : _deadLetters) ?? (IReadOnlyList<(TimerRequest, string)>)[];
+
+    /// <summary>Tells whether a key has a timer, an effect or a request, which <see cref="Forget"/> would cut off. Null outside a replica.</summary>
+    internal Func<string, bool>? HasPendingWork { get; init; }
+
     /// <summary>Whether this command has started a step of its key's workflow, whose outcome needs that key.</summary>
     internal bool HasStartedWorkflowStep { get; set; }
 
@@ -17,9 +26,17 @@ public sealed partial class CommandContext
     /// <summary>The one request that an action makes. It has no effect until it is passed to <see cref="Leave"/>.</summary>
     internal static CommandRequest Capture(Action<CommandContext> action)
     {
-        var scratch = new CommandContext("", 0, "", 1, 1, default, 0, default) { IsScratch = true };
+        CommandContext scratch = NewScratch();
         action(scratch);
         return scratch.Requests[0];
+    }
+
+    /// <summary>Makes a dead letter of the command that an action schedules. No limit applies, because its bytes only leave the state.</summary>
+    internal void LeaveDeadLetter(Action<CommandContext> schedule, string reason)
+    {
+        CommandContext scratch = NewScratch();
+        schedule(scratch);
+        (_deadLetters ??= []).Add((scratch.Timers[0], reason));
     }
 
     /// <summary>An id that no command at another slot, or in another group, has.</summary>
@@ -40,4 +57,6 @@ public sealed partial class CommandContext
         _requestedBytes += request.Arguments.Length;
         (_requests ??= []).Add(request with { To = (RingOf(request.Machine!, ring), request.To.Key) });
     }
+
+    private static CommandContext NewScratch() => new("", 0, "", 1, 1, default, 0, default) { IsScratch = true };
 }

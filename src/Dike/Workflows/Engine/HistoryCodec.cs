@@ -13,6 +13,9 @@ internal static class HistoryCodec
     /// <summary>As format 1, with the rules, the secret and the open work first, and with more after each step.</summary>
     private const byte FormatWithRules = 2;
 
+    /// <summary>As format 2, with the places of the <see cref="StoredInputs"/> first.</summary>
+    private const byte FormatWithStarts = 3;
+
     private const byte NoCancel = 0xFF;
     private const int MaxKeptBytes = 256 << 10;
 
@@ -57,7 +60,16 @@ internal static class HistoryCodec
     /// <summary>All that comes before the first step.</summary>
     public static void WriteHead(WireWriter writer, WorkflowHistory history, bool hasRules)
     {
-        writer.Byte(hasRules ? FormatWithRules : Format);
+        if (HasStarts(history))
+        {
+            writer.Byte(FormatWithStarts);
+            WriteStarts(writer, history);
+        }
+        else
+        {
+            writer.Byte(hasRules ? FormatWithRules : Format);
+        }
+
         if (hasRules)
         {
             WriteRules(writer, history);
@@ -112,7 +124,12 @@ internal static class HistoryCodec
     }
 
     /// <summary>The feature level from which nodes can read these bytes.</summary>
-    public static int LevelOf(ImmutableArray<byte> bytes) => bytes is [FormatWithRules, ..] ? FeatureLevels.KeyedIds : FeatureLevels.Initial;
+    public static int LevelOf(ImmutableArray<byte> bytes) => bytes switch
+    {
+        [FormatWithStarts, ..] or [FormatWithRules, >= (byte)WorkflowRules.YieldingLosers, ..] => FeatureLevels.KeptSignals,
+        [FormatWithRules, ..] => FeatureLevels.KeyedIds,
+        _ => FeatureLevels.Initial,
+    };
 
     /// <exception cref="InvalidFrameException">The bytes are no history.</exception>
     public static WorkflowHistory Read(ImmutableArray<byte> bytes) => Read(bytes.AsSpan(), isWhole: true);
@@ -131,12 +148,14 @@ internal static class HistoryCodec
         }
 
         var reader = new WireReader(bytes);
-        bool hasRules = reader.Byte() switch
+        byte format = reader.Byte();
+        if (format is not (Format or FormatWithRules or FormatWithStarts))
         {
-            Format => false,
-            FormatWithRules => true,
-            _ => throw FromLaterRelease(),
-        };
+            throw FromLaterRelease();
+        }
+
+        bool hasRules = format != Format;
+        (string[] missingInputs, int[] starts) = format == FormatWithStarts ? ReadStarts(ref reader) : ([], []);
         WorkflowRules rules = hasRules ? Known((WorkflowRules)reader.Byte()) : WorkflowRules.Initial;
         var history = new WorkflowHistory
         {
@@ -157,6 +176,7 @@ internal static class HistoryCodec
             IsCancelPending = reader.Bool(),
             Parent = reader.Bool() ? new(Text(ref reader), new(Text(ref reader), Text(ref reader)), reader.Guid(), reader.Bool()) : null,
         };
+        history.MissingInputs.AddRange(missingInputs);
         if (isWhole || history.Phase == WorkflowPhase.Running)
         {
             ReadSteps(ref reader, history.Steps, hasRules, isWhole);
@@ -164,17 +184,67 @@ internal static class HistoryCodec
 
         if (isWhole)
         {
-            // The command may end each step.
-            history.Events.Capacity = history.Steps.Count;
-            while (reader.Remaining > 0)
-            {
-                history.Events.Add(new StoredEvent(reader.Int64(), reader.Int32(), Text(ref reader), reader.Int32(), reader.Bool()));
-            }
-
-            history.KnownEvents = history.Events.Count;
+            ReadEvents(ref reader, history, starts);
         }
 
         return history;
+    }
+
+    private static void ReadEvents(ref WireReader reader, WorkflowHistory history, int[] starts)
+    {
+        // The command may end each step.
+        history.Events.Capacity = history.Steps.Count;
+        while (reader.Remaining > 0)
+        {
+            history.Events.Add(new StoredEvent(reader.Int64(), reader.Int32(), Text(ref reader), reader.Int32(), reader.Bool()));
+        }
+
+        for (int rank = 0; rank < starts.Length; rank++)
+        {
+            history.Events[starts[rank]] = history.Events[starts[rank]] with { Input = rank + 1 };
+        }
+
+        history.KnownEvents = history.Events.Count;
+    }
+
+    private static bool HasStarts(WorkflowHistory history) => history.MissingInputs.Count > 0 || history.Events.Exists(one => one.Input > 0);
+
+    /// <summary>They are in the head, because a <see cref="HistoryRewriter"/> copies the bytes of the events that were read.</summary>
+    private static void WriteStarts(WireWriter writer, WorkflowHistory history)
+    {
+        writer.Int32(history.MissingInputs.Count);
+        foreach (string name in history.MissingInputs)
+        {
+            writer.String(name);
+        }
+
+        writer.Int32(history.Events.Count(one => one.Input > 0));
+        for (int at = 0, input = 1; at < history.Events.Count; at++)
+        {
+            if (history.Events[at].Input > 0)
+            {
+                WorkflowInvariant.Require(history.Events[at].Input == input++, "a starting signal has the arguments of another");
+                writer.Int32(at);
+            }
+        }
+    }
+
+    /// <returns>The missing inputs, and the indexes of the events that have arguments.</returns>
+    private static (string[] MissingInputs, int[] Starts) ReadStarts(ref WireReader reader)
+    {
+        string[] missingInputs = new string[reader.Count(1)];
+        for (int index = 0; index < missingInputs.Length; index++)
+        {
+            missingInputs[index] = Text(ref reader);
+        }
+
+        int[] starts = new int[reader.Count(sizeof(int))];
+        for (int index = 0; index < starts.Length; index++)
+        {
+            starts[index] = reader.Int32();
+        }
+
+        return (missingInputs, starts);
     }
 
     private static void ReadSteps(ref WireReader reader, List<StoredStep> steps, bool hasRules, bool isWhole)
@@ -257,7 +327,8 @@ internal static class HistoryCodec
     private static bool NeedsRules(WorkflowHistory history) =>
         history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false, Stamp: null, FailureCode: null }
         || history.Steps.Exists(step => step is not { StoppedBy: StopCause.None, HadNoEffect: false, IsDismissed: false })
-        || history.Steps.Exists(step => step is { IsWait: true, Error: not null });
+        || history.Steps.Exists(step => step is { IsWait: true, Error: not null })
+        || HasStarts(history);
 
     private static void WriteRules(WireWriter writer, WorkflowHistory history)
     {

@@ -108,4 +108,10 @@ internal sealed class StoredStep(string name)
 /// <param name="Signal">The name of a signal's <see cref="WorkflowStepType"/>; otherwise empty.</param>
 /// <param name="Value">The index in that type's <see cref="WorkflowValues"/>; -1 for none.</param>
 /// <param name="IsUnread">Whether it is a signal that no step has taken.</param>
-internal readonly record struct StoredEvent(long Time, int Step, string Signal, int Value, bool IsUnread);
+internal readonly record struct StoredEvent(long Time, int Step, string Signal, int Value, bool IsUnread)
+{
+    /// <summary>Of a signal that may start the next instance, the index of its arguments in the <see cref="StoredInputs"/>; otherwise 0.</summary>
+    public int Input { get; init; }
+
+    public bool IsUnreadStart => IsUnread && Input > 0;
+}

@@ -17,10 +17,10 @@ public sealed class WorkflowCatalog(
     /// <summary>The argument with which <see cref="GeneratedCommands.Timer"/> forgets an instance that has ended.</summary>
     internal const int ExpiryStep = -2;
 
-    /// <summary>Likewise, with which it drops signals whose instance has not started.</summary>
+    /// <summary>Likewise, with which it ends the wait of signals whose instance has not started.</summary>
     internal const int SignalExpiryStep = -3;
 
-    /// <summary>Likewise, with which it rejects, to leave a dead letter for those signals.</summary>
+    /// <summary>Likewise, with which it rejects, to leave an empty dead letter for those signals at feature level 7.</summary>
     internal const int ExpiredSignalStep = -4;
 
     /// <summary>Likewise, with which it sets the expiry of an ended instance by the current <c>KeepFor</c>. Clients may send this one.</summary>
@@ -48,9 +48,15 @@ public sealed class WorkflowCatalog(
 
     internal Dictionary<string, WorkflowStepType> Steps { get; } = steps.ToDictionary(step => step.Name);
 
-    internal static bool IsRetentionOrder(MethodContract method, ReadOnlySpan<byte> arguments) =>
-        method.Name == GeneratedCommands.Timer
-        && arguments.Length == sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(arguments) == RetentionStep;
+    internal static bool IsRetentionOrder(MethodContract method, ReadOnlySpan<byte> arguments) => IsTimer(method, arguments, RetentionStep);
+
+    internal static bool IsSignalExpiry(MethodContract method, ReadOnlySpan<byte> arguments) => IsTimer(method, arguments, SignalExpiryStep);
+
+    /// <summary>Whether a command may begin the instance. One of the user's own may call the start.</summary>
+    internal static bool MayBegin(MethodContract command) =>
+        command.Name is GeneratedCommands.Start or GeneratedCommands.RunAsChild
+        || command.Name.StartsWith(GeneratedCommands.SignalOrStartPrefix, StringComparison.Ordinal)
+        || !GeneratedCommands.IsOfWorkflow(command.Name);
 
     /// <summary>Whether a command is a generated one that can run the method. It changes the stored values only through the engine.</summary>
     internal bool Advances(MethodContract command) =>
@@ -71,16 +77,11 @@ public sealed class WorkflowCatalog(
         Steps.Values.FirstOrDefault(step => StoredStep.KindOf(step.Name) == StepKind.Signal && step.Values!.Type == type)
         ?? throw new InvalidOperationException($"The workflow's class does not declare this signal. Add [Awaits<{type.Name}>] to it.");
 
-    internal void SetInput(object machine, object?[] input)
+    /// <returns>False if a deploy has deleted the signals of its type.</returns>
+    internal bool TryGetSignal(object machine, StoredEvent signal, out object? value)
     {
-        for (int index = 0; index < inputs.Count; index++)
-        {
-            inputs.GetAt(index).Value.Clear(machine);
-            if (index < input.Length)
-            {
-                inputs.GetAt(index).Value.Add(machine, input[index]);
-            }
-        }
+        value = null;
+        return Steps.GetValueOrDefault(signal.Signal)?.Values is { } values && values.TryGet(machine, signal.Value, out value);
     }
 
     /// <summary>Drops the values of all steps and signals, except those of some signals.</summary>
@@ -90,8 +91,7 @@ public sealed class WorkflowCatalog(
         List<(StoredEvent Signal, object? Value)> kept = [];
         foreach (StoredEvent signal in signals)
         {
-            // A deploy can delete the signals of a type, with Removed.
-            if (Steps.GetValueOrDefault(signal.Signal)?.Values is { } values && values.TryGet(machine, signal.Value, out object? value))
+            if (TryGetSignal(machine, signal, out object? value))
             {
                 kept.Add((signal, value));
             }
@@ -104,6 +104,9 @@ public sealed class WorkflowCatalog(
 
         return [.. kept.Select(one => one.Signal with { Value = Steps[one.Signal.Signal].Values!.Add(machine, one.Value) })];
     }
+
+    private static bool IsTimer(MethodContract method, ReadOnlySpan<byte> arguments, int step) =>
+        method.Name == GeneratedCommands.Timer && arguments.Length == sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(arguments) == step;
 
     private static string? SignalCommandOf(WorkflowStepType step, string prefix = GeneratedCommands.SignalPrefix) =>
         StoredStep.KindOf(step.Name) == StepKind.Signal ? prefix + step.Name["signal ".Length..] : null;

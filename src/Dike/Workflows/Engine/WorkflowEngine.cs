@@ -15,9 +15,6 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 {
     private const string OncePerKey = "This key has a workflow already. Each key runs one.";
 
-    /// <summary>See <see cref="WorkflowAttribute.KeepEarlySignalsFor"/>.</summary>
-    public TimeSpan KeepEarlySignalsFor { get; init; } = TimeSpan.FromDays(keepFor is null ? 30 : 1);
-
     internal WorkflowCatalog Catalog { get; } = catalog.NamedBy(static () => T.Contract.Name);
 
     /// <summary>A node whose machine lacks them holds the cluster below <see cref="Wire.FeatureLevels.WorkflowScopes"/>.</summary>
@@ -110,49 +107,19 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
             return instance.Save();
         }
 
-        return WorkflowLifetime<T>.LeaveNoKey(instance, context);
-    }
-
-    /// <summary>Stores a signal, also before the start.</summary>
-    public Reply Signal(T machine, CommandContext context, string name, object signal)
-    {
-        WorkflowInstance<T> instance = OpenSuspended(machine, context);
-        if (instance.History.HasEnded)
-        {
-            return Reply.Reject("ended", "The workflow has ended, and takes no more signals.");
-        }
-
-        if (context.WasErased && instance.History.Phase == WorkflowPhase.NotStarted)
-        {
-            return Reply.Reject(ErasureCodes.Erased, "This key was erased, and takes no signal until a client starts its workflow again.");
-        }
-
-        if (instance.History.Events.Count >= WorkflowReplay.MaxSteps
-            && instance.History.Events.Count(one => one.IsUnread && one.Signal == name) >= WorkflowReplay.MaxSteps)
-        {
-            return Reply.Reject("too-many-signals", "The workflow has 1,000 unread signals of this type. Wait until it has read some.");
-        }
-
-        int value = Catalog.Steps[name].Values!.Add(machine, signal);
-        instance.History.Events.Add(new StoredEvent(context.Time.UtcTicks, -1, name, value, IsUnread: true));
-        if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 1 } })
-        {
-            new EarlySignals<T>(this, machine, context, instance.History).SetTimer();
-        }
-
-        return instance.Advance();
+        return WorkflowLifetime<T>.LeaveNoKey(this, instance, machine, context);
     }
 
     /// <summary>Takes the outcome of a command or a child workflow. Code that 0.4 has generated passes that of an effect too.</summary>
     public Reply Receive(T machine, CommandContext context, Guid id, string? code, string? error, object? value) =>
-        Receive(OpenSuspended(machine, context), context, new CallOutcome(id, code, error, value, HadNoEffect: false));
+        Receive(machine, context, new CallOutcome(id, code, error, value, HadNoEffect: false));
 
     /// <summary>Takes the outcome of an effect, with its <see cref="EffectResult.StoredError"/>.</summary>
     public Reply ReceiveEffect(T machine, CommandContext context, Guid id, string? storedError, object? value)
     {
         var result = new EffectResult(id, storedError);
         var outcome = new CallOutcome(id, result.Code, result.Error, value, HasScopes(context) && !result.MayHaveHappened);
-        return Receive(OpenSuspended(machine, context), context, outcome);
+        return Receive(machine, context, outcome);
     }
 
     /// <summary>Fails a step whose call or outcome an operator has discarded, if it is still under way.</summary>
@@ -305,8 +272,9 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
     /// <remarks>A unit test has neither a secret nor a ring.</remarks>
     internal bool HasScopes(CommandContext context) => HasBlockTables && (context.Secret is not null || context.Ring is null);
 
-    private static Reply Receive(WorkflowInstance<T> instance, CommandContext context, CallOutcome outcome)
+    private Reply Receive(T machine, CommandContext context, CallOutcome outcome)
     {
+        WorkflowInstance<T> instance = OpenSuspended(machine, context);
         WorkflowHistory history = instance.History;
         int index = history.Steps.FindLastIndex(step => step.Id == outcome.Id && step.IsUnderWay);
         if (index < 0 && instance.HasScopes && outcome.Error is null && history.Phase != WorkflowPhase.Failed)
@@ -339,7 +307,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 
         if (index < 0)
         {
-            return WorkflowLifetime<T>.LeaveNoKey(instance, context);
+            return WorkflowLifetime<T>.LeaveNoKey(this, instance, machine, context);
         }
 
         history.End(index, outcome.Error is null ? WorkflowStepOutcome.Succeeded : WorkflowStepOutcome.Failed, context.Time.UtcTicks);

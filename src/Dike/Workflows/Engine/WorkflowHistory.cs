@@ -64,6 +64,9 @@ internal sealed class WorkflowHistory
 
     public List<StoredEvent> Events { get; } = [];
 
+    /// <summary>The parameters for which the round has no argument, although index 0 of the <see cref="StoredInputs"/> is filled.</summary>
+    public List<string> MissingInputs { get; } = [];
+
     /// <summary>Set only while a command runs the method. It is not stored.</summary>
     public LiveCommand? Live { get; set; }
 

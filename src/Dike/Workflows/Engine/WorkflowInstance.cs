@@ -16,6 +16,9 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     /// <summary>The replay after which the instance waits for a step, and its method.</summary>
     private (WorkflowReplay Replay, WorkflowMethod<T> Method)? _waiting;
 
+    /// <summary>The signals that start the next instance, once the end of this one is saved.</summary>
+    private List<CarriedSignal>? _carried;
+
     public WorkflowHistory History => history;
 
     /// <summary>The run whose history this is, as long as that has only gained events. Otherwise null.</summary>
@@ -29,6 +32,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     private long Now => context.Time.UtcTicks;
 
     private StepActions<T> Actions => field ??= new(engine.Calls, machine, context, history, HasScopes);
+
+    private StoredInputs Inputs => field ??= new(engine.Catalog, machine, history);
 
     /// <summary>Begins a round. It keeps the unread signals, and the input unless there is a new one.</summary>
     public void Begin(object?[]? input)
@@ -53,7 +58,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
         if (HasScopes && history is { Phase: WorkflowPhase.NotStarted, Events.Count: > 0 })
         {
-            new EarlySignals<T>(engine, machine, context, history).Expire();
+            new EarlySignals<T>(engine, machine, context, history).FollowStart();
         }
 
         Actions.LetGo();
@@ -76,10 +81,15 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             history.Cancel = null;
         }
 
-        if (input is not null)
-        {
-            engine.Catalog.SetInput(machine, input);
-        }
+        Inputs.Replace(input ?? Inputs.Read(0));
+    }
+
+    /// <summary>Stores an unread signal. With an input, it can start the next instance.</summary>
+    public void AddSignal(string name, object? signal, long time, object?[]? input)
+    {
+        int place = input is null ? 0 : Inputs.Add(input);
+        int value = engine.Catalog.Steps[name].Values!.Add(machine, signal);
+        history.Events.Add(new StoredEvent(time, -1, name, value, IsUnread: true) { Input = place });
     }
 
     /// <summary>Notes the outcome of a call.</summary>
@@ -188,11 +198,36 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
 
         history.ChangedAt = Now;
+        if (_carried is { Count: > 0 } carried)
+        {
+            BeginNextInstance(carried);
+        }
 
         // A suspended run keeps this object, and must count as a replay of the stored bytes does.
         history.KnownEvents = history.Events.Count;
         engine.Catalog.HistoryOf(machine) = Suspend() ?? HistoryCodec.Write(history);
         return Reply.Done;
+    }
+
+    /// <summary>The first signal starts one instance only, so a workflow that never reads it does not run for ever.</summary>
+    private void BeginNextInstance(List<CarriedSignal> carried)
+    {
+        WorkflowInvariant.Require(history is { HasEnded: true, Events.Count: 0 }, "a signal starts an instance beside another");
+        _carried = null;
+        history.Parent = null;
+        history.Progress = null;
+        BeginLater(carried[0].Input);
+        foreach ((int index, CarriedSignal signal) in carried.Index())
+        {
+            AddSignal(signal.Event.Signal, signal.Value, signal.Event.Time, index == 0 ? null : signal.Input);
+        }
+    }
+
+    /// <summary>The round runs in a command of its own, so a workflow that only starts over cannot hang its node.</summary>
+    private void BeginLater(object?[] input)
+    {
+        Begin(input);
+        engine.Calls.Timer(context.After(machine, TimeSpan.Zero), NextRound);
     }
 
     /// <summary>Leaves the replay to the replica, for the next command.</summary>
@@ -229,7 +264,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         else
         {
             history.Seed = history.Secret.DrawSecret(0, 0, ordinal: 1).Value;
-            history.Rules = WorkflowRules.Scopes;
+            history.Rules = engine.KeepsSignals(context) ? WorkflowRules.YieldingLosers : WorkflowRules.Scopes;
         }
     }
 
@@ -330,9 +365,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
         else if (replay.NextInput is { } input)
         {
-            // The next round is a command of its own, so a workflow that only starts over cannot hang its node.
-            Begin(input);
-            engine.Calls.Timer(context.After(machine, TimeSpan.Zero), NextRound);
+            BeginLater(input);
         }
         else if (replay.Root.HasEnded)
         {
@@ -372,6 +405,13 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         engine.Catalog.State?.End(machine);
         Actions.LetGo();
         history.Phase = phase;
+        if (engine.KeepsSignals(context))
+        {
+            // Terminate must stop a workflow that hangs, however many signals would start it again.
+            bool mayStart = engine.MayStart(phase) && history.Cancel != WorkflowCancelMode.Terminate;
+            _carried = new UnreadSignals<T>(engine, machine, context).FollowEnd(history, mayStart);
+        }
+
         if (HasScopes)
         {
             history.NoteLooseEnds(Now);
@@ -383,7 +423,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.Stamp = history.Stamp?.WithOnlyCode();
         history.Steps.ForEach(step => step.Digest = []);
         engine.Catalog.KeepOnly(machine, []);
-        engine.Catalog.SetInput(machine, []);
+        Inputs.Replace([]);
         if (engine.KeepFor is { } time)
         {
             engine.Calls.Timer(context.After(machine, time), Expiry);

@@ -13,8 +13,7 @@ internal static class WorkflowLifetime<T>
     /// <exception cref="InvalidOperationException">The same command has started a step, whose outcome would find no instance.</exception>
     public static void FollowForget(WorkflowEngine<T> engine, T machine, CommandContext context)
     {
-        if (!engine.HasScopes(context)
-            || engine.Code.Read(machine) is not { Phase: WorkflowPhase.Running or WorkflowPhase.Failed } history)
+        if (!engine.HasScopes(context) || engine.Code.Read(machine) is not { HasEnded: false } history)
         {
             return;
         }
@@ -26,6 +25,11 @@ internal static class WorkflowLifetime<T>
         }
 
         new UpdateCallers(engine.Catalog, machine, context, history).EndRound(WorkflowPhase.Completed);
+        if (engine.KeepsSignals(context) && !context.IsErased)
+        {
+            new UnreadSignals<T>(engine, machine, context).FollowForget(history);
+        }
+
         if (history.Parent is { IsWaiting: true } parent)
         {
             var outcome = new AskResult(default, AskOutcome.Rejected, WorkflowCodes.Forgotten, "Its key was forgotten or erased.");
@@ -39,10 +43,10 @@ internal static class WorkflowLifetime<T>
     }
 
     /// <summary>A late message must not bring back a key that is gone. If the class has commands of its own, the key may hold their data.</summary>
-    public static Reply LeaveNoKey(WorkflowInstance<T> instance, CommandContext context)
+    public static Reply LeaveNoKey(WorkflowEngine<T> engine, WorkflowInstance<T> instance, T machine, CommandContext context)
     {
         if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 0 } }
-            && (context.WasErased || !HasOwnCommands))
+            && (context.WasErased || !HasOwnCommands || IsUnused(engine, machine, context)))
         {
             context.Forget();
         }
@@ -64,7 +68,7 @@ internal static class WorkflowLifetime<T>
             early.Expire();
             early.SetTimer();
             instance.Save();
-            return LeaveNoKey(instance, context);
+            return LeaveNoKey(engine, instance, machine, context);
         }
 
         if (instance.History.HasEnded)
@@ -74,6 +78,21 @@ internal static class WorkflowLifetime<T>
         }
 
         return step == WorkflowCatalog.RetentionStep ? Reply.Reject("not-ended", "This key has no workflow that has ended.") : Reply.Done;
+    }
+
+    /// <summary>Whether the class's own commands have left nothing on a key without an instance. A key that one of them must create stays.</summary>
+    private static bool IsUnused(WorkflowEngine<T> engine, T machine, CommandContext context)
+    {
+        if (!engine.KeepsSignals(context) || !T.Contract.Creators.IsEmpty || context.HasPendingWork?.Invoke(context.Key) != false)
+        {
+            return false;
+        }
+
+        T unused = T.Create();
+        engine.Catalog.HistoryOf(unused) = engine.Catalog.HistoryOf(machine);
+        return Export(machine).AsSpan().SequenceEqual(Export(unused));
+
+        static byte[] Export(T one) => EncodedArguments.Of(one, static (ref writer, value) => T.Export(value, ref writer));
     }
 
     /// <summary>Sets the expiry of an instance that has ended by the current <c>KeepFor</c>, or forgets it if that has passed.</summary>

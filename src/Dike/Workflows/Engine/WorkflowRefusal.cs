@@ -35,6 +35,22 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
             + "Or first retry or cancel the instance on the running build.";
     }
 
+    /// <summary>Why a migration to this build has deleted an unread signal, or null.</summary>
+    /// <param name="wasStored">Whether the state had a place for the signals of a step before that migration.</param>
+    public string? FindDeletedSignal(Func<string, bool> wasStored)
+    {
+        int at = _history.Events.FindIndex(one => one.IsUnread && StoredStep.KindOf(one.Signal) == StepKind.Signal
+            && !engine.Catalog.TryGetSignal(machine, one, out _) && wasStored(one.Signal));
+        if (at < 0)
+        {
+            return null;
+        }
+
+        string name = _history.Events[at].Signal["signal ".Length..];
+        return $"{Subject} has an unread signal {name}, which this build would delete. Keep [Awaits] for that type until the instance has read "
+            + $"the signal or has ended. If you have renamed the type, set Name = \"{name}\" in its [Awaits].";
+    }
+
     private string? FindMismatch(WorkflowMethod<T> method) => _code.FindMismatch(method, machine, key);
 
     /// <summary>A method that has the instance's source may still call other code in a library, or pass another default value.</summary>

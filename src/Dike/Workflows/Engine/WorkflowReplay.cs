@@ -276,8 +276,22 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         {
             Unread.Add(_delivered);
             OpenSignals.Add(_delivered);
-            _listeners.Find(step => step.IsAwaited && step.Type.Name == next.Signal && !IsStopped(step))?.Task.Poll!();
+            FindListener(next.Signal)?.Task.Poll!();
         }
+    }
+
+    /// <summary>The wait that gets a signal which has just arrived, or null. No code may ever look at the result of an abandoned helper.</summary>
+    private LiveStep? FindListener(string signal)
+    {
+        LiveStep? first = _listeners.Find(Listens);
+        if (history.Rules >= WorkflowRules.YieldingLosers && first is { Task.Scope.IsAbandoned: true })
+        {
+            return _listeners.Find(step => Listens(step) && !step.Task.Scope.IsAbandoned) ?? first;
+        }
+
+        return first;
+
+        bool Listens(LiveStep step) => step.IsAwaited && step.Type.Name == signal && !IsStopped(step);
     }
 
     /// <summary>Whether a wait is in a stopped scope is final only once its method has suspended, which may be in a <c>finally</c>.</summary>

@@ -14,4 +14,7 @@ internal enum WorkflowRules : byte
     /// and compensation may cross the limit of steps. Needs <see cref="Wire.FeatureLevels.WorkflowScopes"/>.
     /// </summary>
     Scopes = 2,
+
+    /// <summary>A helper that has lost a race leaves a signal to any other wait. Needs <see cref="Wire.FeatureLevels.KeptSignals"/>.</summary>
+    YieldingLosers = 3,
 }

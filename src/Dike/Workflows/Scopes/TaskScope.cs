@@ -33,6 +33,12 @@ internal sealed class TaskScope
 
     public bool HasLostRace { get; set; }
 
+    /// <summary>The task whose place this is.</summary>
+    public WorkflowTask? Task { get; set; }
+
+    /// <summary>Whether it is in a helper that has lost a race, and that nothing awaits.</summary>
+    public bool IsAbandoned => Path.Any(scope => scope is { IsMethod: true, HasLostRace: true, HasEnded: false, Task.Continuations: null });
+
     /// <summary>Whether the workflow's code has cancelled this very task.</summary>
     public bool IsCancelled { get; set; }
 

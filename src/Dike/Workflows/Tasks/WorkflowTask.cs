@@ -14,7 +14,11 @@ public class WorkflowTask
     /// <summary>Each rethrow copies the stack trace, so deeper helpers start a new one.</summary>
     private const int MaxTracedDepth = 64;
 
-    internal WorkflowTask() => Scope = TaskRunner.Current?.NewScope() ?? new TaskScope(null);
+    internal WorkflowTask()
+    {
+        Scope = TaskRunner.Current?.NewScope() ?? new TaskScope(null);
+        Scope.Task = this;
+    }
 
     /// <summary>Whether an await would go on at once.</summary>
     public bool IsCompleted

@@ -64,11 +64,12 @@ public sealed class DrawnScriptTests
 
         await cluster.RunUntilIdleAsync();
         Dictionary<string, WorkflowStatus> instances = await ReadAsync(cluster);
-        Array.ForEach(all, one => one.Check(instances));
+        OutboxReport left = await cluster.Client.Admin.GetOutboxAsync(maxEntries: 1_000);
+        DikeOutboxEntry[] signals = [.. left.Entries.Where(entry => entry is { IsDeadLetter: true, Method: "WorkflowSignalPing" })];
+        Array.ForEach(all, one => one.Check(instances, signals));
 
         // An operator's retry of a child can cross its parent's dismissal, which must leave this trace.
-        OutboxReport left = await cluster.Client.Admin.GetOutboxAsync();
-        Assert.All(left.Entries, entry => Assert.Contains("has completed after", entry.LastError, StringComparison.Ordinal));
+        Assert.All(left.Entries.Except(signals), entry => Assert.Contains("has completed after", entry.LastError, StringComparison.Ordinal));
     }
 
     /// <returns>Whether all instances have ended.</returns>

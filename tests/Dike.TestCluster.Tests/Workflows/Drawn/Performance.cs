@@ -74,7 +74,7 @@ public sealed class Performance(string key, ImmutableArray<Statement> script, De
         return false;
     }
 
-    public void Check(IReadOnlyDictionary<string, WorkflowStatus> instances)
+    public void Check(IReadOnlyDictionary<string, WorkflowStatus> instances, DikeOutboxEntry[] deadSignals)
     {
         (string Path, Guid Id)[] attempts = [.. desk.Attempts];
         foreach ((string scope, int before) in _stopped)
@@ -91,6 +91,7 @@ public sealed class Performance(string key, ImmutableArray<Statement> script, De
         WorkflowStatus root = instances[key];
         int unread = Regex.Match(root.Error ?? "", @"(\d+) unread") is { Success: true } note ? int.Parse(note.Groups[1].Value, null) : 0;
         Require(NotesOf(root, "ping").Count() + unread == _pings, $"of {_pings} signals, some are lost: {root}");
+        Require(deadSignals.Count(letter => letter.Key == key) == unread, $"of {unread} unread signals, some have no dead letter: {root}");
         if (!_isTerminated)
         {
             CheckEnds([.. instances.Where(one => IsOwn(one.Key)).Select(one => one.Value)]);

@@ -8,14 +8,13 @@ public sealed partial class WorkflowEngine<T>
     {
         if (!MayStart(HistoryCodec.ReadStatus(Catalog.HistoryOf(machine)).Phase))
         {
-            return Signal(machine, context, name, signal);
+            return Signal(machine, context, name, signal, Catalog.Instances is not null && KeepsSignals(context) ? input : null);
         }
 
         WorkflowInstance<T> instance = Open(machine, context);
         instance.History.Parent = null;
         instance.Begin(input);
-        int value = Catalog.Steps[name].Values!.Add(machine, signal);
-        instance.History.Events.Add(new StoredEvent(context.Time.UtcTicks, -1, name, value, IsUnread: true));
+        instance.AddSignal(name, signal, context.Time.UtcTicks, input: null);
         return instance.Advance();
     }
 
@@ -30,7 +29,7 @@ public sealed partial class WorkflowEngine<T>
         return (id, status, (TValue?)value);
     }
 
-    private bool MayStart(WorkflowPhase phase) => phase == WorkflowPhase.NotStarted || Catalog.Instances?.AllowsStartAfter(phase) == true;
+    internal bool MayStart(WorkflowPhase phase) => phase == WorkflowPhase.NotStarted || Catalog.Instances?.AllowsStartAfter(phase) == true;
 
     private string WhyNoStart(WorkflowPhase phase) => phase switch
     {
