@@ -119,3 +119,21 @@ internal sealed partial class Tally
         return local[0];
     }
 }
+
+internal sealed record Baton(int Number);
+
+/// <summary>Each instance takes three signals, and rests after each.</summary>
+[StateMachine, Awaits<Baton>(Starts = true)]
+internal sealed partial class Relay
+{
+    [Workflow(Reuse = DikeWorkflowReuse.AfterEnd)]
+    private static async WorkflowTask Run(int first, WorkflowContext<Relay> flow)
+    {
+        for (int leg = 0; leg < 3; leg++)
+        {
+            Baton baton = await flow.Signal<Baton>();
+            flow.Progress = FormattableString.Invariant($"{first} has {baton.Number}");
+            await flow.Delay(TimeSpan.FromSeconds(1));
+        }
+    }
+}

@@ -58,6 +58,34 @@ public sealed class SuspendedRunTests
         Assert.Equal(WorkflowReplay.MaxSteps - 1, replicas.Continued);
     }
 
+    [Fact]
+    public void StartingSignals_ReachTheirInstancesAlike()
+    {
+        var random = new Random(1);
+        var replicas = new Triplets<Relay>(random);
+        WorkflowEngine<Relay> engine = replicas.Engine;
+        List<string?> progress = [];
+        int sent = 0;
+        for (int turn = 0; turn < 400 && (sent < 60 || !replicas.History.HasEnded); turn++)
+        {
+            if (sent < 60 && (random.Next(3) > 0 || replicas.History.Phase != WorkflowPhase.Running))
+            {
+                int number = sent++;
+                replicas.Apply((machine, context) => engine.SignalOrStart(machine, context, "signal Baton", new Baton(number), [number]));
+            }
+            else
+            {
+                int step = replicas.History.Steps.FindIndex(one => one is { Kind: StepKind.Delay, IsUnderWay: true });
+                replicas.Apply((machine, context) => engine.Wake(machine, context, step));
+            }
+
+            progress.Add(replicas.History.Progress);
+        }
+
+        Assert.Equal(Enumerable.Range(0, 60).Select(number => $"{number - (number % 3)} has {number}"), progress.OfType<string>().Distinct());
+        Assert.InRange(replicas.Continued, 30, int.MaxValue);
+    }
+
     private static Sack NewSack() => new() { Items = { 7 } };
 
     private static void Play<T>(Triplets<T> replicas, Random random, (string Name, Func<object> Make) signal, int commands, int cancelOdds)

@@ -102,7 +102,12 @@ internal sealed class Triplets<T>(Random random)
         DeferralScope.Leave();
         _answered = [.. context.Completions.Select(answer => answer.Slot)];
         IEnumerable<string> outputs =
-            [.. context.Requests.Select(Describe), .. context.Timers.Select(Describe), .. context.Completions.Select(Describe)];
+        [
+            .. context.Requests.Select(Describe),
+            .. context.Timers.Select(Describe),
+            .. context.Completions.Select(Describe),
+            .. context.DeadLetters.Select(letter => Describe(letter.Command)),
+        ];
         return string.Join('\n', [$"{tail?.Code} {tail?.Message}", .. outputs, StateOf(replica)]);
     }
 
