@@ -4,6 +4,8 @@ import { writeFileSync } from "node:fs";
 import { startCluster } from "./cluster.mjs";
 
 setTimeout(() => { throw new Error("The check has not ended in ten minutes."); }, 600_000);
+// Loopback needs no secret. With one, the nodes also show that its TLS works under Native AOT.
+process.env.Dike__Cluster__Secret = crypto.randomUUID();
 const cluster = await startCluster(process.argv[2], 3);
 writeFileSync("api.json", await (await fetch(`${cluster.urls[0]}/openapi/v1.json`)).text());
 execSync("npx --no -- openapi-typescript api.json -o api.d.ts", { stdio: "inherit" });
