@@ -11,7 +11,7 @@ AppDomain.CurrentDomain.UnhandledException += (_, crash) =>
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.AddDike(dike => dike.AddRing<Account>());
-builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
+builder.Services.AddDikeProblemDetails();
 builder.Services.AddValidation();
 builder.Services.AddSingleton<Teller>();
 

@@ -11,11 +11,7 @@ builder.AddDike(dike => dike
     .AddRing<Product>()
     .AddRing<Order>()
     .AddRing<Session>());
-builder.Services.AddDikeProblemDetails().Configure<DikeHttpOptions>(http =>
-{
-    http.HideInternals = true;
-    http.TreatWarningsAsErrors = true;
-});
+builder.Services.AddDikeProblemDetails();
 builder.Services.AddValidation().AddOpenApi().AddDikeOpenApi();
 builder.Services.AddSingleton<IPayments, DemoProviders>().AddSingleton<ICarrier, DemoProviders>().AddSingleton<IMailer, DemoProviders>();
 builder.Services.AddAuthentication().AddScheme<AuthenticationSchemeOptions, SessionAuthentication>("session", null);

@@ -6,7 +6,7 @@ using Tickets;
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.AddDike(dike => dike.AddRing<Show>().AddConsumer<Show, Sales>("sales"));
-builder.Services.AddDikeProblemDetails(options => options.IncludeCommandId = false);
+builder.Services.AddDikeProblemDetails();
 builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.Converters.Add(new JsonStringEnumConverter()));
 builder.Services.AddSingleton<IPayments, DemoPayments>().AddSingleton<Sales>();
 

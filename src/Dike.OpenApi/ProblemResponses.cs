@@ -41,7 +41,6 @@ internal static class ProblemResponses
         Optional("rejectionCode", "The handler's code, if code is CommandRejected.");
         Optional("uniqueName", "Which unique value is taken, if rejectionCode is unique-taken.");
         Optional("place", "The part of the request that is wrong, if code is InvalidRequest.");
-        Optional("commandId", "The command's id, if the app shows it.");
         problem.Properties!["errors"] = new OpenApiSchema
         {
             Type = JsonSchemaType.Object,

@@ -8,7 +8,6 @@ builder.AddDike(dike => dike
     .AddStateMachine<Purse>(machine => machine.Partitions = 4)
     .AddStateMachine<Loan>(machine => machine.Partitions = 1)
     .AddRing<Jar>());
-builder.Services.Configure<DikeHttpOptions>(http => http.HideInternals = true);
 builder.Services.AddDikeProblemDetails().AddOpenApi().AddDikeOpenApi();
 builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Insert(0, AppJson.Default));
 

@@ -7,7 +7,6 @@ using Dike.Json;
 using Dike.Migration;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Dike.AspNetCore.Api;
@@ -18,7 +17,6 @@ internal sealed class ApiMachine
     private readonly ClientContract<ICallChannel> _untyped;
     private readonly DikeCallOptions? _options;
     private readonly IDikeClient _client;
-    private bool _hasWarnedOfUser;
 
     public ApiMachine(Type type, MachineContract contract, DikeApiBuilder api, IServiceProvider services)
     {
@@ -32,7 +30,6 @@ internal sealed class ApiMachine
         MaxBodyBytes = api.MaxBodyBytes;
         MaxBodyTokens = api.MaxBodyTokens;
         Errors = services.GetRequiredService<DikeExceptionHandler>();
-        Logger = services.GetRequiredService<ILogger<DikeApiBuilder>>();
         Options = services.GetRequiredService<IOptions<DikeHttpOptions>>().Value;
         Key = new RequestTemplate(this, api.KeyTemplate ?? "{key}");
         Arguments = api.ArgumentTemplates.ToDictionary(one => one.Key, one => new RequestTemplate(this, one.Value), StringComparer.OrdinalIgnoreCase);
@@ -49,8 +46,6 @@ internal sealed class ApiMachine
     public int MaxBodyTokens { get; }
 
     public DikeExceptionHandler Errors { get; }
-
-    public ILogger Logger { get; }
 
     public DikeHttpOptions Options { get; }
 
@@ -74,12 +69,7 @@ internal sealed class ApiMachine
     public ICallChannel OnceChannel(HttpContext http)
     {
         string once = http.Request.GetDikeIdempotencyKey();
-        Claim? user = SignedInUser.IdOf(http, Options);
-        if (user is null && SignedInUser.Exists(http))
-        {
-            ReportUserWithoutId();
-        }
-
+        Claim? user = SignedInUser.RequireId(http, Options);
         DikeCallOptions options = (_options ?? new()) with { IdempotencyKey = once, IdempotencyOwner = SignedInUser.OwnerOf(http, user) };
         return _client.Get(_untyped, KeyOf(http), options);
     }
@@ -141,19 +131,6 @@ internal sealed class ApiMachine
     {
         string? twice = names.CountBy(name => name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(one => one.Value > 1).Key;
         Require(twice is null, $"'{twice}' names two {what}");
-    }
-
-    private void ReportUserWithoutId()
-    {
-        if (Options.TreatWarningsAsErrors)
-        {
-            throw new DikeConfigurationException(WebLog.NoUserId, CommandId.None);
-        }
-
-        if (!Interlocked.Exchange(ref _hasWarnedOfUser, true))
-        {
-            WebLog.UserHasNoId(Logger);
-        }
     }
 
     public string CodeNameOf(MethodContract method) => Json.DeclarationOf(method.Name)?.Split('(')[0].Split('.')[^1] ?? method.Name;

@@ -18,7 +18,16 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
     public virtual ApiMethod? Method => null;
 
     /// <summary>All that it fills from a request.</summary>
-    public virtual IEnumerable<RequestTemplate> Templates => [machine.Key, .. Method?.Filled.Select(one => one.Template) ?? []];
+    public IEnumerable<RequestTemplate> Templates => [machine.Key, .. Method?.Filled.Select(one => one.Template) ?? [], .. Filters];
+
+    /// <summary>The templates that fix members of its look-up.</summary>
+    public virtual IEnumerable<RequestTemplate> Filters => [];
+
+    /// <summary>Whether its policy can tell one key from another. The audit sets it at the start.</summary>
+    public bool PolicyMayReadKey { get; set; } = true;
+
+    /// <summary>Null unless it takes the user's id or name. The audit sets it at the start.</summary>
+    public UserIds? Users { get; set; }
 
     /// <summary>Whether the answer to a request is a stream of server-sent events.</summary>
     public virtual bool Streams(HttpRequest request) => false;
@@ -29,6 +38,7 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
         try
         {
             http.Response.Headers.CacheControl = "no-store";
+            Users?.Check(http);
             await AnswerAsync(http).ConfigureAwait(false);
         }
         catch (Exception error) when (http.RequestAborted.IsCancellationRequested && error is OperationCanceledException or DikeException)
@@ -46,7 +56,7 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
                 ArgumentsTooLargeException => new InvalidRequestException(BodyArguments.Place, error.Message, StatusCodes.Status413PayloadTooLarge),
                 _ => error,
             };
-            if (!await machine.Errors.TryHandleAsync(http, shown, CancellationToken.None).ConfigureAwait(false))
+            if (!await machine.Errors.TryAnswerCallAsync(http, shown).ConfigureAwait(false))
             {
                 throw;
             }
@@ -62,6 +72,10 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
 
     protected abstract Task AnswerAsync(HttpContext http);
 
+    /// <summary>The policy to ask about each key that the route finds, or null if its answer cannot depend on the key.</summary>
+    protected async ValueTask<KeyPolicy?> KeyPolicyAsync(HttpContext http) =>
+        PolicyMayReadKey ? await KeyPolicy.OfAsync(http).ConfigureAwait(false) : null;
+
     /// <summary>The middleware for request timeouts cancels the token that otherwise says that the caller has left.</summary>
     private async Task<bool> TryAnswerTimeoutAsync(HttpContext http, Exception error)
     {
@@ -76,7 +90,7 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
 
         // The writer of problem details would drop the body. The middleware restores the token.
         http.RequestAborted = CancellationToken.None;
-        return await machine.Errors.TryHandleAsync(http, shown, CancellationToken.None).ConfigureAwait(false);
+        return await machine.Errors.TryAnswerCallAsync(http, shown).ConfigureAwait(false);
     }
 
     /// <summary>The service by which Dike.OpenApi announces itself. Another generator would describe the routes without their types.</summary>

@@ -1,4 +1,4 @@
-using Microsoft.AspNetCore.Authorization;
+using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
@@ -6,20 +6,13 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dike.AspNetCore.Api;
 
-/// <summary>Keeps an app from starting with an unprotected route. ASP.NET Core would build the endpoints only at the first request.</summary>
+/// <summary>Keeps an app from starting with an unsafe route. ASP.NET Core would build the endpoints only at the first request.</summary>
 internal sealed class ApiStartup : IStartupFilter
 {
     public bool HasApi { get; set; }
 
-    public static void RequirePolicy(EndpointBuilder endpoint)
-    {
-        if (!endpoint.Metadata.Any(one => one is IAuthorizeData or AuthorizationPolicy or IAuthorizationRequirementData or IAllowAnonymous))
-        {
-            throw new InvalidOperationException(
-                $"The route '{endpoint.DisplayName}' would let every caller reach every key. Call RequireAuthorization with a policy, "
-                + "or else AllowAnonymous, on the result of MapDike or on its route group. See docs/guides/http.md.");
-        }
-    }
+    /// <summary>Several calls of <c>MapDike</c> can build the same keys from users' ids.</summary>
+    public ConcurrentDictionary<(Type Machine, string? Client, string? Ring, string? KeyTemplate), UserIds> UsersOfKeys { get; } = [];
 
     public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
     {

@@ -32,7 +32,7 @@ public sealed class DikeApiBuilder
 
     internal IReadOnlyDictionary<string, string> ArgumentTemplates => _arguments;
 
-    internal IReadOnlySet<string> Suppressed => _suppressed;
+    internal bool AllowsAllKeys { get; private set; }
 
     /// <summary>
     /// Builds the machine's key from each request, as in <c>{tenant}:{key}</c>. A placeholder is a route parameter, <c>{user:id}</c>,
@@ -59,8 +59,19 @@ public sealed class DikeApiBuilder
         return this;
     }
 
-    /// <summary>Accepts a route parameter that nothing uses, or a validation attribute that Dike cannot apply.</summary>
-    /// <param name="name">The name that the warning gives, such as <c>version</c> or <c>Compare</c>.</param>
+    /// <summary>
+    /// Says that every caller who passes the policy may reach every key that <see cref="KeyFrom"/> allows. The app then starts with a plain
+    /// <c>RequireAuthorization()</c>, and with a policy of your own on routes that count keys.
+    /// </summary>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder AllowAllKeys()
+    {
+        AllowsAllKeys = true;
+        return this;
+    }
+
+    /// <summary>Accepts one thing that would keep the app from starting, such as a route parameter that nothing uses.</summary>
+    /// <param name="name">The name that the refusal gives, such as <c>version</c> or <c>Compare</c>.</param>
     /// <returns>This builder.</returns>
     public DikeApiBuilder SuppressWarning(string name)
     {
@@ -91,8 +102,8 @@ public sealed class DikeApiBuilder
     }
 
     /// <summary>
-    /// Serves the look-up of a <see cref="DikeUniqueAttribute"/>, as <c>GET owner-of-email?email=a@example.org</c>. Like a page, it can find any
-    /// key, and its policy runs with an empty route value <c>key</c>.
+    /// Serves the look-up of a <see cref="DikeUniqueAttribute"/>, as <c>GET owner-of-email?email=a@example.org</c>. The policy runs with an
+    /// empty route value <c>key</c>, and then with the owner's. An owner that it refuses counts as none.
     /// </summary>
     /// <param name="rule">The name in the attribute.</param>
     /// <param name="query">A query whose result comes with the key.</param>
@@ -107,12 +118,12 @@ public sealed class DikeApiBuilder
     /// <returns>This builder.</returns>
     public DikeApiBuilder ExposeEvents() => Add(machine => [new EventsRoute(machine)]);
 
-    /// <summary>Lists all keys of the ring page by page, at the prefix itself.</summary>
+    /// <summary>Lists the keys that the policy admits page by page, at the prefix itself.</summary>
     /// <param name="query">The query whose result comes with each key, or null for the keys alone.</param>
     /// <returns>This builder.</returns>
     public DikeApiBuilder ExposePages(string? query = null) => Add(machine => [new PageRoute(machine, query, null)]);
 
-    /// <summary>Looks up keys of the whole ring page by page, at <c>GET index-name</c>.</summary>
+    /// <summary>Looks up the keys that the policy admits page by page, at <c>GET index-name</c>.</summary>
     /// <param name="index">The name of a <see cref="StateIndexAttribute"/>.</param>
     /// <param name="query">The query whose result comes with each key, or null for the keys alone.</param>
     /// <returns>This builder.</returns>
@@ -145,6 +156,11 @@ public sealed class DikeApiBuilder
         MaxOffset = maxOffset;
         return this;
     }
+
+    internal bool Suppresses(string subject) => _suppressed.Contains(subject);
+
+    internal void RefuseUnlessSuppressed(ApiMachine machine, string subject, string problem) =>
+        machine.Require(Suppresses(subject), $"{problem}. If it is intended, call SuppressWarning(\"{subject}\")");
 
     internal ApiRoute[] Build(ApiMachine machine)
     {

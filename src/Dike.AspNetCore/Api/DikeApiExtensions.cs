@@ -15,6 +15,7 @@ public static class DikeApiExtensions
     /// <summary>
     /// Serves the chosen methods of a machine. The app starts only if you call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the
     /// result or on an enclosing group. A policy finds the key in the route value <c>key</c>, which is empty for a route without that segment.
+    /// A route that finds keys then asks the policy about each of them.
     /// </summary>
     /// <typeparam name="TMachine">The state machine.</typeparam>
     /// <param name="endpoints">The app or a route group.</param>
@@ -22,7 +23,7 @@ public static class DikeApiExtensions
     /// <param name="configure">Names what is served.</param>
     /// <returns>A builder for all these routes.</returns>
     /// <exception cref="InvalidOperationException">Something cannot be served, or the client or <c>AddDikeProblemDetails</c> is missing.</exception>
-    public static IEndpointConventionBuilder MapDike<TMachine>(
+    public static IEndpointConventionBuilder MapDike<[DynamicallyAccessedMembers(DeclaredPolicies.Methods)] TMachine>(
         this IEndpointRouteBuilder endpoints, [StringSyntax("Route")] string prefix, Action<DikeApiBuilder> configure)
         where TMachine : class, IStateMachine<TMachine>
     {
@@ -38,7 +39,8 @@ public static class DikeApiExtensions
         configure(api);
         RouteGroupBuilder group = endpoints.MapGroup(prefix);
         var machine = new ApiMachine(typeof(TMachine), TMachine.Contract.UsableFor(typeof(TMachine)), api, services);
-        var audit = new RouteAudit(machine, api.Suppressed);
+        var audit = new RouteAudit(machine, api);
+        var access = new AccessAudit(machine, api, startup, services);
         foreach (ApiRoute route in api.Build(machine))
         {
             // A list has the empty key and not null, which would equal the name of an anonymous user.
@@ -49,7 +51,7 @@ public static class DikeApiExtensions
             IEndpointConventionBuilder endpoint = group.Map(pattern, serve).WithMetadata(route, new HttpMethodMetadata([route.Verb]));
             endpoint.Add(built => HeldResponse.AddTo(built, route));
             endpoint.Finally(built => ExactCacheKey.AddTo(built, route));
-            endpoint.Finally(ApiStartup.RequirePolicy);
+            endpoint.Finally(built => access.Check(route, built));
             endpoint.Finally(built => audit.Check(route, built));
             if (services.GetService<ApiRoute.Described>() is not null)
             {

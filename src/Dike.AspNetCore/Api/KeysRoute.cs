@@ -1,9 +1,7 @@
 using System.Text.Json.Nodes;
 using Dike.AspNetCore.Errors;
 using Dike.AspNetCore.Streams;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Primitives;
 
 namespace Dike.AspNetCore.Api;
@@ -62,27 +60,10 @@ internal sealed class KeysRoute : ApiRoute
         await WriteAsync(http, json).ConfigureAwait(false);
     }
 
-    /// <summary>What the authorization middleware has applied to the request, when the route value <c>key</c> was empty.</summary>
-    private static async Task<AuthorizationPolicy?> PolicyOfAsync(HttpContext http)
-    {
-        EndpointMetadataCollection metadata = http.GetEndpoint()!.Metadata;
-        if (metadata.GetMetadata<IAllowAnonymous>() is not null)
-        {
-            return null;
-        }
-
-        IAuthorizationRequirement[] more = [.. metadata.GetOrderedMetadata<IAuthorizationRequirementData>().SelectMany(one => one.GetRequirements())];
-        IEnumerable<AuthorizationPolicy> policies = metadata.GetOrderedMetadata<AuthorizationPolicy>();
-        return await AuthorizationPolicy.CombineAsync(
-            http.RequestServices.GetRequiredService<IAuthorizationPolicyProvider>(),
-            metadata.GetOrderedMetadata<IAuthorizeData>(),
-            more.Length == 0 ? policies : policies.Append(new AuthorizationPolicy(more, []))).ConfigureAwait(false);
-    }
-
     /// <summary>The machine's keys. Each is the route value <c>key</c> in turn, so that it is built and judged as in a route for one key.</summary>
     private async Task<List<string>> AdmitAsync(HttpContext http, StringValues named)
     {
-        AuthorizationPolicy? policy = await PolicyOfAsync(http).ConfigureAwait(false);
+        KeyPolicy? policy = await KeyPolicy.OfAsync(http).ConfigureAwait(false);
         List<string> keys = [];
         try
         {
@@ -90,7 +71,7 @@ internal sealed class KeysRoute : ApiRoute
             {
                 http.Request.RouteValues[RouteKey.Name] = key;
                 keys.Add(Machine.KeyOf(http));
-                if (policy is not null && !await IsAllowedAsync(policy).ConfigureAwait(false))
+                if (policy is not null && !await policy.AdmitsAsync(key).ConfigureAwait(false))
                 {
                     string refusal = $"The policy refuses the key at index {keys.Count - 1}.";
                     throw new InvalidRequestException(RouteKey.Name, refusal, StatusCodes.Status403Forbidden);
@@ -103,12 +84,6 @@ internal sealed class KeysRoute : ApiRoute
         }
 
         return keys;
-
-        async Task<bool> IsAllowedAsync(AuthorizationPolicy all)
-        {
-            IAuthorizationService service = http.RequestServices.GetRequiredService<IAuthorizationService>();
-            return (await service.AuthorizeAsync(http.User, http, all).ConfigureAwait(false)).Succeeded;
-        }
     }
 
     private JsonObject ItemOf(HttpContext http, string? key, DikeKeyResult<byte[]> result) => result.Error is { } error

@@ -36,8 +36,7 @@ internal sealed class OwnerRoute : ApiRoute
 
     public (string Name, UniqueMember Member)[] Members { get; }
 
-    public override IEnumerable<RequestTemplate> Templates =>
-        base.Templates.Concat(Members.Select(one => TemplateOf(one.Name)).OfType<RequestTemplate>());
+    public override IEnumerable<RequestTemplate> Filters => Members.Select(one => TemplateOf(one.Name)).OfType<RequestTemplate>();
 
     /// <summary>What <c>ArgumentFrom</c> fixes a member to, or null.</summary>
     public RequestTemplate? TemplateOf(string member) =>
@@ -54,8 +53,11 @@ internal sealed class OwnerRoute : ApiRoute
         string scope = Machine.Key.FillPrefix(http);
         string? owner = await DikeUniqueChannel.OwnerAsync(Machine.Channel("*"), _rule.Name, values, http.RequestAborted).ConfigureAwait(false);
 
-        // The owner may be a key that other routes have made, and that these cannot reach.
-        if (owner?.StartsWith(scope, StringComparison.Ordinal) != true)
+        KeyPolicy? policy = await KeyPolicyAsync(http).ConfigureAwait(false);
+
+        // The owner may be a key that these routes cannot reach, or that the policy refuses. Another status would reveal that it exists.
+        if (owner?.StartsWith(scope, StringComparison.Ordinal) != true
+            || (policy is not null && !await policy.AdmitsAsync(owner[scope.Length..]).ConfigureAwait(false)))
         {
             throw new CommandRejectedException("not-found", "No key has this value.", CommandId.None, "The look-up");
         }

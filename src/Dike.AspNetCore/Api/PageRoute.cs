@@ -52,8 +52,10 @@ internal sealed class PageRoute : ApiRoute
     /// <summary>Null unless it takes an offset, and can count.</summary>
     public int? MaxOffset { get; }
 
-    public override IEnumerable<RequestTemplate> Templates =>
-        base.Templates.Concat(Index?.Members.Select(one => Index.TemplateOf(one.Name)).OfType<RequestTemplate>() ?? []);
+    /// <summary>Whether its answers tell of keys that they do not list, so that no policy can be asked about those.</summary>
+    public bool Counts => MaxOffset is not null || Index?.Distinct is not null;
+
+    public override IEnumerable<RequestTemplate> Filters => Index?.Members.Select(one => Index.TemplateOf(one.Name)).OfType<RequestTemplate>() ?? [];
 
     protected override async Task AnswerAsync(HttpContext http)
     {
@@ -61,12 +63,9 @@ internal sealed class PageRoute : ApiRoute
         CancellationToken token = http.RequestAborted;
         byte[] arguments = UrlArguments.Read(request, Method, _names);
         int limit = LimitOf(UrlArguments.One(request, Limit));
-        string? cursor = UrlArguments.One(request, Cursor);
-        if (cursor is not null && SealedCursor.IsSealed(cursor))
-        {
-            cursor = SealedCursor.Open(cursor, await Machine.ClusterIdAsync(token).ConfigureAwait(false));
-        }
-
+        string? cursor = UrlArguments.One(request, Cursor) is { Length: > 0 } given
+            ? SealedCursor.Open(given, await Machine.ClusterIdAsync(token).ConfigureAwait(false))
+            : null;
         string scope = Machine.Key.FillPrefix(http);
         string prefix = Index is null ? scope + UrlArguments.One(request, Prefix) : "";
         ICallChannel channel = Machine.Channel("*");
@@ -81,8 +80,8 @@ internal sealed class PageRoute : ApiRoute
         if (Method is null)
         {
             IAsyncEnumerable<string> keys = lookup?.KeysAsync(token) ?? channel.Ring.KeysAsync(prefix, token);
-            (IReadOnlyList<string> listed, long? count, string? more) = await ReadAtAsync(request, keys, limit, cursor).ConfigureAwait(false)
-                ?? Uncounted(await keys.ToKeyPageAsync(limit, cursor, token).ConfigureAwait(false), key => key);
+            (IReadOnlyList<string> listed, long? count, string? more) =
+                await ReadAsync(keys, (most, after) => keys.ToKeyPageAsync(most, after, token), key => (key, 0)).ConfigureAwait(false);
             await WriteAsync(http, listed.Where(IsInScope).Select(key => (JsonNode)key[scope.Length..]), more, count).ConfigureAwait(false);
             return;
         }
@@ -90,9 +89,24 @@ internal sealed class PageRoute : ApiRoute
         IAsyncEnumerable<(string Key, byte[] Value)> results =
             lookup?.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token)
             ?? channel.Ring.ReadKeysAsync(Method.Contract, arguments, ApiMethod.Encode, ApiMethod.Decode, token);
-        DikeOffsetPage<(string Key, byte[] Value)> page = await ReadAtAsync(request, results, limit, cursor).ConfigureAwait(false)
-            ?? Uncounted(await results.ToKeyPageAsync(limit, cursor, prefix, token).ConfigureAwait(false), item => (item.Key, item.Value));
+        DikeOffsetPage<(string Key, byte[] Value)> page = await ReadAsync(
+            results, (most, after) => ReadValuesAsync(results, most, after, prefix, token), item => (item.Key, item.Value.Length))
+            .ConfigureAwait(false);
         await WriteAsync(http, page.Items.Where(item => IsInScope(item.Key)).Select(ItemOf), page.NextCursor, page.TotalCount).ConfigureAwait(false);
+
+        async Task<DikeOffsetPage<T>> ReadAsync<T>(
+            IAsyncEnumerable<T> scan, Func<int, string?, Task<DikeKeyPage<T>>> read, Func<T, (string Key, int Bytes)> measure)
+        {
+            if (await ReadAtAsync(request, scan, limit, cursor).ConfigureAwait(false) is { } counted)
+            {
+                return counted;
+            }
+
+            DikeKeyPage<T> found = !Counts && await KeyPolicyAsync(http).ConfigureAwait(false) is { } policy
+                ? await new AdmittedPage(policy, scope, token).ReadAsync(scan, read, measure, limit, cursor).ConfigureAwait(false)
+                : await read(limit, cursor).ConfigureAwait(false);
+            return new(found.Items, null, found.NextCursor);
+        }
 
         // An index may hold a key that other routes have made, and that these cannot reach.
         bool IsInScope(string key) => key.StartsWith(scope, StringComparison.Ordinal);
@@ -101,8 +115,12 @@ internal sealed class PageRoute : ApiRoute
             new JsonObject { ["key"] = item.Key[scope.Length..], ["value"] = Method.Render(item.Value) };
     }
 
-    private static DikeOffsetPage<TItem> Uncounted<T, TItem>(DikeKeyPage<T> page, Func<T, TItem> itemOf) =>
-        new([.. page.Items.Select(itemOf)], null, page.NextCursor);
+    private static async Task<DikeKeyPage<(string Key, byte[] Value)>> ReadValuesAsync(
+        IAsyncEnumerable<(string Key, byte[] Value)> results, int limit, string? cursor, string prefix, CancellationToken token)
+    {
+        DikeKeyPage<KeyValuePair<string, byte[]>> page = await results.ToKeyPageAsync(limit, cursor, prefix, token).ConfigureAwait(false);
+        return new([.. page.Items.Select(item => (item.Key, item.Value))], page.NextCursor);
+    }
 
     private static JsonObject CountOf(Layout type, DikeValueCount<byte[]> value) =>
         new() { ["value"] = JsonRenderer.RenderForWeb(type, value.Value), ["count"] = value.Count };
@@ -129,7 +147,7 @@ internal sealed class PageRoute : ApiRoute
     /// <summary>Renders one item at a time, because a tree of nodes takes many times the memory of its text.</summary>
     private async Task WriteAsync(HttpContext http, IEnumerable<JsonNode> items, string? next, long? total)
     {
-        if (next is not null && Machine.Options.HideInternals)
+        if (next is not null)
         {
             next = SealedCursor.Seal(next, await Machine.ClusterIdAsync(http.RequestAborted).ConfigureAwait(false));
         }

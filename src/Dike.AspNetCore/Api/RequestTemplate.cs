@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using System.Text;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Http;
@@ -39,6 +40,15 @@ internal sealed class RequestTemplate
     public IEnumerable<string> RouteParameters => Sources.Where(source => !source.Contains(':', StringComparison.Ordinal));
 
     public bool HasKey => Uses(RouteKey.Name);
+
+    /// <summary>Whether it takes a value from the signed-in user, which the caller cannot choose.</summary>
+    public bool DependsOnUser => Sources.Except(RouteParameters).Any(source => source != UserIssuer);
+
+    /// <summary>Whether it takes a value that identifies a user only among those of one issuer.</summary>
+    public bool NamesUser => Sources.Any(source => source is UserId or UserName or $"{ClaimPrefix}sub" or $"{ClaimPrefix}{ClaimTypes.NameIdentifier}"
+        || source == ClaimPrefix + _options.UserIdClaim);
+
+    public bool NamesIssuer => Uses(UserIssuer) || Uses($"{ClaimPrefix}iss");
 
     /// <summary>Whether all its strings for one caller begin alike, and end with the URL's key.</summary>
     public bool EndsWithKey => _parts is [.., var last, ""] && IsKey(last) && Sources.Count(IsKey) == 1;

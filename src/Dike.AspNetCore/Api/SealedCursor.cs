@@ -10,14 +10,11 @@ namespace Dike.AspNetCore.Api;
 /// </summary>
 internal static class SealedCursor
 {
-    /// <summary>Follows the formats of the plain cursors of pages and look-ups.</summary>
     private const byte Format = 3;
 
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
     private const int HeadBytes = 1 + NonceBytes + TagBytes;
-
-    public static bool IsSealed(string cursor) => Base64Url.IsValid(cursor) && Base64Url.DecodeFromChars(cursor) is [Format, ..];
 
     public static string Seal(string cursor, Guid cluster)
     {
@@ -31,8 +28,8 @@ internal static class SealedCursor
     /// <exception cref="InvalidRequestException">This cluster has not given the cursor.</exception>
     public static string Open(string cursor, Guid cluster)
     {
-        byte[] bytes = Base64Url.DecodeFromChars(cursor);
-        if (bytes.Length <= HeadBytes)
+        byte[] bytes = Base64Url.IsValid(cursor) ? Base64Url.DecodeFromChars(cursor) : [];
+        if (bytes.Length <= HeadBytes || bytes[0] != Format)
         {
             throw Damaged();
         }

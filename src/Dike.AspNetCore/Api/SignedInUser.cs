@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
+using Dike.AspNetCore.Access;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
@@ -23,6 +24,22 @@ internal static class SignedInUser
         }
 
         return ClaimsOf(http, ClaimTypes.NameIdentifier).Concat(ClaimsOf(http, "sub")).Concat(ClaimsOf(http, null)).FirstOrDefault();
+    }
+
+    /// <summary>The id that owns the request's idempotency key, or null for a caller who is not signed in.</summary>
+    /// <exception cref="DikeConfigurationException">A signed-in user has no id.</exception>
+    public static Claim? RequireId(HttpContext http, DikeHttpOptions options)
+    {
+        Claim? id = IdOf(http, options);
+        if (id is null && Exists(http))
+        {
+            throw new DikeConfigurationException(
+                $"A signed-in user has no {options.UserIdClaim ?? "name identifier, sub or name"}, so Dike cannot keep that user's idempotency keys "
+                + "apart from those of others. Set DikeHttpOptions.UserIdClaim to the claim that identifies your users. Nothing was sent.",
+                CommandId.None);
+        }
+
+        return id;
     }
 
     /// <summary>The claims of a type, or with null, the user's name.</summary>
@@ -55,6 +72,12 @@ internal static class SignedInUser
 
         // An id is unique only for its issuer. No UTF-8 holds the separator.
         byte[] name = id is null ? [] : [.. Encoding.UTF8.GetBytes(id.Issuer), 0xFF, .. Encoding.UTF8.GetBytes(id.Value)];
+        if (id?.Issuer == ClaimsIdentity.DefaultIssuer && IdentityProviders.AreSeveral(http.RequestServices))
+        {
+            // A claim that names no issuer has the same one under every scheme.
+            name = [.. name, 0xFF, .. Encoding.UTF8.GetBytes(id.Subject?.AuthenticationType ?? "")];
+        }
+
         return BinaryPrimitives.ReadUInt128BigEndian(SHA256.HashData(name));
     }
 }

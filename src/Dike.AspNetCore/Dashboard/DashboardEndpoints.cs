@@ -1,3 +1,4 @@
+using Dike.AspNetCore.Access;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Hosting;
@@ -27,14 +28,16 @@ internal sealed class DashboardEndpoints(StatusSampler sampler, KeyBrowser brows
     public Task ActAsync(HttpContext http) => ServeAsync(http, "application/json", () => browser.ActAsync(http));
 
     /// <summary>ASP.NET Core runs such an endpoint only after the policy has passed. AllowAnonymous would override the policy.</summary>
-    private static bool IsProtected(Endpoint? endpoint) =>
-        endpoint?.Metadata.GetMetadata<IAuthorizeData>() is not null && endpoint.Metadata.GetMetadata<IAllowAnonymous>() is null;
+    private static async Task<bool> IsProtectedAsync(HttpContext http) => http.GetEndpoint()?.Metadata is { } metadata
+        && metadata.GetMetadata<IAuthorizeData>() is not null
+        && metadata.GetMetadata<IAllowAnonymous>() is null
+        && !(await RoutePolicy.OfAsync(metadata, http.RequestServices).ConfigureAwait(false)).AdmitsEveryUser;
 
     private async Task ServeAsync(HttpContext http, string contentType, Func<Task<byte[]>> read)
     {
         http.Response.Headers.CacheControl = "no-store";
         http.Response.Headers.XContentTypeOptions = "nosniff";
-        if (!environment.IsDevelopment() && !IsProtected(http.GetEndpoint()))
+        if (!environment.IsDevelopment() && !await IsProtectedAsync(http).ConfigureAwait(false))
         {
             if (!Interlocked.Exchange(ref _hasLogged, true))
             {

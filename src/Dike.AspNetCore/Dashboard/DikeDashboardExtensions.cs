@@ -15,8 +15,8 @@ public static class DikeDashboardExtensions
 {
     /// <summary>
     /// Serves a read-only live page of the cluster. Outside the Development environment it answers 403 unless you call
-    /// <c>RequireAuthorization</c> on the result or on an enclosing route group. There it also hides keys, state and exception texts,
-    /// unless the setting <c>Dike:Access:ShowData</c> is true.
+    /// <c>RequireAuthorization</c> with a policy, on the result or on an enclosing route group. There it also hides keys, state and exception
+    /// texts, unless the setting <c>Dike:Access:ShowData</c> is true.
     /// </summary>
     /// <param name="endpoints">The app or a route group.</param>
     /// <param name="pattern">The page's route. The page reads its data from <c>status</c> below it.</param>

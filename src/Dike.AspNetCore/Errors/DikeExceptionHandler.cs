@@ -21,7 +21,6 @@ namespace Dike.AspNetCore.Errors;
 internal sealed class DikeExceptionHandler(
     IProblemDetailsService problems,
     IOptions<DikeProblemDetailsOptions> options,
-    IOptions<DikeHttpOptions> httpOptions,
     IHostEnvironment environment,
     ILogger<DikeExceptionHandler> logger)
     : IExceptionHandler, IDeveloperPageExceptionFilter, IStartupFilter
@@ -36,13 +35,13 @@ internal sealed class DikeExceptionHandler(
     private readonly DikeProblemDetailsOptions _options = options.Value;
     private readonly DikeProblemDetailsOptions _apiOptions = options.Value.ForApi();
 
-    /// <summary>Whether callers see no command ids, and no error texts of workflows.</summary>
-    public bool HidesInternals { get; } = httpOptions.Value.HideInternals && !environment.IsDevelopment();
+    /// <summary>Whether callers see no error texts of workflows.</summary>
+    public bool HidesInternals { get; } = !environment.IsDevelopment();
 
     /// <summary>Logs one of Dike's exceptions, and says what the caller learns of it. Returns null for any other.</summary>
     public ErrorResponse? Describe(HttpContext http, Exception exception)
     {
-        var error = ErrorResponse.Of(exception, IsOfApi(http) ? _apiOptions : _options, environment.IsDevelopment(), HidesInternals);
+        var error = ErrorResponse.Of(exception, IsOfApi(http) ? _apiOptions : _options, environment.IsDevelopment());
         if (exception is InvalidRequestException && MayBeRepeat(http))
         {
             // The first request with this key may have come before a deploy made the rules stricter.
@@ -62,23 +61,12 @@ internal sealed class DikeExceptionHandler(
         return error;
     }
 
-    public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken)
-    {
-        HttpResponse response = httpContext.Response;
-        if (response.HasStarted || cancellationToken.IsCancellationRequested
-            || Describe(httpContext, exception) is not { Problem.Status: int status } error)
-        {
-            return false;
-        }
+    /// <summary>Answers for the whole request, which may have sent other commands than the one that has failed.</summary>
+    public async ValueTask<bool> TryHandleAsync(HttpContext httpContext, Exception exception, CancellationToken cancellationToken) =>
+        !cancellationToken.IsCancellationRequested && await TryAnswerAsync(httpContext, exception, SentCommands.Current).ConfigureAwait(false);
 
-        Clear(httpContext, exception);
-        response.StatusCode = status;
-        response.Headers.CacheControl = "no-store";
-        response.Headers.RetryAfter = error.RetryAfterSeconds?.ToString(CultureInfo.InvariantCulture);
-        var context = new ProblemDetailsContext { HttpContext = httpContext, ProblemDetails = error.Problem, Exception = exception };
-        await WriteAsync(context).ConfigureAwait(false);
-        return true;
-    }
+    /// <summary>Answers for the one call that a route of <c>MapDike</c> makes. A command that middleware has sent does not count.</summary>
+    public ValueTask<bool> TryAnswerCallAsync(HttpContext http, Exception exception) => TryAnswerAsync(http, exception, sent: null);
 
     public async Task HandleExceptionAsync(ErrorContext errorContext, Func<ErrorContext, Task> next)
     {
@@ -128,6 +116,27 @@ internal sealed class DikeExceptionHandler(
     private static bool IsRoutine(Exception error) =>
         error is CommandRejectedException or IdempotencyHeaderException or InvalidRequestException || PageErrors.IsMarked(error);
 
+    private async ValueTask<bool> TryAnswerAsync(HttpContext http, Exception exception, SentCommands? sent)
+    {
+        HttpResponse response = http.Response;
+        if (response.HasStarted || Describe(http, exception) is not { Problem.Status: int status } error)
+        {
+            return false;
+        }
+
+        if (sent?.MayHaveAppliedBesides(exception) == true)
+        {
+            error = error.AfterOtherCommand();
+        }
+
+        Clear(http, exception);
+        response.StatusCode = status;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.RetryAfter = error.RetryAfterSeconds?.ToString(CultureInfo.InvariantCulture);
+        await WriteAsync(new() { HttpContext = http, ProblemDetails = error.Problem, Exception = exception }).ConfigureAwait(false);
+        return true;
+    }
+
     /// <summary>Steers every request to the app's own writer or ASP.NET Core's default one, which customizes the finished body once.</summary>
     private async Task WriteAsync(ProblemDetailsContext context)
     {
@@ -159,8 +168,11 @@ internal sealed class DikeExceptionHandler(
         }
     }
 
-    private Task CatchAsync(HttpContext http, RequestDelegate next) =>
-        CatchAsync(http, next, static error => error is DikeException or DikeCanceledException || IsRoutine(error));
+    private async Task CatchAsync(HttpContext http, RequestDelegate next)
+    {
+        using var sent = SentCommands.Begin();
+        await CatchAsync(http, next, static error => error is DikeException or DikeCanceledException || IsRoutine(error)).ConfigureAwait(false);
+    }
 
     private async Task CatchAsync(HttpContext http, RequestDelegate next, Func<Exception, bool> catches)
     {

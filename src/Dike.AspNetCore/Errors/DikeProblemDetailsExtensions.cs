@@ -17,7 +17,7 @@ public static class DikeProblemDetailsExtensions
     /// because handlers run in the order in which they were added.
     /// </summary>
     /// <param name="services">The application's services.</param>
-    /// <param name="configure">Sets the statuses of rejections, and what the body shows.</param>
+    /// <param name="configure">Sets the statuses of rejections.</param>
     /// <returns>The services.</returns>
     public static IServiceCollection AddDikeProblemDetails(this IServiceCollection services, Action<DikeProblemDetailsOptions>? configure = null)
     {
@@ -27,7 +27,21 @@ public static class DikeProblemDetailsExtensions
             .Configure(options => configure?.Invoke(options))
             .Validate(
                 options => options.RejectionStatusCodes.Values.All(status => status is >= 400 and <= 599),
-                "DikeProblemDetailsOptions.RejectionStatusCodes has a status that is not an error. Use 400 to 599.");
+                "DikeProblemDetailsOptions.RejectionStatusCodes has a status that is not an error. Use 400 to 599.")
+            .Validate(
+                options => !options.IncludeCommandId,
+                "DikeProblemDetailsOptions.IncludeCommandId cannot be true, because a client that knows a command's id can disturb its session. "
+                + "Remove the setting. Let callers retry with the header Idempotency-Key, or catch the exception and read its CommandId.");
+        services.AddOptions<DikeHttpOptions>()
+            .Validate(
+                options => options.HideInternals,
+                "DikeHttpOptions.HideInternals cannot be false. Remove the setting. To tell callers why a workflow has failed, end it with "
+                + "flow.Fail, and let them read failureCode. The Development environment shows the texts of errors.")
+            .Validate(
+                options => options.TreatWarningsAsErrors,
+                "DikeHttpOptions.TreatWarningsAsErrors cannot be false. Remove the setting. To accept one route parameter or attribute, call "
+                + "SuppressWarning with its name in MapDike. For users without an id, set DikeHttpOptions.UserIdClaim.")
+            .ValidateOnStart();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IDeveloperPageExceptionFilter, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, DikeExceptionHandler>());

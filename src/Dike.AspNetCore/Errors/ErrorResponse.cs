@@ -10,7 +10,7 @@ namespace Dike.AspNetCore.Errors;
 internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeconds)
 {
     /// <summary>Returns null for an exception that is not Dike's.</summary>
-    public static ErrorResponse? Of(Exception exception, DikeProblemDetailsOptions options, bool isDevelopment, bool hidesInternals = false)
+    public static ErrorResponse? Of(Exception exception, DikeProblemDetailsOptions options, bool isDevelopment)
     {
         ErrorResponse? response = exception switch
         {
@@ -26,7 +26,7 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         {
             response.Problem.Type = "urn:dike:rejection:" + Uri.EscapeDataString(rejection.RejectionCode);
             response.Problem.Detail = rejection.RejectionMessage ?? $"The request was rejected: {rejection.RejectionCode}.";
-            if (hidesInternals && rejection.RejectionCode == "cannot-resume")
+            if (!isDevelopment && rejection.RejectionCode == "cannot-resume")
             {
                 // The engine's message names steps, and can quote an exception.
                 response.Problem.Detail = "The workflow cannot resume.";
@@ -52,16 +52,26 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         }
 
         CommandId id = (exception as DikeException)?.CommandId ?? (exception as DikeCanceledException)?.CommandId ?? CommandId.None;
-        if (id != CommandId.None && options.IncludeCommandId && !hidesInternals)
-        {
-            response?.Problem.Extensions["commandId"] = id.ToString();
-        }
-        else if (id != CommandId.None)
+        if (id != CommandId.None)
         {
             response?.Problem.Detail = response.Problem.Detail?.Replace(id.ToString(), "(hidden)", StringComparison.Ordinal);
         }
 
         return response;
+    }
+
+    /// <summary>The answer to a request in which another command was applied, or may have been. A plain retry could apply that one twice.</summary>
+    public ErrorResponse AfterOtherCommand()
+    {
+        if (!Equals(Problem.Extensions["outcome"], nameof(Outcome.Applied)))
+        {
+            Problem.Extensions["outcome"] = nameof(Outcome.Unknown);
+        }
+
+        const string Partly = "A part of the request may have been applied.";
+        Problem.Detail = Problem.Detail?.Replace(ErrorText.Words(Outcome.NotApplied), Partly, StringComparison.Ordinal)
+            .Replace(ErrorText.Unchanged, Partly, StringComparison.Ordinal);
+        return this with { RetryAfterSeconds = null };
     }
 
     /// <summary>The problem as a part of another answer.</summary>

@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Dike.AspNetCore;
 using Dike.AspNetCore.Api;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Http;
@@ -50,11 +49,7 @@ public static class DikeHttpRequestExtensions
     {
         string key = request.GetDikeIdempotencyKey();
         HttpContext http = request.HttpContext;
-        Claim? user = SignedInUser.IdOf(http, http.RequestServices?.GetService<IOptions<DikeHttpOptions>>()?.Value ?? new());
-        if (user is null && SignedInUser.Exists(http))
-        {
-            throw new DikeConfigurationException(WebLog.NoUserId, CommandId.None);
-        }
+        Claim? user = SignedInUser.RequireId(http, http.RequestServices?.GetService<IOptions<DikeHttpOptions>>()?.Value ?? new());
 
         // No header has a backslash, so no caller can send this as a plain key.
         return FormattableString.Invariant($"{SignedInUser.OwnerOf(http, user):x32}\\{key}");

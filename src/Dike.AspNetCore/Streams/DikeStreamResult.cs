@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dike.AspNetCore.Errors;
 using Dike.AspNetCore.Streams;
+using Dike.Client;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
@@ -34,10 +35,13 @@ public sealed class DikeStreamResult : IResult
     public DikeStreamResult Watch<T>(IAsyncEnumerable<T> watch, string? name = null) =>
         Watch(watch, name, static (value, http) => Serialize(value, typeof(T), http));
 
-    /// <summary>Adds a key's events, each with <c>type</c>, <c>key</c>, <c>id</c>, <c>sequence</c>, <c>time</c> and <c>data</c>.</summary>
+    /// <summary>
+    /// Adds a key's events, each with <c>type</c>, <c>key</c>, <c>id</c>, <c>sequence</c>, <c>time</c> and <c>data</c>. It sends none from
+    /// before the key's last deletion, and ends the stream at its next.
+    /// </summary>
     /// <typeparam name="TClient">The machine's generated interface.</typeparam>
     /// <param name="feed">The feed of a key. The cursor of a whole ring can outgrow a header.</param>
-    /// <param name="cursor">Where a caller without <c>Last-Event-ID</c> starts, or null for the oldest retained event.</param>
+    /// <param name="cursor">Where a caller without <c>Last-Event-ID</c> starts, or null for the oldest event since that deletion.</param>
     /// <param name="name">The events' name, or null for <c>message</c>.</param>
     /// <returns>This result.</returns>
     /// <exception cref="InvalidOperationException">The stream has a feed already.</exception>
@@ -79,10 +83,18 @@ public sealed class DikeStreamResult : IResult
         {
             string last = http.Request.Headers[LastId].ToString();
             string? start = last.Length > 0 ? last : cursor;
+            OwnerFeed? owned = (feed as IOwnedEvents)?.OfOwner;
             try
             {
                 // A quiet feed yields nothing, and a bad cursor must fail while it can still get a status.
-                await feed.ReadHistoryAsync(start, token).AnyAsync(token).ConfigureAwait(false);
+                if (owned is null)
+                {
+                    await feed.ReadHistoryAsync(start, token).AnyAsync(token).ConfigureAwait(false);
+                }
+                else
+                {
+                    start = await owned.FindStartAsync(start, token).ConfigureAwait(false);
+                }
             }
             catch (DikeCursorException error) when (error.Problem == DikeCursorProblem.Invalid)
             {
@@ -90,7 +102,8 @@ public sealed class DikeStreamResult : IResult
             }
 
             yield return default;
-            await foreach (DikeEventBatch batch in feed.ReadBatchesAsync(start, token).ConfigureAwait(false))
+            IAsyncEnumerable<DikeEventBatch> batches = owned?.ReadBatchesAsync(start, token) ?? feed.ReadBatchesAsync(start, token);
+            await foreach (DikeEventBatch batch in batches.ConfigureAwait(false))
             {
                 foreach (DikeEvent one in batch.Events)
                 {
@@ -99,6 +112,11 @@ public sealed class DikeStreamResult : IResult
 
                 // The cursor also moves without events, and the last event's would expire.
                 yield return new StreamFrame(null, batch.Cursor, default);
+            }
+
+            if (owned is not null)
+            {
+                yield return new StreamFrame(null, null, default) { IsLast = true };
             }
         }
     }

@@ -13,7 +13,11 @@ using Microsoft.Extensions.Hosting;
 namespace Dike.AspNetCore.Streams;
 
 /// <summary>A server-sent event. Without data it only sets the id, and without that it is a comment.</summary>
-internal readonly record struct StreamFrame(string? Name, string? Id, ReadOnlyMemory<byte> Data);
+internal readonly record struct StreamFrame(string? Name, string? Id, ReadOnlyMemory<byte> Data)
+{
+    /// <summary>Whether the whole stream ends after it, so that the caller reconnects and passes the route's policy again.</summary>
+    public bool IsLast { get; init; }
+}
 
 /// <summary>Writes the frames of several sources to one response. A slow caller holds the sources up, so nothing piles up for it.</summary>
 internal sealed class StreamPump(HttpContext http)
@@ -76,6 +80,10 @@ internal sealed class StreamPump(HttpContext http)
             await foreach (StreamFrame frame in source.WithCancellation(token).ConfigureAwait(false))
             {
                 await _frames.Writer.WriteAsync(frame, token).ConfigureAwait(false);
+                if (frame.IsLast)
+                {
+                    _frames.Writer.TryComplete();
+                }
             }
 
             if (Interlocked.Decrement(ref _open) == 0)
@@ -93,7 +101,7 @@ internal sealed class StreamPump(HttpContext http)
     private JsonObject ProblemOf(Exception error)
     {
         ErrorResponse response = http.RequestServices.GetService<DikeExceptionHandler>()?.Describe(http, error)
-            ?? ErrorResponse.Of(error, new() { IncludeCommandId = false }, isDevelopment: false)!;
+            ?? ErrorResponse.Of(error, new(), isDevelopment: false)!;
         return response.ToJson();
     }
 

@@ -61,7 +61,7 @@ public sealed class DikeClient : IDikeClient, IAsyncDisposable
     public Task TransactAsync(Action<IDikeTransaction> build, DikeCallOptions? options = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(build);
-        return new TransactionBuilder(_shell, options).RunAsync(build, cancellationToken);
+        return SentCommands.Note(new TransactionBuilder(_shell, options).RunAsync(build, cancellationToken));
     }
 
     /// <inheritdoc cref="IDikeClient.TransactAsync(Func{IDikeTransaction, Task}, DikeCallOptions, CancellationToken)"/>

@@ -174,7 +174,8 @@ internal sealed class KeyChannel : ICallChannel
             return Caller<TResult>.Failed(error);
         }
 
-        return _shell.CallAsync(RequestOf(method, encoded), caller, cancellationToken);
+        Task<TResult> call = _shell.CallAsync(RequestOf(method, encoded), caller, cancellationToken);
+        return method.IsQuery ? call : SentCommands.Note(call);
     }
 
     private sealed class ValueCaller<TResult>(MethodContract method, Decode<TResult> decode, bool hasPackables) : Caller<TResult>

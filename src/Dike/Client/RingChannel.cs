@@ -31,7 +31,7 @@ internal sealed class RingChannel(ClientShell shell, KeyChannel channel) : Parti
         }
         else
         {
-            _ = CountLossAsync(Shell.CallAsync(request, CancellationToken.None));
+            _ = CountLossAsync(SentCommands.Note(Shell.CallAsync(request, CancellationToken.None)));
         }
     }
 

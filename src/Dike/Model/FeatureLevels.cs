@@ -98,5 +98,8 @@ internal static class FeatureLevels
     /// <summary>An acknowledged signal is read by an instance, or kept in a dead letter.</summary>
     public const int KeptSignals = 8;
 
+    /// <summary>The deletion of a key that has retained events is noted among them.</summary>
+    public const int EventDeletions = 8;
+
     public const int Newest = KeptSignals;
 }

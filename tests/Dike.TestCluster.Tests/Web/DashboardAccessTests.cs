@@ -18,6 +18,7 @@ public sealed class DashboardAccessTests
     [InlineData("Production", "/policy", "ops", 200)]
     [InlineData("Production", "/group/dike", "ops", 200)]
     [InlineData("Production", "/anonymous/dike", null, 403)]
+    [InlineData("Production", "/users", "customer", 403)]
     [InlineData("Production", "/everyone", null, 200)]
     public async Task PageAndData_NeedAPolicyOutsideDevelopment(string environment, string path, string? role, int expected)
     {
@@ -61,6 +62,7 @@ public sealed class DashboardAccessTests
     private static void Map(WebApplication app)
     {
         app.MapDikeDashboard("/open");
+        app.MapDikeDashboard("/users").RequireAuthorization();
         app.MapDikeDashboard("/policy").RequireAuthorization("ops");
         app.MapGroup("/group").RequireAuthorization("ops").MapDikeDashboard();
         app.MapGroup("/anonymous").AllowAnonymous().MapDikeDashboard().RequireAuthorization("ops");

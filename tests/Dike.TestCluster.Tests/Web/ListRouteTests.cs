@@ -96,7 +96,7 @@ public sealed class ListRouteTests
                 web.MapDike<Memo>("/t/{tenant}/days", api => api.KeyFrom("{tenant}:{key}").ExposeIndex("ByTag", "Day").AllowOffsets(50)
                     .ExposeDistinct("ByTag", "tags").ExposeDistinct("ByTag", "day")).AllowAnonymous();
             },
-            services => services.AddOpenApi().AddDikeOpenApi().Configure<DikeHttpOptions>(http => http.HideInternals = true),
+            services => services.AddOpenApi().AddDikeOpenApi(),
             options => options.AddStateMachine<Memo>(ring => ring.Partitions = partitions));
         string[][] tags = [["a"], ["A", "b"], ["b"], ["b"]];
         foreach ((int day, string[] own) in tags.Index())

@@ -79,7 +79,7 @@ public sealed class MiddlewareTests
             web =>
             {
                 web.UseRequestDecompression();
-                web.MapDike<Strongbox>("/boxes", api => api.Expose("Empty")).AllowAnonymous();
+                web.MapDike<Strongbox>("/boxes", api => api.Expose("Empty").SuppressWarning("Authorize")).AllowAnonymous();
             },
             services => services.AddRequestDecompression(),
             cluster => cluster.AddStateMachine<Strongbox>());
@@ -148,7 +148,7 @@ public sealed class MiddlewareTests
             web =>
             {
                 web.UseWhen(http => http.Request.Path.StartsWithSegments("/zip", StringComparison.Ordinal), zip => zip.UseRequestDecompression());
-                web.MapDike<Jar>("/{zip}", api => api.Expose("Sign")).AllowAnonymous();
+                web.MapDike<Jar>("/{zip}", api => api.Expose("Sign").SuppressWarning("zip")).AllowAnonymous();
             },
             services => services.AddRequestDecompression());
         const string Json = """{"tenant":"é","giver":""}""";

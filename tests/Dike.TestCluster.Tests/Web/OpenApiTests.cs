@@ -17,7 +17,7 @@ public sealed class OpenApiTests
                 web.MapOpenApi();
                 web.MapDike<Purse>("/in/{city}", api => api.ExposeIndex("ByCity")).AllowAnonymous();
                 web.MapGet("/own", () => 1).ProducesDikeProblems();
-                web.MapDike<Purse>("/{region}/purses", api => api.Expose("Echo")).AllowAnonymous();
+                web.MapDike<Purse>("/{region}/purses", api => api.Expose("Echo").SuppressWarning("region")).AllowAnonymous();
             },
             services => services.AddOpenApi().AddDikeOpenApi().AddDikeProblemDetails(options => options.RejectionStatusCodes["poor"] = 402));
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Dike.Node;
 using Dike.Testing;
+using HttpApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
@@ -92,22 +93,84 @@ public sealed class ProblemDetailsTests
         Answer unavailable = await AskAsync(() => account.DepositAsync(1));
 
         Assert.Equal((504, "Timeout", "Unknown", null), timedOut.Summary);
-        Assert.NotEqual(CommandId.None, CommandId.Parse(timedOut["commandId"]));
         Assert.Equal((504, "Timeout", "Unknown", "1"), keyed.Summary);
         Assert.Equal((504, "Canceled", "NotApplied", null), canceled.Summary);
         Assert.Equal((503, "Unavailable", "NotApplied", "1"), unavailable.Summary);
     }
 
     [Theory]
+    [InlineData("Production", true)]
+    [InlineData("Production", false)]
+    [InlineData("Development", false)]
+    public async Task Failure_AfterAnotherCommand_IsUnknown_AndInvitesNoRetry(string environment, bool usesHandler)
+    {
+        await using var up = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions().AddStateMachine<Account>().AddStateMachine<Errand>());
+        await using var down = await DikeTestCluster.StartAsync<Account>(nodes: 1);
+        await down.Nodes[0].KillAsync();
+        await down.AdvanceTimeAsync(TimeSpan.FromSeconds(10));
+        IAccount lost = down.Client.Account("bob", Brief);
+        Func<Task>[] applied =
+        [
+            () => up.Client.Account("ann").DepositAsync(1),
+            () => up.Client.TransactAsync(tx => tx.Account("ann").Deposit(1)),
+            () => up.Client.Errand("e").StartRunAsync(1),
+            () => Assert.ThrowsAsync<DikeTimeoutException>(() => up.Client.Account("ann", Brief).WatchAsync()),
+        ];
+        Func<Task>[] harmless =
+        [
+            () => up.Client.AccountPartitions().CountAsync(),
+            () => Assert.ThrowsAsync<DikeUnavailableException>(() => lost.DepositAsync(1)),
+            () => Assert.ThrowsAsync<CommandRejectedException>(() => up.Client.Errand("none").CancelAsync()),
+        ];
+
+        foreach (Func<Task> first in applied)
+        {
+            Answer answer = await FailAfterAsync(first);
+            Assert.Equal((503, "Unavailable", "Unknown", null), answer.Summary);
+            Assert.DoesNotContain("never will be", answer["detail"], StringComparison.Ordinal);
+        }
+
+        foreach (Func<Task> first in harmless)
+        {
+            Assert.Equal((503, "Unavailable", "NotApplied", "1"), (await FailAfterAsync(first)).Summary);
+        }
+
+        Task<Answer> FailAfterAsync(Func<Task> first) => AskAsync(
+            async () =>
+            {
+                await first();
+                await lost.DepositAsync(1);
+            },
+            environment,
+            usesHandler);
+    }
+
+    [Fact]
+    public async Task LenientSettings_StopTheStart_AndNameTheirWayOut()
+    {
+        await using WebApplication accepted = await StartAsync(http => http.HideInternals = http.TreatWarningsAsErrors = true);
+
+        Assert.Matches("failureCode", await RefusalOfAsync(StartAsync(http => http.HideInternals = false)));
+        Assert.Matches("SuppressWarning", await RefusalOfAsync(StartAsync(http => http.TreatWarningsAsErrors = false)));
+        Assert.Matches("Idempotency-Key", await RefusalOfAsync(StartAsync(_ => { }, showsIds: true)));
+
+        static Task<WebApplication> StartAsync(Action<DikeHttpOptions> configure, bool showsIds = false) => TestApp.StartAsync(
+            "Production", services => services.AddDikeProblemDetails(one => one.IncludeCommandId = showsIds).Configure(configure), _ => { });
+
+        static async Task<string> RefusalOfAsync(Task start) => (await Assert.ThrowsAsync<OptionsValidationException>(() => start)).Message;
+    }
+
+    [Theory]
     [InlineData("Production")]
     [InlineData("Development")]
-    public async Task CommandId_WhenLeftOut_IsNowhereInTheBody(string environment)
+    public async Task CommandId_IsNowhereInTheBody(string environment)
     {
         await using var cluster = await DikeTestCluster.StartAsync<Account>(nodes: 1);
         await cluster.Client.Account("a").DepositAsync(1);
         var error = await Assert.ThrowsAsync<DikeTimeoutException>(() => cluster.Client.Account("a", Brief).WatchAsync());
 
-        Answer answer = await AskAsync(() => throw error, environment, hidesId: true);
+        Answer answer = await AskAsync(() => throw error, environment);
 
         Assert.Equal((504, "Timeout", "Unknown", null), answer.Summary);
         Assert.Contains(error.CommandId.ToString(), error.Message, StringComparison.Ordinal);
@@ -146,15 +209,11 @@ public sealed class ProblemDetailsTests
         () => TestApp.StartAsync("Production", services => services.AddDikeProblemDetails(one => one.RejectionStatusCodes["a"] = 200), _ => { }));
 
     private static async Task<Answer> AskAsync(
-        Func<Task> call, string environment = "Production", bool usesHandler = true, string accept = "*/*", bool hidesId = false)
+        Func<Task> call, string environment = "Production", bool usesHandler = true, string accept = "*/*")
     {
         await using WebApplication app = await TestApp.StartAsync(
             environment,
-            services => services.AddDikeProblemDetails(options =>
-            {
-                options.RejectionStatusCodes["unknown-item"] = 404;
-                options.IncludeCommandId &= !hidesId;
-            }),
+            services => services.AddDikeProblemDetails(options => options.RejectionStatusCodes["unknown-item"] = 404),
             web => (usesHandler ? web.UseExceptionHandler() : web).Run(_ => call()));
         using HttpClient http = app.GetTestClient();
         http.DefaultRequestHeaders.Accept.ParseAdd(accept);

@@ -5,7 +5,6 @@ using Dike.Testing;
 using HttpApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Dike.TestCluster.Tests.Web;
 
@@ -90,55 +89,21 @@ public sealed class RouteBindingTests
 
         Task StartAsync(Action<DikeApiBuilder> configure) => TestApp.StartAsync(
             "Production",
-            services => services.AddSingleton(cluster.Client).AddDikeProblemDetails()
-                .Configure<DikeHttpOptions>(http => http.TreatWarningsAsErrors = true),
+            services => services.AddSingleton(cluster.Client).AddDikeProblemDetails(),
             web => web.MapGroup("/{tenant}").MapDike<Jar>("/jars", configure).AllowAnonymous());
     }
 
     [Fact]
-    public async Task Start_WarnsOnce_OfWhatARouteIgnores()
+    public async Task WhatARouteIgnores_IsAccepted_ByItsName()
     {
-        using var log = new WarningLog();
         await using PurseApp app = await JarApp.StartAsync(
-            web =>
-            {
-                web.MapDike<Jar>("/a/{tenantId}", api => api.ExposeIndex("ByTenant")).AllowAnonymous();
-                web.MapDike<Jar>("/b/{tenant}", api => api.ExposeIndex("ByTenant")).AllowAnonymous();
-                web.MapDike<Jar>("/c", api => api.Expose("Split", "Plan")).AllowAnonymous();
-                web.MapDike<Jar>("/d/{version}", api => api.Expose("Split").SuppressWarning("version").SuppressWarning("Even")).AllowAnonymous();
-            },
-            services => services.AddSingleton<ILoggerProvider>(log));
-        string[] atStart = [.. log.Lines];
+            web => web.MapDike<Jar>("/{version}", api => api.Expose("Split").SuppressWarning("version").SuppressWarning("Even")).AllowAnonymous());
 
-        Assert.Equal("204", await app.SendAsync("/c/a/split", "{'ways':3}"));
-        Assert.Equal(atStart, log.Lines);
-        Assert.Collection(
-            atStart, line => Assert.Matches("^3013 .*ignores .tenantId.", line), line => Assert.Matches("^3013 .*Even of Split.ways", line));
+        Assert.Equal("204", await app.SendAsync("/v1/a/split", "{'ways':3}"));
     }
 
     [Fact]
-    public async Task AuthorizeOnAMethod_IsReported_UnlessTheRouteRequiresThatPolicy()
-    {
-        using var log = new WarningLog();
-        await using PurseApp app = await JarApp.StartAsync(
-            web =>
-            {
-                web.MapDike<Strongbox>("/a", api => api.Expose("Empty", "Read")).RequireAuthorization();
-                web.MapDike<Strongbox>("/b", api => api.Expose("Empty")).RequireAuthorization("staff");
-                web.MapDike<Strongbox>("/c", api => api.Expose("Empty")).RequireAuthorization("staff").AllowAnonymous();
-            },
-            services => services.AddSingleton<ILoggerProvider>(log));
-
-        Assert.Collection(
-            log.Lines,
-            line => Assert.Matches("^3013 .*POST /a/.* ignores .Authorize. on Empty", line),
-            line => Assert.Matches("^3013 .*POST /c/", line));
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Internals_ReachCallers_UnlessTheyAreHidden(bool hides)
+    public async Task Internals_ReachNoCaller()
     {
         await using PurseApp app = await JarApp.StartAsync(
             web =>
@@ -146,8 +111,7 @@ public sealed class RouteBindingTests
                 web.MapDike<Jar>("/jars", api => api.ExposeIndex("ByTenant").ExposePages()).AllowAnonymous();
                 web.MapDike<Errand>("/errands", api => api.Expose("StartRun", "Status", "Steps")).AllowAnonymous();
                 web.MapGet("/own", (IDikeClient dike) => dike.Errand("a").StartRunAsync(1));
-            },
-            services => services.Configure<DikeHttpOptions>(http => http.HideInternals = hides));
+            });
         await app.Cluster.Client.Jar("a").SignAsync("secret", "");
         await app.Cluster.Client.Jar("b").SignAsync("secret", "");
         await app.SendAsync("/errands/a/start", "{'tries':1}");
@@ -157,12 +121,12 @@ public sealed class RouteBindingTests
         JsonNode next = await app.GetAsync($"/jars?cursor={(await app.GetAsync("/jars?limit=1"))["nextCursor"]}");
         string content = Encoding.Latin1.GetString(Base64Url.DecodeFromChars(cursor)).Replace("\0", "", StringComparison.Ordinal);
 
-        Assert.Equal(!hides, content.Contains("secret", StringComparison.Ordinal));
+        Assert.DoesNotContain("secret", content, StringComparison.Ordinal);
         Assert.Equal("200 {'items':['b'],'nextCursor':null}", await app.SendAsync($"/jars/by-tenant?cursor={cursor}"));
         Assert.Equal("b", $"{next["items"]![0]}");
         Assert.Matches("^400 .*'place':'cursor'", await app.SendAsync($"/jars/by-tenant?cursor={cursor}AAAA"));
-        Assert.Matches(hides ? "'error':'The details are hidden" : "hunter2", await app.SendAsync("/errands/a/status"));
-        Assert.Matches(hides ? "'error':'The details are hidden" : "hunter2", await app.SendAsync("/errands/a/steps"));
-        Assert.Matches(hides ? "^422 (?!.*commandId)" : "^422 .*commandId", await app.SendAsync("/own"));
+        Assert.Matches("'error':'The details are hidden", await app.SendAsync("/errands/a/status"));
+        Assert.Matches("'error':'The details are hidden", await app.SendAsync("/errands/a/steps"));
+        Assert.Matches("^422 (?!.*commandId)", await app.SendAsync("/own"));
     }
 }

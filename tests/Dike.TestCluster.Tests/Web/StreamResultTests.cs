@@ -1,3 +1,5 @@
+using Dike.TestCluster.Tests.Backup;
+using Dike.Testing;
 using HttpApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -52,6 +54,59 @@ public sealed class StreamResultTests
             async () => await app.Cluster.Client.PurseEvents("a").ReadAsync(new string('A', 8 << 20)).AnyAsync());
     }
 
+    [Theory]
+    [InlineData("/rooms/a/events", "leave")]
+    [InlineData("/rooms/a/events", "erase")]
+    [InlineData("/own", "expire")]
+    public async Task Events_NeverCrossTheDeletionOfTheirKey(string url, string end)
+    {
+        await using PurseApp app = await StartRoomsAsync();
+        IRoom room = app.Cluster.Client.Room("a");
+        await room.SayAsync("ann 1");
+        using StreamReader former = await OpenAsync(app, url);
+        Assert.Matches("ann 1", await NextAsync(former));
+        string oldCursor = await NextAsync(former, "id");
+
+        await (end == "expire" ? app.Cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(11)) : room.LeaveAsync(erases: end == "erase"));
+        await room.SayAsync("bob 1");
+
+        Assert.Matches("(?s)^(?!.*bob 1).*'bye'", (await former.ReadToEndAsync().WaitAsync(Patience)).Replace('"', '\''));
+        await app.Cluster.SnapshotAndRestoreAsync();
+        using StreamReader next = await OpenAsync(app, url);
+        Assert.Matches("bob 1", await NextAsync(next));
+        Assert.Matches("^410 ", await app.SendAsync(url, null, ("Last-Event-ID", oldCursor)));
+        Assert.Equal(end == "erase" ? "bye, bob 1" : "ann 1, bye, bob 1", await TextsAsync(app.Cluster.Client.RoomEvents("a")));
+        Assert.Equal(await TextsAsync(app.Cluster.Client.RoomEvents("a")), await TextsAsync(app.Cluster.Client.RoomEvents()));
+    }
+
+    [Fact]
+    public async Task Deletion_IsInABackup_AndReachesNoConsumer()
+    {
+        await using PurseApp app = await StartRoomsAsync(options => options.AddConsumer<Room, Listener>("listener"));
+        await app.Cluster.Client.Room("a").SayAsync("ann 1");
+        await app.Cluster.Client.Room("a").LeaveAsync(erases: false);
+        await app.Cluster.Client.Room("a").SayAsync("bob 1");
+        await app.Cluster.Client.Room("b").LeaveAsync(erases: false);
+        await app.Cluster.RunUntilIdleAsync();
+        await using PurseApp restored = await StartRoomsAsync(options => options.AddConsumer<Room, Listener>("listener"));
+
+        await restored.Cluster.Client.RestoreAsync(await app.Cluster.Client.BackUpAsync());
+
+        using StreamReader stream = await OpenAsync(restored, "/rooms/a/events");
+        Assert.Matches("bob 1", await NextAsync(stream));
+    }
+
+    [Fact]
+    public async Task BelowItsLevel_ADeletionLeavesNoEntry()
+    {
+        await using PurseApp app = await StartRoomsAsync(options => options.Configure(node => node.Cluster.MaxFeatureLevel = 7));
+        await app.Cluster.Client.Room("a").LeaveAsync(erases: false);
+
+        using StreamReader stream = await OpenAsync(app, "/rooms/a/events");
+
+        Assert.Matches("bye", await NextAsync(stream));
+    }
+
     [Fact]
     public async Task OwnRoute_MergesSources_KeepsAlive_AndEndsWithTheSignIn()
     {
@@ -90,6 +145,21 @@ public sealed class StreamResultTests
 
         Assert.Matches("(?s)^200 retry: 1000\n.*event: problem\ndata: .*'status':50[34]", await app.SendAsync("/quick/a/city", null, Live));
     }
+
+    private static Task<PurseApp> StartRoomsAsync(Action<DikeTestClusterOptions>? configure = null) => JarApp.StartAsync(
+        web =>
+        {
+            web.MapDike<Room>("/rooms", api => api.ExposeEvents()).AllowAnonymous();
+            web.MapGet("/own", (IDikeClient dike) => new DikeStreamResult().Events(dike.RoomEvents("a")));
+        },
+        configure: options =>
+        {
+            options.AddStateMachine<Room>();
+            configure?.Invoke(options);
+        });
+
+    private static async Task<string> TextsAsync(IDikeEventFeed<IRoom> feed) =>
+        string.Join(", ", await feed.ReadHistoryAsync().Select(one => ((Uttered)one.Data!).Text).ToListAsync());
 
     private static async Task<StreamReader> OpenAsync(PurseApp app, string url, params (string, string)[] headers)
     {

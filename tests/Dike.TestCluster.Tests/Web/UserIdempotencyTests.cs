@@ -3,7 +3,6 @@ using HttpApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace Dike.TestCluster.Tests.Web;
 
@@ -59,16 +58,12 @@ public sealed class UserIdempotencyTests
     }
 
     [Fact]
-    public async Task UserWithoutAnId_IsReported_UntilItsClaimIsNamed()
+    public async Task UserWithoutAnId_IsRefused_UntilItsClaimIsNamed()
     {
         (string, string)[] device = [Once, ("User", "-"), ("Claim", "device=1")];
-        using var log = new WarningLog();
-        await using PurseApp lenient = await StartAsync(services => services.AddSingleton<ILoggerProvider>(log));
-        await using PurseApp strict = await StartAsync(services => services.Configure<DikeHttpOptions>(http => http.TreatWarningsAsErrors = true));
+        await using PurseApp strict = await StartAsync();
         await using PurseApp named = await StartAsync(services => services.Configure<DikeHttpOptions>(http => http.UserIdClaim = "device"));
 
-        Assert.Equal("200 5", await lenient.SendAsync(Tip, Five, device));
-        Assert.Matches("^3014 .*UserIdClaim", Assert.Single(log.Lines));
         Assert.Matches("^500 .*NotApplied", await strict.SendAsync(Tip, Five, device));
         Assert.Equal("200 5", await named.SendAsync(Tip, Five, device));
         Assert.Equal("200 10", await named.SendAsync(Tip, Five, Once, ("User", "-"), ("Claim", "device=2")));

@@ -22,7 +22,7 @@ internal static class CallCheck
 
         if (call.Scan is { NamesMethod: false })
         {
-            return call.Scan.ReadsEvents && !EventRange.IsValid(call.Arguments.Span) ? "The call reads events, and names no range." : null;
+            return call.Scan.ReadsEvents && !EventRange.IsValid(call.Arguments.Span) ? EventRange.Refusal : null;
         }
 
         return call.Purpose != CallPurpose.Application

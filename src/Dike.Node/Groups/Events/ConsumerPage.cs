@@ -31,10 +31,10 @@ internal sealed record ConsumerPage(ImmutableArray<StoredEvent> Events, Immutabl
     {
         EventQueue retained = applier.Events.Retained;
         int first = retained.IndexAfter(at.Through);
-        if (first < retained.Count && retained[first].IsErased)
+        if (first < retained.Count && !retained[first].IsPublished)
         {
             // A page of its own moves the position, so that a failing event is always the next one.
-            int last = Enumerable.Range(first, retained.Count - first).TakeWhile(index => retained[index].IsErased).Last();
+            int last = Enumerable.Range(first, retained.Count - first).TakeWhile(index => !retained[index].IsPublished).Last();
             return new([], [], at with { Through = retained[last].Sequence });
         }
 

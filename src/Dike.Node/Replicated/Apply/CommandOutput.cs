@@ -101,6 +101,15 @@ internal sealed record CommandOutput(
             Commit(draft, table);
         }
 
+        // The events of the command that deletes a key belong to its former owner.
+        foreach (string key in Forgotten)
+        {
+            if (table.Level >= FeatureLevels.EventDeletions && table.Events.NoteDeletion(key))
+            {
+                table.States.Touched?.Invoke(key);
+            }
+        }
+
         foreach (PendingTimer timer in Timers)
         {
             if (timer.Every is null)

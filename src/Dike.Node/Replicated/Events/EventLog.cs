@@ -116,12 +116,24 @@ internal sealed class EventLog
     /// </summary>
     public void Commit(OutboxItem draft)
     {
-        Last = Math.Max(Last + 1, _logTime);
-        _break.After = Math.Min(_break.After, Last);
-        Retained.Add(new StoredEvent(Last, _seed, _logTime, draft.Key, draft.Method, draft.Arguments));
-        _publishedBytes += Retained[^1].Bytes;
+        Append(draft.Key, draft.Method, draft.Arguments);
         Telemetry?.Published(Last, draft.Origin);
         Trim();
+    }
+
+    /// <summary>Separates the events of a deleted key from those of its next owner. A key without events needs nothing.</summary>
+    /// <returns>Whether it has added an entry.</returns>
+    public bool NoteDeletion(string key)
+    {
+        if (!Retained.HasOpenEvents(key))
+        {
+            return false;
+        }
+
+        Append(key, StoredEvent.DeletionType, default);
+        Invariant.Require(!Retained.HasOpenEvents(key), $"a deleted key keeps an event that no deletion follows");
+        Trim();
+        return true;
     }
 
     /// <summary>A leader's entries may be decided twice or late, and then change nothing.</summary>
@@ -142,6 +154,14 @@ internal sealed class EventLog
     }
 
     private static int BucketOf(string key) => (int)(XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan())) % Buckets);
+
+    private void Append(string key, uint type, ReadOnlyMemory<byte> data)
+    {
+        Last = Math.Max(Last + 1, _logTime);
+        _break.After = Math.Min(_break.After, Last);
+        Retained.Add(new StoredEvent(Last, _seed, _logTime, key, type, data));
+        _publishedBytes += Retained[^1].Bytes;
+    }
 
     private void SetConsumers(ImmutableArray<ConsumerPosition> all) =>
         (Consumers, Slowest) = (all, all.Where(consumer => consumer.State != DikeConsumerState.Removed).MinBy(consumer => consumer.Through));

@@ -83,8 +83,17 @@ internal sealed class EventQueue
 
     public bool HasAfter(long sequence) => Count > 0 && this[Count - 1].Sequence > sequence;
 
-    /// <summary>Valid until the queue changes.</summary>
-    public IEnumerable<StoredEvent> After(long sequence)
+    /// <summary>Whether a key has an event that no deletion follows.</summary>
+    public bool HasOpenEvents(string key) => _lastOfKey.TryGetValue(key, out long last) && !At(last).Event.IsDeletion;
+
+    /// <summary>The published events. Valid until the queue changes.</summary>
+    public IEnumerable<StoredEvent> After(long sequence) => WithDeletionsAfter(sequence).Where(one => one.IsPublished);
+
+    /// <inheritdoc cref="After(long)"/>
+    public IEnumerable<StoredEvent> After(long sequence, string key) => WithDeletionsAfter(sequence, key).Where(one => one.IsPublished);
+
+    /// <summary>The published events, and the deletions of their keys. Valid until the queue changes.</summary>
+    public IEnumerable<StoredEvent> WithDeletionsAfter(long sequence)
     {
         for (int index = IndexAfter(sequence); index < Count; index++)
         {
@@ -95,8 +104,8 @@ internal sealed class EventQueue
         }
     }
 
-    /// <inheritdoc cref="After(long)"/>
-    public IEnumerable<StoredEvent> After(long sequence, string key)
+    /// <inheritdoc cref="WithDeletionsAfter(long)"/>
+    public IEnumerable<StoredEvent> WithDeletionsAfter(long sequence, string key)
     {
         var numbers = new Stack<long>();
         for (long at = _lastOfKey.GetValueOrDefault(key, -1); at >= _first && At(at).Event.Sequence > sequence; at = At(at).Previous)
@@ -105,7 +114,7 @@ internal sealed class EventQueue
             if (numbers.Count > 16 * ChunkLength)
             {
                 // For each page of a long backlog, a scan costs less than a walk back from its end.
-                return After(sequence).Where(one => one.Key == key);
+                return WithDeletionsAfter(sequence).Where(one => one.Key == key);
             }
         }
 

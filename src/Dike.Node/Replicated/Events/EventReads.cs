@@ -66,7 +66,9 @@ internal sealed class EventReads(Applier applier, Guid cluster, Durability durab
             return new EventPage(start, start.Sequence, log.Last, [], []);
         }
 
-        IEnumerable<StoredEvent> later = call.Scan.IsForKey ? log.Retained.After(start.Sequence, call.Key) : log.Retained.After(start.Sequence);
+        IEnumerable<StoredEvent> later = call.Scan.IsForKey
+            ? log.Retained.WithDeletionsAfter(start.Sequence, call.Key).Where(one => one.IsPublished || range.WithDeletions)
+            : log.Retained.After(start.Sequence);
         ImmutableArray<StoredEvent> events = Take(later, int.MaxValue, PageBytes, out bool hasMore);
         return new EventPage(start, hasMore ? events[^1].Sequence : log.Last, log.Last, [.. events.DistinctBy(one => one.Type).Select(Of)], events);
     }

@@ -56,7 +56,7 @@ internal sealed class EventRecords() : RecordKind<StoredEvent>(SnapshotSection.E
     /// <summary>No cursor outlives a restore, so a backup needs no places of erased events.</summary>
     protected override (IEnumerable<StoredEvent> Records, int Count) ForBackup(RecordTable table)
     {
-        StoredEvent[] events = [.. table.Events.Retained.After(0)];
+        StoredEvent[] events = [.. table.Events.Retained.WithDeletionsAfter(0)];
         return (events, events.Length);
     }
 

@@ -33,6 +33,11 @@ internal sealed class EventMigration(MachineCalls stored, MachineType type)
     /// <inheritdoc cref="Convert(EventQueue)"/>
     public ReadOnlyMemory<byte>? Convert(uint tag, string key, ReadOnlyMemory<byte> data)
     {
+        if (tag == StoredEvent.DeletionType)
+        {
+            return data;
+        }
+
         string method = stored.Find(tag)?.Name ?? FormattableString.Invariant($"{EventContract.Prefix}{tag:x8}");
         try
         {

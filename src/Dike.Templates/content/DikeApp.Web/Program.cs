@@ -14,14 +14,6 @@ var builder = WebApplication.CreateBuilder(args);
 // The ring holds all keys of the machine. `dike status` says when it should grow.
 builder.AddDike(dike => dike.AddRing<DikeNamespace.Counter>());
 builder.Services.AddDikeProblemDetails();
-builder.Services.Configure<DikeHttpOptions>(http =>
-{
-    // Callers get no command ids, no error texts of workflows and no readable cursors.
-    http.HideInternals = true;
-
-    // The app does not start with a route parameter or a validation attribute that has no effect.
-    http.TreatWarningsAsErrors = true;
-});
 builder.Services.AddOpenApi().AddDikeOpenApi();
 
 var app = builder.Build();
@@ -35,7 +27,7 @@ else
     app.UseExceptionHandler();
 }
 
-// Every caller may use every counter. Before you deploy, replace AllowAnonymous with RequireAuthorization.
+// Every caller may use every counter. Before you deploy, add KeyFrom("{user:id}"), and replace AllowAnonymous with RequireAuthorization.
 app.MapDike<DikeNamespace.Counter>("/counters", api => api.Expose("Add", "Read")).AllowAnonymous();
 
 app.MapGet("/", () => "Try GET /counters/home/read. In Development, the API is at /scalar and the dashboard at /dike.");

@@ -4,11 +4,14 @@ using Dike.Wire;
 namespace Dike.Client;
 
 /// <inheritdoc/>
-internal sealed class EventFeed<TClient>(KeyChannel channel, ClientContract<TClient> contract, bool isForKey) : IDikeEventFeed<TClient>
+internal sealed class EventFeed<TClient>(KeyChannel channel, ClientContract<TClient> contract, bool isForKey)
+    : IDikeEventFeed<TClient>, IOwnedEvents
     where TClient : class
 {
     private readonly FeedReader _reader = new(channel.Shell, channel.RequestOf(FeedReader.Method, default), isForKey);
     private readonly EventDecoder _decoder = EventDecoder.Of(contract.Machine);
+
+    public OwnerFeed? OfOwner => isForKey ? new(channel, _decoder) : null;
 
     public IAsyncEnumerable<DikeEvent> ReadAsync(string? cursor, CancellationToken cancellationToken) =>
         ReadEachAsync(cursor, follows: true, cancellationToken);

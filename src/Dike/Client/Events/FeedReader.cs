@@ -19,6 +19,9 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
 
     public string Ring => request.Ring;
 
+    /// <summary>Whether the pages of a key also have its deletions.</summary>
+    public bool WithDeletions { get; init; }
+
     public async Task<string> GetCursorAsync(CancellationToken cancellationToken)
     {
         using WatchLimit.Lease lease = shell.Watches.Take();
@@ -126,14 +129,25 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
     {
         KeyedRequest call = request with
         {
-            Arguments = Payloads.Encode(range.Write),
+            Arguments = Payloads.Encode((range with { WithDeletions = WithDeletions }).Write),
             Aim = isForKey
                 ? new Aim(new Scan(ScanKind.KeyEvents), null, null)
                 : new Aim(new Scan(ScanKind.PartitionEvents), partition, null) { Ring = ring },
             Consistency = Consistency.Linearizable,
         };
         string? seen = waits ? Poll.HashOf(Payloads.Encode(EventPage.EmptyAt(range.After).Write).Span) : null;
-        CallResult answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
+        CallResult answer;
+        try
+        {
+            answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
+        }
+        catch (ContractMismatchException error) when (WithDeletions && error.Message.Contains(EventRange.Refusal, StringComparison.Ordinal))
+        {
+            // A node that lacks the field holds its cluster below the level at which deletions are noted.
+            call = call with { Arguments = Payloads.Encode(range.Write) };
+            answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
+        }
+
         EventPage page = Payloads.Decode(answer.Value, EventPage.Read);
         return range.Origin != FeedOrigin.Position || page.Start == range.After ? page : throw Cursors.Refuse(
             page.Start.Epoch == range.After.Epoch && page.Start.Sequence > range.After.Sequence

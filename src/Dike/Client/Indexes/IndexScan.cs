@@ -29,6 +29,16 @@ internal sealed class IndexScan<T>(
         return new(found.Items.ConvertAll(match => match.Item!), next);
     }
 
+    /// <summary>A page in which each item has the cursor that continues after it.</summary>
+    /// <exception cref="ArgumentException">The cursor is invalid.</exception>
+    public async Task<DikeKeyPage<(T Item, string Cursor)>> ReadWithCursorsAsync(int limit, string? cursor, CancellationToken token)
+    {
+        IndexRange range = query.RangeAfter(cursor);
+        PageMerge<IndexItem<T>> found = await RunAsync(calls => ReadAsync(calls, range, limit + 1, true), token).ConfigureAwait(false);
+        string? next = EndPage(found);
+        return new(found.Items.ConvertAll(match => (match.Item!, query.CursorOf(match.Entry.Span))), next);
+    }
+
     /// <summary>The offset and the count are of the matches, so a key whose query rejects keeps its place, and the page gets shorter.</summary>
     /// <exception cref="ArgumentException">The cursor is invalid, or the page is too large.</exception>
     public Task<DikeOffsetPage<T>> ReadAtAsync(int offset, int limit, bool withCount, string? cursor, CancellationToken token)

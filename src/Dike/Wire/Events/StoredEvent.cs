@@ -12,11 +12,19 @@ namespace Dike.Wire;
 /// <param name="Data">In the layout of the group's revision.</param>
 internal readonly record struct StoredEvent(long Sequence, ulong Salt, long Time, string Key, uint Type, ReadOnlyMemory<byte> Data)
 {
+    /// <summary>The <see cref="Type"/> of the entry, without data, that follows the last event of a deleted key.</summary>
+    public const uint DeletionType = uint.MaxValue;
+
     /// <summary>About how much memory it takes. It decides what is trimmed, so it is part of the format.</summary>
     public int Bytes => 200 + Data.Length + (sizeof(char) * Key.Length);
 
     /// <summary>Whether it only marks the place of an erased event, so that cursors which point there stay valid.</summary>
     public bool IsErased => Key.Length == 0;
+
+    public bool IsDeletion => Type == DeletionType;
+
+    /// <summary>Whether a command has published it, and it is still there. Consumers get no others.</summary>
+    public bool IsPublished => !IsErased && !IsDeletion;
 
     public Guid Id
     {
