@@ -10,10 +10,11 @@ internal sealed class EventQueue
     // Chunks stay off the large object heap, and give their memory back as events leave.
     private const int ChunkLength = 256;
 
-    // Events are numbered from 0 as they join. Each has the number of its key's previous one, or -1.
-    private readonly List<(StoredEvent Event, long Previous)[]> _chunks = [];
+    // Events are numbered from 0 as they join. Each has the number of its key's previous one, or -1, and the count of earlier deletions.
+    private readonly List<(StoredEvent Event, long Previous, long Deletions)[]> _chunks = [];
     private readonly Dictionary<string, long> _lastOfKey = new(StringComparer.Ordinal);
     private long _first;
+    private long _deletions;
 
     public int Count { get; private set; }
 
@@ -27,13 +28,14 @@ internal sealed class EventQueue
         long number = _first + Count;
         if (number % ChunkLength == 0)
         {
-            _chunks.Add(new (StoredEvent, long)[ChunkLength]);
+            _chunks.Add(new (StoredEvent, long, long)[ChunkLength]);
         }
 
         ref long last = ref CollectionsMarshal.GetValueRefOrAddDefault(_lastOfKey, added.Key, out bool hasEvents);
 
         // The events of a key share one string.
-        At(number) = hasEvents ? (added with { Key = At(last).Event.Key }, last) : (added, -1);
+        At(number) = hasEvents ? (added with { Key = At(last).Event.Key }, last, _deletions) : (added, -1, _deletions);
+        _deletions += added.IsDeletion ? 1 : 0;
         (last, Count, Bytes) = (number, Count + 1, Bytes + added.Bytes);
     }
 
@@ -81,6 +83,9 @@ internal sealed class EventQueue
         return low;
     }
 
+    /// <summary>How many there are from an index on, without deletions.</summary>
+    public int CountFrom(int index) => index == Count ? 0 : Count - index - (int)(_deletions - At(_first + index).Deletions);
+
     public bool HasAfter(long sequence) => Count > 0 && this[Count - 1].Sequence > sequence;
 
     /// <summary>Whether a key has an event that no deletion follows.</summary>
@@ -123,6 +128,6 @@ internal sealed class EventQueue
 
     public StoredEvent[] ToArray() => [.. Enumerable.Range(0, Count).Select(index => this[index])];
 
-    private ref (StoredEvent Event, long Previous) At(long number) =>
+    private ref (StoredEvent Event, long Previous, long Deletions) At(long number) =>
         ref _chunks[(int)((number / ChunkLength) - (_first / ChunkLength))][number % ChunkLength];
 }

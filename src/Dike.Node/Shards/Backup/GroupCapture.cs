@@ -105,8 +105,7 @@ internal sealed class GroupCapture
         || (keepsOrigins && (applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null)));
 
     private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
-        ? new EventSummary(
-            events.WithDeletionsAfter(0).Count(), NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))
+        ? new EventSummary(events.After(0).Count(), NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))
         : null;
 
     private static IEnumerable<uint> ParkedTypes(Applier applier) =>

@@ -20,7 +20,7 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
     {
         EventLog log = core.Applier.Events;
         ImmutableArray<DikeConsumerStatus> consumers = [.. PositionsOf(core).Select(position => Describe(position, core, options, utcTicks))];
-        return new FeedSample(core.Description.Ring, log.Retained.Count, log.Retained.Bytes, consumers)
+        return new FeedSample(core.Description.Ring, log.Retained.CountFrom(0), log.Retained.Bytes, consumers)
         {
             OldestAge = AgeAt(0, log.Retained, utcTicks),
 
@@ -62,7 +62,7 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
         return position.State == DikeConsumerState.Removed ? status : status with
         {
             IsAbandoned = !core.Feed.Policy.Consumers.Any(one => one.Consumer == position.Name),
-            Lag = log.Retained.Count - next + (position.StatesAfter is null ? 0 : 1),
+            Lag = log.Retained.CountFrom(next) + (position.StatesAfter is null ? 0 : 1),
             IsReadingStates = position.StatesAfter is not null,
             MissedUntil = ConsumerStatusCodec.TimeOf(log.MissedBy(position)),
             OldestAge = AgeAt(next, log.Retained, utcTicks),
