@@ -1,6 +1,6 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using Dike.Node;
 using Dike.Testing;
 using HttpApi;
 using Microsoft.AspNetCore.Builder;
@@ -180,15 +180,16 @@ public sealed class ProblemDetailsTests
     [Fact]
     public async Task Overload_RoundsRetryAfterUp()
     {
-        // The node is never started, so the first call waits and takes the only place.
+        // The endpoint never answers, so the first call waits and takes the only place.
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.AddDike(dike => dike.AddStateMachine<Account>());
-        builder.Services.Configure<DikeNodeOptions>(options =>
+        builder.AddDikeClient(options =>
         {
-            options.Node.DataDirectory = "unused";
-            options.Client.MaxInFlight = 1;
-            options.Client.MaxQueuedBytes = 0;
-            options.Client.Timeout = TimeSpan.FromMinutes(1);
+            options.Endpoints.Add($"{silent.LocalEndpoint}");
+            options.MaxInFlight = 1;
+            options.MaxQueuedBytes = 0;
+            options.Timeout = TimeSpan.FromMinutes(1);
         });
         using IHost host = builder.Build();
         IAccount account = host.Services.GetRequiredService<IDikeClient>().Account("a");
