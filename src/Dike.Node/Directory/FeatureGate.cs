@@ -36,6 +36,9 @@ internal sealed class FeatureGate(int? maxLevel = null)
     /// <summary>Whether a build or a setting keeps the cluster below a level, so that waiting does not help.</summary>
     public bool IsHeldBelow(int level) => level > _active && _offers.Any(offer => offer.Level < level);
 
+    /// <summary>Whether this very node keeps the cluster below a level, by its setting or while it waits after an upgrade.</summary>
+    public bool HoldsBack(int level) => _active < level && (maxLevel < level || _waitLevel > 0);
+
     /// <summary>The report for this node's heartbeats, which offers no level above the configured limit, and no new one while it waits.</summary>
     public BuildReport Limit(BuildReport build)
     {

@@ -43,7 +43,25 @@ internal static class HandshakeRule
     public static string? RefuseLevel(string peer, HandshakeExtensions extensions, LocalNode local) => extensions.FeatureLevel < local.Features.Active
         ? $"the cluster is at feature level {local.Features.Active}, and the build of node '{peer}' supports only level {extensions.FeatureLevel}. "
             + $"Start '{peer}' with the version of Dike that the other nodes run"
-        : null;
+        : RefuseCulture(peer, extensions.Culture, local);
+
+    /// <summary>
+    /// While the level is held back, handlers run in the culture of their host, although the build no longer reports code that depends on it.
+    /// Machines that an earlier release has compiled were checked, so an upgrade itself is never refused.
+    /// </summary>
+    private static string? RefuseCulture(string peer, string? culture, LocalNode local)
+    {
+        const int Level = FeatureLevels.InvariantCulture;
+        if (culture is null || culture == local.Culture || !local.HasNewCode || !local.Features.HoldsBack(Level))
+        {
+            return null;
+        }
+
+        return $"node '{local.Identity.Name}' has {Describe(local.Culture)} and node '{peer}' has {Describe(culture)}, so below feature level {Level} "
+            + $"their replicas could format values differently. Start both in one culture, or set Dike:Cluster:MaxFeatureLevel to {Level} on every node";
+
+        static string Describe(string name) => name.Length == 0 ? "the invariant culture" : $"the culture {name}";
+    }
 
     /// <summary>
     /// Whether <paramref name="hello"/> names this very node as its sender: its dialer on the way to all seeds, or somebody who read the Welcome and

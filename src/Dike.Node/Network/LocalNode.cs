@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
@@ -82,6 +83,12 @@ internal sealed class LocalNode(
 
     public NodeLimits? Limits { get; init; }
 
+    /// <summary>The name of the culture in which handlers run below <see cref="FeatureLevels.InvariantCulture"/>.</summary>
+    public string Culture { get; init; } = CultureInfo.CurrentCulture.Name;
+
+    /// <summary>Whether it may run machines that no earlier release has compiled. Only those releases report code that needs a culture.</summary>
+    public bool HasNewCode { get; set; }
+
     /// <summary>Whether some peer has welcomed this node on a connection that is still open.</summary>
     public bool HasPeer => Volatile.Read(ref _links) > 0;
 
@@ -92,7 +99,7 @@ internal sealed class LocalNode(
         identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
     {
         EarlierStarts = EarlierStarts,
-        Extensions = HandshakeExtensions.OfThisBuild,
+        Extensions = HandshakeExtensions.OfThisBuild with { Culture = CultureFor(role) },
         Contracts = role == ConnectionRole.Peer ? Contracts : "",
     };
 
@@ -103,6 +110,7 @@ internal sealed class LocalNode(
         Extensions = HandshakeExtensions.OfThisBuild with
         {
             Protocol = protocol,
+            Culture = CultureFor(role),
             Limits = role == ConnectionRole.Client && protocol >= Protocols.Background ? Limits : null,
         },
         Contracts = role != ConnectionRole.Client ? ""
@@ -110,6 +118,8 @@ internal sealed class LocalNode(
             : protocol < Protocols.CallerSchema ? SchemasForOlder
             : Schemas,
     };
+
+    private string? CultureFor(ConnectionRole role) => role == ConnectionRole.Peer ? Culture : null;
 
     private ImmutableArray<ulong> EarlierStarts => identity.Starts.IsEmpty ? [] : identity.Starts[1..];
 

@@ -31,6 +31,7 @@ public sealed class MigrationStep(string place, bool isInitial, Transcode code)
         var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, writerState);
         try
         {
+            using var culture = CultureScope.Enter();
             code(ref reader, ref writer);
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)

@@ -22,6 +22,9 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
 
     public NodeLimits? Limits { get; init; }
 
+    /// <summary>The name of a node's culture, between peers. Empty for the invariant one; null from a release before 0.6.</summary>
+    public string? Culture { get; init; }
+
     /// <exception cref="InvalidFrameException">The line has no end, or a known extension has an illegal value.</exception>
     public static HandshakeExtensions Read(ref WireReader reader, out string contracts)
     {
@@ -45,6 +48,7 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
                 ["protocol", string value] => extensions with { Protocol = Number("protocol", value) },
                 ["level", string value] => extensions with { FeatureLevel = Number("level", value) },
                 ["token", string value] => extensions with { Token = value },
+                ["culture", string value] => extensions with { Culture = value },
                 ["limits", string value] => extensions with { Limits = NodeLimits.Parse(value) },
                 _ => extensions,
             };
@@ -58,7 +62,8 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
     {
         string token = Token is null ? "" : $" token={Token}";
         string limits = Limits is null ? "" : $" limits={Limits}";
-        string line = string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}\n");
+        string culture = Culture is null ? "" : $" culture={Culture}";
+        string line = string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}{culture}\n");
         writer.String(this == None ? contracts : line + contracts);
     }
 

@@ -109,5 +109,20 @@ public sealed class HandshakeRuleTests
         Assert.NotNull(HandshakeRule.RefuseWelcome(welcome with { ClusterId = Guid.Empty }, Cluster));
     }
 
+    [Theory]
+    [InlineData("de-DE", true, 7, true)]
+    [InlineData("en-US", true, 7, false)]
+    [InlineData(null, true, 7, false)]
+    [InlineData("de-DE", false, 7, false)]
+    [InlineData("de-DE", true, null, false)]
+    public void RefuseLevel_AnotherCulture_OnlyWithNewCodeBelowTheLevel(string? culture, bool hasNewCode, int? limit, bool isRefused)
+    {
+        var local = new LocalNode(_local.Identity, "c", [], 1 << 20, () => Cluster) { Features = new(limit), Culture = "en-US", HasNewCode = hasNewCode };
+
+        string? refusal = HandshakeRule.RefuseLevel("b", HandshakeExtensions.OfThisBuild with { Culture = culture }, local);
+
+        Assert.Equal(isRefused, refusal is not null);
+    }
+
     private static Hello Peer(string name, ulong incarnation) => new(Protocols.Oldest, ConnectionRole.Peer, "c", Cluster.ClusterId, name, incarnation, 1, 1);
 }

@@ -215,6 +215,7 @@ internal sealed class Applier
     /// <summary>Runs the query of a scan on one of its keys.</summary>
     public StoredResult Query(Call call, string key, long utcTicks)
     {
+        using CultureScope culture = States.EnterCulture();
         StoredResult result = _runner.Query(call, key, Applied, Math.Max(LogTime, utcTicks), IsGone(key, utcTicks));
         if (_runner.TakeLog(call.Method, key, Applied) is { } log)
         {
@@ -314,6 +315,7 @@ internal sealed class Applier
 
     private void ApplyEntries(EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
+        using CultureScope culture = States.EnterCulture();
         int entered = 0;
         for (int index = (int)(Applied.Value + 1 - batch.First.Value); Applied < through; index++)
         {
@@ -365,6 +367,8 @@ internal sealed class Applier
 
     private void ApplyEntry(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
+        // The level may have risen inside the batch.
+        using CultureScope culture = States.EnterCulture();
         Slot slot = States.Applying = at.Slot;
         BeforeEntry?.Invoke(slot);
         if (_tables.Seal is null)
@@ -378,6 +382,9 @@ internal sealed class Applier
             return;
         }
 
+        Invariant.Require(
+            _tables.Level < FeatureLevels.InvariantCulture || ReferenceEquals(CultureInfo.CurrentCulture, CultureInfo.InvariantCulture),
+            $"slot {slot} runs in the culture of its host");
         UInt128? stateHash = ApplyByKind(entry, at, applied, outputs);
         TakeWarnings(entry.Holder, outputs);
         Pass(slot, stateHash);

@@ -586,6 +586,7 @@ internal sealed class CommandRunner
     /// <summary>Only what it does to the machine counts: its reply, timers and answers to tickets were taken the first time.</summary>
     private void RunAgain(object machine, PastCommand command, RunHandover? handover)
     {
+        using var culture = CultureScope.Enter(isInvariant: command.Slot > _states.InvariantAfter);
         _scratch.Prepare(() => MakeContextAgain(command, handover));
         var call = new MachineCall(command.Entry.Method, command.Entry.Arguments.Span, _scratch);
         DeferralScope.Enter(command.Slot.Value, command.Entry.CommandId);

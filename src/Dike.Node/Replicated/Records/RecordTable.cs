@@ -85,6 +85,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     {
         Level = Math.Max(Level, level);
         States.KeepsRecords = Level >= FeatureLevels.Records;
+        States.InvariantAfter ??= Level >= FeatureLevels.InvariantCulture ? States.Applying : null;
         Timers.Calls.ComparesValues = Level >= FeatureLevels.EqualArguments;
         Timers.Hold(Level == FeatureLevels.WorkflowScopes && Type.HasSignals ? IsSignalExpiry : null);
         States.Indexes?.MaySave = Level >= FeatureLevels.Background;

@@ -124,6 +124,7 @@ internal static class SnapshotLoader
             : type.Disk?.Of(group).Open(info.Slot, info.ContentHash)
                 ?? throw new InvalidFrameException($"its records are missing from the folder '{RecordStoreSetup.FolderName}'");
         tables.RaiseLevel(level, saved, info.Slot);
+        using CultureScope culture = tables.States.EnterCulture();
         tables.Disk?.IsLoading = true;
         ReadRecords(reader, tables, hash, info.Slot, saved?.Layer);
         tables.Disk?.IsLoading = false;

@@ -219,6 +219,7 @@ internal abstract class MachineType
 }
 
 /// <inheritdoc/>
+/// <remarks>The node reaches the user's code only through this class, so each way in enters a <see cref="CultureScope"/>.</remarks>
 internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
@@ -261,6 +262,7 @@ internal sealed class MachineType<T> : MachineType
 
     public override void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration)
     {
+        using var culture = CultureScope.Enter();
         if (_workflow is null || IsInDevelopment?.Invoke() == true || !TryImport(state, out object? machine, out _))
         {
             return;
@@ -285,12 +287,21 @@ internal sealed class MachineType<T> : MachineType
         return FeatureLevels.Initial;
     }
 
-    public override object?[]? ReadUniqueMembers(object? machine) => machine is null ? null : T.ReadUniqueMembers((T)machine);
+    public override object?[]? ReadUniqueMembers(object? machine)
+    {
+        using var culture = CultureScope.Enter();
+        return machine is null ? null : T.ReadUniqueMembers((T)machine);
+    }
 
-    public override object Create() => T.Create();
+    public override object Create()
+    {
+        using var culture = CultureScope.Enter();
+        return T.Create();
+    }
 
     public override void Invoke(object machine, ref MachineCall call)
     {
+        using var culture = CultureScope.Enter();
         T.Invoke((T)machine, ref call);
         if (_workflow is not null && call is { IsKept: true, LeavesState: false })
         {
@@ -298,10 +309,15 @@ internal sealed class MachineType<T> : MachineType
         }
     }
 
-    public override void Visit(object machine, SharedObjects shared) => T.Visit((T)machine, shared);
+    public override void Visit(object machine, SharedObjects shared)
+    {
+        using var culture = CultureScope.Enter();
+        T.Visit((T)machine, shared);
+    }
 
     public override void Export(object machine, ref ArrayBufferWriter<byte> output)
     {
+        using var culture = CultureScope.Enter();
         using MemoryPackWriterOptionalState? own = Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
         var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
         T.Export((T)machine, ref writer);
@@ -310,6 +326,7 @@ internal sealed class MachineType<T> : MachineType
 
     public override void ExportUntracked(object machine, ref ArrayBufferWriter<byte> output)
     {
+        using var culture = CultureScope.Enter();
         using MemoryPackWriterOptionalState? own =
             Contract.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
         var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref output, own ?? UntouchedStates.Writer);
@@ -319,6 +336,7 @@ internal sealed class MachineType<T> : MachineType
 
     public override object Fork(object original, ReadOnlySpan<byte> untracked)
     {
+        using var culture = CultureScope.Enter();
         T machine = T.Create();
         using MemoryPackReaderOptionalState readerState = MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default);
         var reader = new MemoryPackReader(untracked, readerState);
@@ -328,6 +346,7 @@ internal sealed class MachineType<T> : MachineType
 
     public override object Import(ReadOnlySpan<byte> state)
     {
+        using var culture = CultureScope.Enter();
         T machine = T.Create();
         using MemoryPackReaderOptionalState? own =
             Contract.HasPackables ? MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;

@@ -42,8 +42,14 @@ internal sealed class StateTable(MachineType type)
     /// <summary>Whether keys have their last changed slot, and may be evicted.</summary>
     public bool KeepsRecords { get; set; }
 
+    /// <summary>The slot after which the user's code runs in the invariant culture. Null while it runs in the host's.</summary>
+    public Slot? InvariantAfter { get; set; }
+
     /// <summary>The slot that is being applied.</summary>
     public Slot Applying { get; set; }
+
+    /// <summary>Enters the culture that the group's level prescribes.</summary>
+    public CultureScope EnterCulture() => CultureScope.Enter(InvariantAfter is not null);
 
     /// <summary>Whether a snapshot or a backup is reading an earlier slot.</summary>
     public bool IsCaptured => Changing is not null;
@@ -243,6 +249,7 @@ internal sealed class StateTable(MachineType type)
             return true;
         }
 
+        using CultureScope culture = EnterCulture();
         bool isExported = TryPack(key, ref kept, out failure);
         record = new KeyRecord(key, _export.WrittenMemory, type.Layout, kept.Changed);
         return isExported;
@@ -295,6 +302,7 @@ internal sealed class StateTable(MachineType type)
         }
 
         ImportedBytes += state.Length;
+        using CultureScope culture = EnterCulture();
 
         // Never a command's result, because the key may be live on other replicas.
         kept = type.TryImport(state.Span, out object? machine, out Exception? failure)

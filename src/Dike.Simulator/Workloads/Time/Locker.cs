@@ -98,6 +98,7 @@ internal sealed partial class Locker
     private void Use(CommandContext context)
     {
         Require(_usedAt is null || context.Time < _usedAt + Period || HasEarlyAlarm(), "was revived", context);
+        Require($"{-1.5m}" == "-1.5", "has formatted a number in the culture of its host", context);
         _usedAt = context.Time;
     }
 }

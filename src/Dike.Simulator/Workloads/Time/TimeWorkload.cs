@@ -1,10 +1,11 @@
+using System.Globalization;
 using Dike.Node;
 
 namespace Dike.Testing.Workloads;
 
 /// <summary>
 /// Commands, transactions, messages and timers race with the expiry of their keys. No key may be revived, no cancelled timer may run, no message
-/// may arrive before it was sent, and each coin must reach the office once.
+/// may arrive before it was sent, and each coin must reach the office once. The hosts have a culture that no handler may see.
 /// </summary>
 internal sealed class TimeWorkload(int seed) : Workload(seed)
 {
@@ -22,12 +23,19 @@ internal sealed class TimeWorkload(int seed) : Workload(seed)
 
     protected override bool UpgradesDike => false;
 
+    public override async Task RunAsync()
+    {
+        CultureInfo.CurrentCulture = new CultureInfo("") { NumberFormat = { NumberDecimalSeparator = "," } };
+        await base.RunAsync().ConfigureAwait(false);
+    }
+
     protected override void AddMachine(StateMachineCollection machines) => machines.Add<Locker>();
 
     protected override async Task CallAsync(SimulationContext run)
     {
         string one = $"locker {run.Random.Next(Keys)}";
         string other = $"locker {run.Random.Next(Keys)}";
+        run.Require($"{1.5m}" == "1,5", "The invariant culture has leaked out of a handler.");
         int coins = run.Random.Next(3);
         int entry = _lastEntry += 2;
         try

@@ -53,6 +53,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     public TaskRunner Runner { get; } = new(history.Rules >= WorkflowRules.Scopes ? MaxNesting : InitialMaxNesting)
     {
         IgnoresLateAwaiters = history.Rules >= WorkflowRules.Scopes,
+        IsInvariant = history.Rules >= WorkflowRules.YieldingLosers,
     };
 
     /// <summary>How many steps the history had before this command.</summary>

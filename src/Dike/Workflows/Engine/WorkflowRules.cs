@@ -15,6 +15,9 @@ internal enum WorkflowRules : byte
     /// </summary>
     Scopes = 2,
 
-    /// <summary>A helper that has lost a race leaves a signal to any other wait. Needs <see cref="Wire.FeatureLevels.KeptSignals"/>.</summary>
+    /// <summary>
+    /// A helper that has lost a race leaves a signal to any other wait, and the method runs in the invariant culture instead of the host's.
+    /// Needs <see cref="Wire.FeatureLevels.KeptSignals"/>.
+    /// </summary>
     YieldingLosers = 3,
 }

@@ -37,6 +37,9 @@ internal sealed class TaskRunner(int maxNesting)
     /// <summary>Whether an ended task drops an awaiter that code registers by hand, so that a settled step never counts as awaited.</summary>
     public bool IgnoresLateAwaiters { get; init; }
 
+    /// <summary>Whether the methods run in the invariant culture. An older round must format its keys and arguments as it has before.</summary>
+    public bool IsInvariant { get; init; }
+
     /// <summary>All that the methods have allocated. It differs between processes, so no result may depend on it.</summary>
     public long AllocatedBytes { get; private set; }
 
@@ -45,6 +48,7 @@ internal sealed class TaskRunner(int maxNesting)
     /// <summary>Runs an action, and then all methods that can continue.</summary>
     public void Run<TState>(TState state, Action<TState> action)
     {
+        using var culture = CultureScope.Enter(IsInvariant);
         TaskRunner? outer = s_current;
         s_current = this;
         long allocated = GC.GetAllocatedBytesForCurrentThread();
