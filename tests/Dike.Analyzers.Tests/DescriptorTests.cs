@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Dike.Analyzers.Rules;
 using Dike.Analyzers.Tests.Verification;
 using Microsoft.CodeAnalysis;
@@ -21,7 +22,7 @@ public sealed class DescriptorTests
         DiagnosticDescriptor rule = Descriptors.Single(descriptor => descriptor.Id == id);
         string releases = string.Concat(
             Directory.GetFiles(Repository.PathOf("analyzers/Dike.Analyzers"), "AnalyzerReleases.*.md").Select(File.ReadAllText));
-        Assert.Contains($"{id} | {rule.Category} | {rule.DefaultSeverity} | {rule.Title}\n", releases, StringComparison.Ordinal);
+        Assert.Matches($@"{id} \| {rule.Category} \| {rule.DefaultSeverity} \| (\S+ \| \w+ \| )?{Regex.Escape(rule.Title.ToString(null))}\n", releases);
         Assert.True(rule.IsEnabledByDefault);
         Assert.NotEmpty(rule.Description.ToString(null));
 
@@ -55,7 +56,7 @@ public sealed class DescriptorTests
         }
 
         if (id is DIKE0100_WorkflowInvalid.Id or DIKE0101_ForeignAwait.Id or DIKE0103_CompensationSkipped.Id
-            or DIKE0104_RaceLoserGoesOn.Id or DIKE0105_BlockIsUnclear.Id
+            or DIKE0104_RaceLoserGoesOn.Id or DIKE0105_BlockIsUnclear.Id or DIKE0106_CancelSwallowed.Id
             or DIKE0134_WorkflowStateWritten.Id or DIKE0135_ValidatorWrites.Id)
         {
             await Task.WhenAll(page.Split("```csharp").Skip(1).Select(block => MarkedLines.AssertAsync(Verify.WithUsings(block.Split("```")[0]))));

@@ -53,7 +53,7 @@ public sealed class OrdinaryCodeTests
     [InlineData("[Query] public int A(CommandContext c) => 1;", "DIKE0013", "take a QueryContext")]
     [InlineData("[Command] public void A(QueryContext c) { }", "DIKE0013", "take a CommandContext")]
     [InlineData("[Query] public int A() => 1; [Query] public int A(int n) => n;", "DIKE0013", "[Query(\"A2\")]")]
-    [InlineData("[Query] public string A(string s) => s.ToUpper(); [Command] public string B(string s) => A(s);", "DIKE0032", "'B'")]
+    [InlineData("[Query] public int A(string s) => s.CompareTo(s); [Command] public int B(string s) => A(s);", "DIKE0032", "'B'")]
     [InlineData("Tagged? x;", "DIKE0012", "declare it as HashSet<string>")]
     [InlineData("int[][,]? x;", "DIKE0012", "use a List")]
     [InlineData("Phase? x;", "DIKE0012", "store an enum")]

@@ -56,6 +56,9 @@ internal enum Condition
     /// <summary><c>RSASignaturePadding.Pss</c> is given.</summary>
     Salted,
 
+    /// <summary>The body gives no entry of an archive a time of its own.</summary>
+    Unstamped,
+
     /// <summary>Not when members of the type are used, but when it is caught, is an attribute, or stands behind a keyword. This and all below are of such types.</summary>
     Language,
 

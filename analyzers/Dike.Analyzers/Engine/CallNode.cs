@@ -49,8 +49,8 @@ internal sealed class CallNode
             }
         }
 
-        // The culture of a log line changes no state.
-        findings.RemoveAll(one => one.Fault == Fault.Culture && summary.LogCalls.Exists(call => call.Contains(one.Site)));
+        // Neither the culture of a log line nor an exception's details in it change the state.
+        findings.RemoveAll(one => one.Fault is Fault.Culture or Fault.Exception && summary.LogCalls.Exists(call => call.Contains(one.Site)));
         Statics = StaticsOf(summary);
         Findings = findings.Count == 0 ? [] : Sifted(findings);
     }

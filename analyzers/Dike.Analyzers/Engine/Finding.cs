@@ -33,5 +33,9 @@ internal sealed record Finding(Fault Fault, Verdict Verdict, string Advice, Immu
 
     public IEnumerable<Location> PlacesIn(Compilation project) => Steps.Select(step => step.Site).OfType<SyntaxNode>().Where(site => project.ContainsSyntaxTree(site.SyntaxTree)).Select(site => site.GetLocation());
 
+    /// <summary>The same in code that may run in the culture of its host.</summary>
+    public Finding InHostCulture(string why) =>
+        Verdict == Verdict.HostCulture ? this with { Verdict = Verdict.Error, Advice = $"{why}, so {Advice}" } : this;
+
     public Finding AtMost(Verdict verdict) => Verdict < verdict ? this with { Verdict = verdict } : this;
 }

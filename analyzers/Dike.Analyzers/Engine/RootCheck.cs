@@ -57,13 +57,15 @@ internal sealed class RootCheck
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
             .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise))
+            .Select(finding => _converted is null ? finding : finding.InHostCulture("a converter also runs in callers"))
+            .Where(finding => finding.Verdict != Verdict.HostCulture)
             .Select(finding => _isQuery ? InQuery(finding) : finding)
             .Select(finding => WorkflowShape.IsWorkflow(_root) ? WorkflowAdvice.For(finding) : finding);
     }
 
     private static Finding InQuery(Finding finding) => finding.Fault switch
     {
-        Fault.Order => finding.AtMost(Verdict.Warning) with
+        Fault.Order => finding with
         {
             Advice = "pages that two replicas cut miss some items and repeat others; OrderBy on the key first",
         },
@@ -143,20 +145,37 @@ internal sealed class RootCheck
         (EffectKind.Write, _) when reached.IsTransient => null,
         _ when reached.Visit.From is null && !_engine.Reads(_root) && _root.Name != KnownNames.OnRestored => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
-        (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Warning, "what a converter is given may be a part of the state, so work on a copy"),
+        (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Error, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
         (EffectKind.Write, false) when _engine.Types.MustKeepState(_root, Maker) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
-            reached.As(Fault.SnapshotWrite, Verdict.Warning, "change it in a command, or mark it [Transient] if it follows from the rest"),
+            reached.As(Fault.SnapshotWrite, Verdict.Error, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.Write or EffectKind.ContextUse, false) when IsOnlyInDebug(reached) =>
-            reached.As(Fault.Environment, Verdict.Warning, "only a debug build makes this change; make it in a statement of its own, and assert its result"),
+            reached.As(Fault.Environment, Verdict.Error, "only a debug build makes this change; make it in a statement of its own, and assert its result"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) || CanChangeHere(reached.Effect.Operation!.Type) =>
-            reached.As(Fault.ReplyRead, Verdict.Warning, "capture the value, or a copy, in a local before the reply is made"),
+            reached.As(Fault.ReplyRead, Verdict.Error, "capture the value, or a copy, in a local before the reply is made"),
         (EffectKind.Capture, false) when reached.Target.CanChange || CanChangeHere(reached.Target.Hops.Last().Type) =>
-            reached.As(Fault.Escape, Verdict.Warning, "capture a copy, or the values that the delegate needs"),
+            reached.As(Fault.Escape, VerdictOfEscape(reached), "capture a copy, or the values that the delegate needs"),
         (EffectKind.Order, false) when !reached.Visit.IsJudged && (!reached.Effect.Finding!.IsInResult || reached.Visit.From is null) => reached.Visit.Lead(reached.Effect.Finding!),
         _ => null,
     };
+
+    /// <summary>An object that commands only replace is safe to capture, as far as their writes can be seen.</summary>
+    private Verdict VerdictOfEscape(ReachedEffect capture)
+    {
+        ISymbol? holder = capture.Target.Hops.FirstOrDefault()?.Member;
+        var search = new EffectSearch(_engine, _options);
+        ReachedEffect[] writes =
+        [
+            .. from command in MachineLevels.MembersOf(_machine).Where(_engine.Types.IsCommand)
+               from write in search.Of(new Visit(Callee.Of(command)), null)
+               where write.Effect.Kind == EffectKind.Write
+               select write,
+        ];
+        bool isReplaced = writes.Any(write => write.Target.Hops.IsEmpty && write.Effect.Step.Member.IsSame(holder));
+        bool isChanged = writes.Any(write => write.Target.Hops.FirstOrDefault()?.Member.IsSame(holder) == true);
+        return holder is not null && isReplaced && !isChanged ? Verdict.Warning : Verdict.Error;
+    }
 
     /// <summary>Whether it is a type parameter of a base class, for which this machine gives what can change.</summary>
     private bool CanChangeHere(ITypeSymbol? type) => type is ITypeParameterSymbol && MachineLevels.GenericOf(_machine).Any(level =>

@@ -33,6 +33,11 @@ internal sealed class Visit(Callee callee, Visit? from = null, Link? link = null
             steps.Push(new Step(visit.Callee.Member, visit.Link!.Edge.Site));
         }
 
+        if (IsInStaticInitializer)
+        {
+            finding = finding.InHostCulture("a static initializer runs on whichever thread first uses its class");
+        }
+
         return (IsDoubtful ? finding.AtMost(Verdict.Warning) : finding) with { Steps = [.. steps, .. finding.Steps] };
     }
 }

@@ -28,7 +28,7 @@ internal static class GeneratedMembers
 
         if (body.Member is IMethodSymbol { MethodKind: MethodKind.ExplicitInterfaceImplementation })
         {
-            // Getting the client is the error. Some of these calls compiled in released versions.
+            // Getting the client is the error. An interface that a client implements may have other implementations.
             CatalogueRow row = CatalogueText.Rows["T:Dike.IDikeClient"];
             body.Add(row.Fault, Verdict.Warning, row.Advice, new Step(null, null, "the network"));
         }

@@ -19,12 +19,12 @@ internal static class HandlerCalls
 
         if (call.Receiver().IsThis() && body.Engine.Types.IsCommand(method) && IsAnotherCommand(method, body.Member) && !(IsReply(call.Type) && IsReturned(call)))
         {
-            // Of a plain value nothing is lost; its author may still take the call for a command of its own.
-            body.Add(Fault.CommandCall, IsReply(call.Type) ? Verdict.Warning : Verdict.Info, "move what both do into a private method, or schedule it with context.After", new Step(method, call.Syntax));
+            (Verdict verdict, string advice) = JudgeCommand(call, body);
+            body.Add(Fault.CommandCall, verdict, advice, new Step(method, call.Syntax));
         }
-        else if (IsDropped(call) && IsReply(call.Type))
+        else if (IsReply(call.Type) && IsDropped(call, body))
         {
-            body.Add(Fault.DiscardedReply, Verdict.Warning, "return it, or assign it to _ if its outcome is not wanted", new Step(method, call.Syntax));
+            body.Add(Fault.DiscardedReply, Verdict.Error, "return it, or assign it to _ if its outcome is not wanted", new Step(method, call.Syntax));
         }
 
         if (!body.Engine.Types.IsReplyCode(method))
@@ -37,6 +37,19 @@ internal static class HandlerCalls
         return true;
     }
 
+    private static (Verdict Verdict, string Advice) JudgeCommand(IOperation call, BodyCollector body)
+    {
+        const string Advice = "move what both do into a private method, or schedule it with context.After";
+        if (!IsReply(call.Type))
+        {
+            // Of a plain value nothing is lost; its author may still take the call for a command of its own.
+            return (Verdict.Info, Advice);
+        }
+
+        // Code that looks at the reply may handle its rejection.
+        return IsDropped(call, body) ? (Verdict.Error, "its rejection is lost; return its reply, or " + Advice) : (Verdict.Warning, Advice);
+    }
+
     private static bool IsReply(ITypeSymbol? type) => type.Is(KnownNames.Reply) || type.Is(KnownNames.ReplyOfT) || type.Is(KnownNames.Rejection);
 
     private static bool IsReturned(IOperation value) => value.Parent switch
@@ -47,8 +60,23 @@ internal static class HandlerCalls
     };
 
     /// <summary>A discard says that the outcome is not wanted; that cannot be meant of a delegate that is just added.</summary>
-    private static bool IsDropped(IOperation call) => call is IInvocationOperation { TargetMethod.Name: var name }
-        && (call.Parent is IExpressionStatementOperation or IConditionalAccessOperation { Parent: IExpressionStatementOperation } || (name == "Then" && call.Parent is IAssignmentOperation { Target: IDiscardOperation }));
+    private static bool IsDropped(IOperation call, BodyCollector body) => call is IInvocationOperation { TargetMethod.Name: var name }
+        && (call.Parent is IExpressionStatementOperation or IConditionalAccessOperation { Parent: IExpressionStatementOperation }
+            || (name == "Then" && call.Parent is IAssignmentOperation { Target: IDiscardOperation })
+            || IsNeverRead(call, body));
+
+    private static bool IsNeverRead(IOperation reply, BodyCollector body)
+    {
+        IOperation? user = reply.Parent is IConversionOperation conversion ? conversion.Parent : reply.Parent;
+        ILocalSymbol? local = user switch
+        {
+            IVariableInitializerOperation { Parent: IVariableDeclaratorOperation declared } => declared.Symbol,
+            ISimpleAssignmentOperation { Target: ILocalReferenceOperation target, Parent: IExpressionStatementOperation } => target.Local,
+            _ => null,
+        };
+        return local is { Name: not "_" }
+            && body.Aliases.Variables.UsesOf(local, reply).All(use => use is IVariableDeclaratorOperation || use.IsOverwritten());
+    }
 
     /// <summary>An override that calls its base is one command.</summary>
     private static bool IsAnotherCommand(IMethodSymbol called, ISymbol caller) => !called.IsSame((caller as IMethodSymbol)?.OverriddenMethod);

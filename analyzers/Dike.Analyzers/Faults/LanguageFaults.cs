@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.Rules;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -85,6 +86,12 @@ internal static class LanguageFaults
         bool isBroad = (syntax.Declaration is null || clause.ExceptionType.Is("System.Exception") || clause.ExceptionType.Is("System.SystemException")) && !Narrows(clause.Filter, body);
         CatalogueRow? row = body.Engine.Catalogue.OfType(clause.ExceptionType);
         if ((row is null && !isBroad) || clause.SemanticModel.AnalyzeControlFlow(syntax.Block) is { Succeeded: true, EndPointIsReachable: false, ExitPoints.IsEmpty: true })
+        {
+            return;
+        }
+
+        // A workflow's catch that swallows a cancel has a diagnostic of its own.
+        if (DIKE0106_CancelSwallowed.Swallows(clause))
         {
             return;
         }

@@ -20,7 +20,7 @@ internal static class RequestCalls
 
         if (FindLoss(method, call, body) is { } advice)
         {
-            body.Add(Fault.LostRequest, Verdict.Warning, advice, new Step(method, call.Syntax));
+            body.Add(Fault.LostRequest, Verdict.Error, advice, new Step(method, call.Syntax));
         }
 
         // Facts do not cover generated code, so it would count as unknown.

@@ -48,10 +48,10 @@ internal static class RowConditions
             Formatting.AddZone(use.Receiver(), Formatting.FormatOf(use), use.Syntax, body);
         }
 
-        // Without a culture a date is parsed in the host's, and in its zone as well.
+        // The row is about the zone. The date is also parsed in the thread's culture.
         if (row.Condition == Condition.NoStyle && !Formatting.HasCulture(use))
         {
-            body.Add(CatalogueText.Rows["M:System.DateTime.Parse(System.String)"], step);
+            body.Add(CatalogueText.Rows["M:System.DateOnly.Parse(*)"], step);
         }
     }
 
@@ -64,7 +64,9 @@ internal static class RowConditions
         Condition.Inexact => !IsExactPower(use),
         Condition.Compresses => use.Given("CompressionMode")?.Symbol()?.Name != "Decompress",
         Condition.Salted => use.Given("RSASignaturePadding") is { } padding && body.Aliases.Variables.ValuesOf(padding).Any(value => value.Symbol()?.Name == "Pss"),
-        Condition.NoStyle => Formatting.HasCulture(use) && !KeepsZoneOut(member, use),
+        Condition.NoStyle => !KeepsZoneOut(member, use),
+        Condition.Unstamped =>
+            !use.Root().Descendants().Any(time => time.Symbol()?.Name is "LastWriteTime" or "ModificationTime" && time.IsOverwritten()),
         Condition.ReadsTimes => HoldsTime(use.Type, new(SymbolEqualityComparer.Default)) && !IsOwnText(use.Subject(), body),
         Condition.Used => Capacities.Matters(use, body),
         Condition.Unsorted => !IsSortedOrCounted(use),

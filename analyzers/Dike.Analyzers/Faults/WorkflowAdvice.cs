@@ -15,7 +15,7 @@ internal static class WorkflowAdvice
         {
             Fault.Thread => Replacing(finding.Steps.LastOrDefault()?.Member?.Name),
             Fault.Cancellation => "use flow.Within(time, () => ...), or call Cancel() on the task",
-            Fault.BroadCatch => "it would swallow a cancel; catch WorkflowStepException, or throw again",
+            Fault.BroadCatch => "catch WorkflowStepException, or throw again",
             Fault.EffectCall => finding.Advice.Replace("in a command, write context.Start(this)", "write await flow.Start()"),
             Fault.Static => finding.Advice.Replace(LanguageFaults.SettingAdvice, "").Replace("context.", "flow."),
             _ when finding.Advice.Contains("context.Send") => "use flow.Ask",

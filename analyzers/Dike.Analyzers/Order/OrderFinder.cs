@@ -46,10 +46,9 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
             return OfCollection(operation, row, order);
         }
 
-        // Only a warning, because earlier releases compiled such code.
         if (SequenceTypes.PromisesNoOrder(declared) && HiddenHashes.Behind(operation, engine) is { } hidden)
         {
-            return OfCollection(operation, hidden with { Verdict = Verdict.Warning }, Condition.ByProcess);
+            return OfCollection(operation, hidden, Condition.ByProcess);
         }
 
         // A restore keeps the layout of a stored heap, but rebuilds a transient one in another order.

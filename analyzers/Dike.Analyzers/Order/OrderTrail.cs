@@ -16,6 +16,7 @@ namespace Dike.Analyzers.Order;
 internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, OrderedTables tables)
 {
     private const int MaxVariables = 64;
+    private const string NotFollowed = "the order cannot be followed into this call; OrderBy on the key first";
 
     public static readonly HashSet<string> StillUnordered =
     [
@@ -129,8 +130,8 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     private static bool IsLookedUp(IInvocationOperation call, IParameterSymbol parameter) => (call.TargetMethod.Name, parameter.Ordinal) switch
     {
         ("Except" or "ExceptBy" or "Intersect" or "IntersectBy", 1) => true,
-        ("Join" or "GroupJoin" or "LeftJoin", 1) or ("RightJoin", 0) => Ties.SelectedBy(call, parameter.Ordinal + 2) is { } key && Ties.IsUnique(key)
-            && (call.TargetMethod.Name == "GroupJoin" || !Ties.IsForeignKey(key)),
+        ("Join" or "GroupJoin" or "LeftJoin", 1) or ("RightJoin", 0) => Ties.SelectedBy(call, parameter.Ordinal + 2) is { } key
+            && (Ties.IsUnique(key) || (call.TargetMethod.Name == "GroupJoin" && (Ties.IsForeignKey(key) || key.Type?.IsReferenceType == true))),
         _ => false,
     };
 
@@ -214,8 +215,9 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
     {
         _ when call.TargetMethod is { IsStatic: true, ContainingType.Name: "Enumerable" or "ImmutableArray" or "ImmutableList" or "ImmutableQueue" or "ImmutableStack" or "ImmutableArrayExtensions" } =>
             IsLookedUp(call, parameter) ? null : OfQuery(call),
-        "AsSpan" => Follow(call, call.Type),
+        "AsSpan" or "AsMemory" => Follow(call, call.Type),
         "EnqueueRange" => OfEnqueued(call),
+        "Invoke" when SequenceTypes.KeepsOrderOfArrival(type) => ShownOrder.At(call) with { Advice = NotFollowed },
         "Join" or "Concat" or "AppendJoin" or "Serialize" or "SerializeToUtf8Bytes" or "IndexOf" => Kept(call),
         "AddRange" or "InsertRange" => SequenceTypes.KeepsOrderOfArrival(call.Subject()!.Type) && (call.Instance is not null || parameter.Ordinal > 0) ? OfAppended(call, call.Instance is null ? call.Subject() : null) : null,
         "UnionWith" when call.Instance is ILocalReferenceOperation set && !SequenceTypes.IsSorted(set.Type) => OfVariable(set.Local, call),
@@ -307,6 +309,12 @@ internal sealed class OrderTrail(DeterminismEngine engine, AliasFinder aliases, 
 
         IOperation? body = engine.BodyOf(helper).LastOrDefault();
         IParameterSymbol items = parameter.ContainingSymbol is ITypeSymbol ? parameter : helper.Parameters[parameter.Ordinal];
+        if (SequenceTypes.KeepsOrderOfArrival(parameter.Type) && body is null && engine.Reads(helper)
+            && (helper.IsAbstract || helper.MethodKind == MethodKind.DelegateInvoke))
+        {
+            return ShownOrder.At(call) with { Advice = NotFollowed };
+        }
+
         ShownOrder? inside = body is not null ? OfVariable(items, body) : OrderFacts.TryGiven(helper, items, engine, out ShownOrder? said) ? said : null;
         return Leaving(inside, call)
             ?? (call is IInvocationOperation each && (body is null ? OrderFacts.CallsBackForEach(helper, items, engine) : CallsBackForEach(body, items)) ? OrderedLoop.OfDelegate(engine, this, each) : null);

@@ -26,7 +26,12 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>Whether there is a way in sight to leave items without their turn.</summary>
     public bool MayEndEarly => Inside.Any(MayGiveUp);
 
-    private IEnumerable<IOperation> Inside => ((scope as ILoopOperation)?.Body ?? scope).DescendantsAndSelf();
+    /// <summary>In a helper: the parameters that are given something which several items may have in common.</summary>
+    private IParameterSymbol[] Ambiguous { get; init; } = [];
+
+    public ItemKeys Keys => new(this, scope, trail.Variables, Ambiguous);
+
+    public IEnumerable<IOperation> Inside => ((scope as ILoopOperation)?.Body ?? scope).DescendantsAndSelf();
 
     /// <summary>Texts grow in the order of their parts, and floating-point sums round in it.</summary>
     public static bool IsInexact(ITypeSymbol? type) => type?.SpecialType is SpecialType.System_String or SpecialType.System_Double or SpecialType.System_Single;
@@ -73,14 +78,17 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     }
 
     public ShownOrder? Find() => ShownOrder.Worst(Inside.Select(Judge)) ?? ShownOrder.Worst(Inside.Where(IsCutShort).Select(exit => ShownOrder.At(exit, isSearch: true)))
-        ?? (scope is IForEachLoopOperation each ? new SharedEntries(this, each, trail.Variables).Find() : null);
+        ?? (scope is IForEachLoopOperation each ? new SharedEntries(this, each, trail.Variables).Find() : null)
+        ?? new Collisions(this, trail.Variables).Find();
 
     /// <summary>The same question of another loop over the same items.</summary>
     public bool ShowsOrderIn(ILoopOperation other) => new OrderedLoop(engine, trail, other).Find() is not null;
 
-    private static ShownOrder? InHelper(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips) =>
+    private static ShownOrder? InHelper(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips,
+        IParameterSymbol[]? ambiguous = null) =>
         !engine.Reads(helper) ? OrderFacts.InLoop((IMethodSymbol)helper.Definition(), isShared, engine)
-        : engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) && engine.BodyOf(helper).LastOrDefault() is { } body ? new OrderedLoop(engine, trail, body, isShared) { ReturnSkipsItem = skips() }.Find()
+        : engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) && engine.BodyOf(helper).LastOrDefault() is { } body
+            ? new OrderedLoop(engine, trail, body, isShared) { ReturnSkipsItem = skips(), Ambiguous = ambiguous ?? [] }.Find()
         : null;
 
     private static bool Commute(BinaryOperatorKind one, BinaryOperatorKind other) =>
@@ -149,7 +157,10 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
         }
 
         trail.Tables.Enter(call);
-        return trail.Leaving(InHelper(engine, trail, method, IsShared, () => GoesOnAfter(call)), call);
+        IParameterSymbol[] ambiguous = method.IsOfFramework()
+            ? []
+            : [.. call.Arguments.Where(argument => !Keys.IsOwn(argument.Value)).Select(argument => argument.Parameter!)];
+        return trail.Leaving(InHelper(engine, trail, method, IsShared, () => GoesOnAfter(call), ambiguous), call);
 
         bool IsShared(IParameterSymbol? parameter) => parameter is { ContainingSymbol: ITypeSymbol }
             ? call.Subject() is { } receiver && IsSurelyShared(receiver)

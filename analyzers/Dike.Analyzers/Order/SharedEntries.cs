@@ -7,7 +7,7 @@ namespace Dike.Analyzers.Order;
 
 /// <summary>
 /// Finds where several items of a loop meet in one entry of a table: orders in the list of their customer, lines at the stock of their article. There they come one after the other, as they do in a
-/// field. Whether two can have the same key is not proven, so a key counts only if it evidently is not the item's own.
+/// field. Two items may have the same key unless it is evidently their own.
 /// </summary>
 internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each, Variables variables)
 {
@@ -113,19 +113,7 @@ internal sealed class SharedEntries(OrderedLoop loop, IForEachLoopOperation each
 
     private (IOperation Table, IOperation Key)? At(IOperation table, IOperation key) => table.Symbol() is not null && loop.IsOutside(table) && MayMeet(key) ? (table, key) : null;
 
-    /// <summary>A member of an item is not its key if it has an id besides, or the collection's keys are of another type. What is named like something unique is taken to be.</summary>
-    private bool MayMeet(IOperation key)
-    {
-        key = variables.OnlyValueOf(key);
-        if (!IsOfValue(key) || key is not IMemberReferenceOperation { Member.Name: not "Value" and var name, Instance.Type: { } item })
-        {
-            return IsOfValue(key) && !key.Symbol()!.Name.Equals("id", StringComparison.OrdinalIgnoreCase);
-        }
-
-        ITypeSymbol? ownKey = each.Collection.DescendantsAndSelf().FirstOrDefault(part => part.Type?.Name.Contains("Dictionary") == true)?.Type.Parts().FirstOrDefault();
-        bool isUnique = name is "Id" or "Name" or "UserName" or "Username" or "Email" or "Slug" || name == item.Name + "Id" || (Ties.IsNamedLikeId(key) && !name.EndsWith("Id", StringComparison.Ordinal));
-        return !isUnique && (ownKey?.IsSame(key.Type) == false || item.Levels().SelectMany(level => level.GetMembers()).Any(member => member.Name == "Id" || member.Name == item.Name + "Id"));
-    }
+    private bool MayMeet(IOperation key) => loop.DependsOnItem(key) && !loop.Keys.IsOwn(key);
 
     /// <summary>Whether it is an item's value, or a part of it, as it stands: neither its key nor computed.</summary>
     private bool IsOfValue(IOperation value) => value switch

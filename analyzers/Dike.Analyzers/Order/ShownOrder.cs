@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Microsoft.CodeAnalysis;
 
@@ -14,14 +13,15 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
     /// <summary>The parameter, a list, in which they are returned.</summary>
     public IParameterSymbol? Output { get; init; }
 
-    /// <summary>Whether the order shows in the array of a priority queue. That is a warning, as a search is.</summary>
-    public bool IsLayout { get; init; }
+    /// <summary>What to do, if there is more to say than for any search.</summary>
+    public string? Advice { get; init; }
 
-    private string Advice => IsLayout
-        ? "the layout of a PriorityQueue follows the order of insertion, even with unique priorities; OrderBy on the key first, or use a SortedSet"
-        : "several items may match or rank the same; OrderBy on the key first, or use Single";
-
-    public ShownOrder InLayout() => this with { IsSearch = true, IsLayout = true };
+    /// <summary>The order shows in the array of a priority queue.</summary>
+    public ShownOrder InLayout() => this with
+    {
+        IsSearch = true,
+        Advice = "the layout of a PriorityQueue follows the order of insertion, even with unique priorities; OrderBy on the key first, or use a SortedSet",
+    };
 
     public static ShownOrder At(IOperation site, bool isSearch = false, bool isInResult = false) => new([new Step(null, site.Syntax)], isSearch, isInResult);
 
@@ -32,8 +32,9 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
 
     /// <summary>The last step stays the collection, where a fix sorts it.</summary>
     public Finding Of(Finding source) =>
-        (IsSearch ? source.AtMost(Verdict.Warning) with { Advice = Advice } : source) with
+        source with
         {
+            Advice = Advice ?? (IsSearch ? "several items may match or rank the same; OrderBy on the key first, or use Single" : source.Advice),
             Steps = Steps.AddRange(source.Steps),
             IsInResult = IsInResult,
             IsInArgument = Output is not null,

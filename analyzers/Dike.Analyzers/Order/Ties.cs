@@ -8,7 +8,7 @@ namespace Dike.Analyzers.Order;
 
 /// <summary>
 /// Items that rank the same stay in the order in which they came, so to sort a hash collection by score or age does not hide its order. Whether two can rank the same cannot be
-/// proven: keys, texts, GUIDs, tuples, what is named like an id and what a counter has dealt out are taken to be unique, other numbers and times are not.
+/// proven: keys, GUIDs, what is named like the item's id and what a counter has dealt out are taken to be unique, and so is a tuple with one of them.
 /// </summary>
 internal static class Ties
 {
@@ -40,9 +40,14 @@ internal static class Ties
     public static IOperation? SelectedBy(IOperation? call, int argument = 1) =>
         (call.Arguments().ElementAtOrDefault(argument)?.Value as IDelegateCreationOperation)?.Target.Returns().FirstOrDefault()?.ReturnedValue?.Unconverted();
 
-    public static bool IsUnique(IOperation rank) =>
-        rank is IUnaryOperation negated ? IsUnique(negated.Operand)
-        : rank is IParameterReferenceOperation or ITupleOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || IsNamedLikeId(rank);
+    public static bool IsUnique(IOperation rank) => rank.Unconverted() switch
+    {
+        IUnaryOperation negated => IsUnique(negated.Operand),
+        ITupleOperation several => several.Elements.Any(IsUnique),
+        IMemberReferenceOperation member =>
+            (!IsForeignKey(member) && (IsNamedLikeId(member) || member.Type?.Name == "Guid")) || KeyMembers.Repeats(member),
+        var other => other is IParameterReferenceOperation or { Type: null or { IsReferenceType: true } or { Name: "Guid" } } || IsNamedLikeId(other),
+    };
 
     /// <summary><c>order.CustomerId</c> of an item that has an <c>Id</c> of its own: several may have the same.</summary>
     public static bool IsForeignKey(IOperation key) => key is IMemberReferenceOperation { Member.Name: { Length: > 2 } name, Instance.Type: { } item }

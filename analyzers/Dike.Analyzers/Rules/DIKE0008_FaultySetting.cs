@@ -15,7 +15,7 @@ internal static class DIKE0008_FaultySetting
         "Setting of the determinism check is faulty",
         "{0} has no effect with '{1}': {2}",
         RuleCategory.Determinism,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "An option in .editorconfig cannot be read, or an attribute of the assembly names nothing. The check goes on as if it were not there.",
         helpLinkUri: RuleCategory.HelpLink(Id));
@@ -28,6 +28,15 @@ internal static class DIKE0008_FaultySetting
         where attribute.ApplicationSyntaxReference?.SyntaxTree == file.SyntaxTree
         let id = Declarations.RowOf(attribute)?.DocumentationId ?? ""
         where id.Length > 0 && !(DocumentationIds.IsWellFormed(id) && DocumentationIds.Resolve(id, file.Compilation).Any(symbol => DocumentationIds.Of(symbol).Contains(id)))
+
+        // A file of attributes may be shared with projects that lack the library of a well-formed id.
         select Diagnostic.Create(
-            Descriptor, attribute.ApplicationSyntaxReference!.GetSyntax().GetLocation(), attribute.AttributeClass!.Name, id, "nothing has that documentation id; write one such as T:Shop.Tax or M:Shop.Tax.Of(*)");
+            Descriptor,
+            attribute.ApplicationSyntaxReference!.GetSyntax().GetLocation(),
+            DocumentationIds.IsWellFormed(id) ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error,
+            additionalLocations: null,
+            properties: null,
+            attribute.AttributeClass!.Name,
+            id,
+            "nothing has that documentation id; write one such as T:Shop.Tax or M:Shop.Tax.Of(*)");
 }

@@ -19,7 +19,7 @@ internal static class DIKE0015_StateLeftOut
         "State left out of a snapshot",
         "'{0}' of '{1}' is in no snapshot: neither Export nor Import uses it, so a restored replica has its initial value; export it, or mark it with [Transient]",
         RuleCategory.Determinism,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "With ISnapshotState the state is what Export gives. A field that is changed by commands and forgotten there is lost when a replica is restored, or when a command is undone.",
         helpLinkUri: RuleCategory.HelpLink(Id));

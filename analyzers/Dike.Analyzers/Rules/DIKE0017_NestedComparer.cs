@@ -16,7 +16,7 @@ internal static class DIKE0017_NestedComparer
         "Comparer of a nested collection is lost on restore",
         "This {0} goes into the state of '{1}' with {2}, and a restored one would have another: the command will fail; use {3}",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A set or dictionary inside another collection or an object is made anew by a restore, with the default comparer or the ordinal one. A command that stores one with another comparer fails.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -13,7 +13,7 @@ internal static class DIKE0026_PackableNotCanonical
         "MemoryPack writes equal values as different bytes",
         "'{0}' is written by MemoryPack {1}, so replicas that are equal may seem to differ; take [MemoryPackable] off '{2}', which is then written canonically",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Replicas are compared by the bytes of their states and of what commands answer. The order of a hash collection and the padding of a struct differ between them, and MemoryPack writes both.",
         helpLinkUri: RuleCategory.HelpLink(Id));
@@ -29,7 +29,7 @@ internal static class DIKE0026_PackableNotCanonical
         where part is { IsCompared: true, Shape.Form: TypeForm.Packable }
         let found = PackableParts.Below(part.Shape.Type, part.Path, new(SymbolEqualityComparer.Default)).Select(met => (met.Path, Fault: FaultOf(met.Type))).FirstOrDefault(met => met.Fault is not null)
         where found.Fault is not null
-        select Diagnostic.Create(Descriptor, part.Location, found.Path, found.Fault, part.Shape.Type.Name);
+        select part.Report(Descriptor, found.Path, found.Fault, part.Shape.Type.Name);
 
     private static string? FaultOf(ITypeSymbol type) =>
         PackableParts.IsOfBaseLibrary(type) && Unordered.Contains(type.Name) ? $"in the order of its {type.Name}"

@@ -24,7 +24,7 @@ internal static class DIKE0027_PackableNotBounded
         {
             if (Find(part.Shape.Type, part.Path, new(SymbolEqualityComparer.Default), depth: 0) is { } path)
             {
-                yield return part.Report(Descriptor, path, part.Shape.Type.Name);
+                yield return Diagnostic.Create(Descriptor, part.Location, path, part.Shape.Type.Name);
             }
         }
     }

@@ -15,7 +15,7 @@ internal static class DIKE0028_PackableLosesContent
         "MemoryPack does not read back all of a type",
         "'{0}' would not be read back as it was written: {1}",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A [MemoryPackable] type is read by MemoryPack's own code, which leaves out members that are not public or cannot be set, and gives every collection the default comparer.",
         helpLinkUri: RuleCategory.HelpLink(Id));

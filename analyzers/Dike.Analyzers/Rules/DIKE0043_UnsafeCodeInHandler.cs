@@ -11,7 +11,7 @@ internal static class DIKE0043_UnsafeCodeInHandler
         "Address or native code in a handler",
         "'{0}' uses an address or native code: {1}; {2}",
         RuleCategory.Determinism,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Addresses differ in every process, and native code cannot be checked.",
         helpLinkUri: RuleCategory.HelpLink(Id));

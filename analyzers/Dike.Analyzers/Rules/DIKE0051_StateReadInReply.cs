@@ -11,7 +11,7 @@ internal static class DIKE0051_StateReadInReply
         "Changeable state read in a reply delegate",
         "'{0}' reads state in its reply delegate, by when it may have moved on: {1}; {2}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A reply delegate runs later, on another thread.",
         helpLinkUri: RuleCategory.HelpLink(Id));

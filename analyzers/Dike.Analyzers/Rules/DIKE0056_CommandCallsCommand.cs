@@ -11,7 +11,7 @@ internal static class DIKE0056_CommandCallsCommand
         "Handler calls a command",
         "'{0}' calls a command as a plain method: {1}; {2}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Such a call is no command: it has no slot, no answer and no undo of its own.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -11,7 +11,7 @@ internal static class DIKE0057_DiscardedReply
         "Reply is discarded",
         "'{0}' drops a reply, which then neither rejects nor runs its delegates: {1}; {2}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A reply is a value, and does nothing unless the handler returns it.",
         helpLinkUri: RuleCategory.HelpLink(Id));

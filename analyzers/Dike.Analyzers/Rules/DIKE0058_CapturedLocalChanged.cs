@@ -11,7 +11,7 @@ internal static class DIKE0058_CapturedLocalChanged
         "Local changed after a reply delegate has captured it",
         "'{0}' changes a variable after its reply delegate has captured it: {1}; {2}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A delegate captures the variable, not its value, and runs after the handler has ended.",
         helpLinkUri: RuleCategory.HelpLink(Id));

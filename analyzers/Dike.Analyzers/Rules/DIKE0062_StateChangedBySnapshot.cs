@@ -11,7 +11,7 @@ internal static class DIKE0062_StateChangedBySnapshot
         "State changed by an export or a restore",
         "'{0}' changes the state, on some replicas only: {1}; {2}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Replicas export and restore at different slots, and not equally often.",
         helpLinkUri: RuleCategory.HelpLink(Id));

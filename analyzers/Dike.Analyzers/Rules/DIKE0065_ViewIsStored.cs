@@ -18,7 +18,7 @@ internal static class DIKE0065_ViewIsStored
         "View of a collection of the state is stored in the state",
         "'{0}' gets a view of '{1}', which a snapshot cannot hold as such; compute the view in a getter, or store a copy",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A view is written as its items and read back as an array of its own, which no longer shows what happens to the collection.",
         helpLinkUri: RuleCategory.HelpLink(Id));

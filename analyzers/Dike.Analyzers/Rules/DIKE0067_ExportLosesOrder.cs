@@ -18,7 +18,7 @@ internal static class DIKE0067_ExportLosesOrder
         "Export loses the order of a collection",
         "'{0}' is only exported as a {1}, which keeps no order, so a restored replica has its items in another one; export a list or an OrderedDictionary, or sort them in Import",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A list, queue or ordered dictionary that Import fills from a set or dictionary of the snapshot does not have the order that it had.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -16,7 +16,7 @@ internal static class DIKE0068_HandlerWithoutMachine
         "'{0}' is marked as a handler, but '{1}' is not a state machine, so nothing is generated or checked; "
             + "add [StateMachine], or make it the abstract base of one",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "[Command], [Query] and [Effect] count in a class with [StateMachine], and in the abstract classes that one derives from.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -11,7 +11,7 @@ internal static class DIKE0073_DerivedCollectionIsStored
         "State holds a collection subclass",
         "'{0}' stores a collection whose class a restore does not keep: {1}; {2}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A collection is written as its items and read back as the declared class, so a restored replica has another object than one that never stopped.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -3,6 +3,7 @@ using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
@@ -14,10 +15,9 @@ internal static class DIKE0077_ByteOrderIsUsed
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Keys enumerate by their serialized bytes",
-        "'{0}' enumerates its keys by their serialized bytes, so 300 can come before 100; declare it as a {1}, which reads the same data, "
-            + "but not in the deploy that upgrades from Dike 0.2",
+        "'{0}' enumerates its keys by their serialized bytes, so 300 can come before 100; declare it as a {1}, which reads the same data",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A StateDictionary or StateSet sorts only strings, numbers, enums, GUIDs and times by value.",
         helpLinkUri: RuleCategory.HelpLink(Id));
@@ -28,24 +28,39 @@ internal static class DIKE0077_ByteOrderIsUsed
         let key = member.Field.Type.Parts()[0]
         where IsInByteOrder(key, machine.Types)
         from use in new[] { uses.InCommands(), uses.InQueries() }.SelectMany(all => all?[member.Field.Declared.OriginalDefinition] ?? []).Distinct()
-        where ShowsOrder(use, key, engine)
-        select Diagnostic.Create(Descriptor, use.Syntax.GetLocation(), member.Name, member.Field.Type.Name.Replace("State", "StateSorted"));
+        let shown = OrderShownBy(use, key, engine)
+        where shown is not null
+        let severity = TakesAnEnd(shown.Steps.Last().Site) ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning
+        let sorted = member.Field.Type.Name.Replace("State", "StateSorted")
+        select Diagnostic.Create(Descriptor, use.Syntax.GetLocation(), severity, null, null, member.Name, sorted);
+
+    /// <summary>Code that takes the first or last entries expects an order. For code that searches, pages or handles all, any stable one may do.</summary>
+    private static bool TakesAnEnd(SyntaxNode? site) => site switch
+    {
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } pick => call.Name.Identifier.ValueText switch
+        {
+            "First" or "FirstOrDefault" or "Last" or "LastOrDefault" => !pick.ArgumentList.DescendantNodes().OfType<LambdaExpressionSyntax>().Any(),
+            "Take" or "TakeLast" or "TakeWhile" or "SkipWhile" or "ElementAt" or "ElementAtOrDefault" => true,
+            _ => false,
+        },
+        _ => site is BreakStatementSyntax,
+    };
 
     /// <summary>No code expects an order of keys that only wrap GUIDs.</summary>
     private static bool IsInByteOrder(ITypeSymbol key, TypeClassifier types) =>
         types.Classify(key) is { Form: not (TypeForm.Scalar or TypeForm.Enum) } or { Scalar: "Version" or "Uri" }
         && types.Reach([key]).Any(part => part is { Form: TypeForm.Scalar, Scalar: not "Guid" });
 
-    private static bool ShowsOrder(IOperation use, ITypeSymbol key, DeterminismEngine engine)
+    private static ShownOrder? OrderShownBy(IOperation use, ITypeSymbol key, DeterminismEngine engine)
     {
         if (IsRanked(use) || use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart, engine.Cancellation) is not { } method)
         {
-            return false;
+            return null;
         }
 
         // A caller expects a sorted result only if the keys have an order.
         ShownOrder? shown = new OrderTrail(engine, new AliasFinder(engine, method), new OrderedTables()).Follow(use, use.Type);
-        return shown is not null && (!shown.IsInResult || SortedStateRules.IsComparable(key));
+        return shown is { IsInResult: true } && !SortedStateRules.IsComparable(key) ? null : shown;
     }
 
     /// <summary>After a sort the bytes only break ties, and they do so alike on every replica.</summary>

@@ -20,7 +20,7 @@ internal static class DIKE0078_LazyTransactionCommands
         "Commands of a transaction are in a lazy query",
         "This query does not run before the transaction is sent, so its commands are left out; end it with ToList(), or use foreach",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A transaction has only the commands that were called before its delegate returned. A LINQ query runs when it is enumerated.",
         helpLinkUri: RuleCategory.HelpLink(Id));

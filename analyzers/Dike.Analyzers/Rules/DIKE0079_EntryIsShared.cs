@@ -14,7 +14,7 @@ internal static class DIKE0079_EntryIsShared
         "Second reference to an entry of a state collection",
         "The entries of '{0}' are replaced with copies, so {1}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A reference to a mutable entry is valid only until the constructor, OnRestored or the command ends.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -17,9 +17,10 @@ internal static class DIKE0084_ConstantIsStored
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Constant is stored as state",
-        "'{0}' never changes, but each key stores its own copy, so editing the value would not affect existing keys; make it {1}",
+        "'{0}' never changes, but each key stores its own copy, so editing the value would not affect existing keys; make it {1}, "
+            + "or remove readonly if each key should keep its own value",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Readonly fields and get-only properties of a machine are state. A restore replaces their initial values with the stored ones.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -13,7 +13,7 @@ internal static class DIKE0105_BlockIsUnclear
         "Cancel cannot tell compensation from other steps",
         "A cancel cannot tell this block from other steps: {0}",
         RuleCategory.State,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "A cancel finds a catch or finally by the name of its method and the position of its awaits.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -16,7 +16,7 @@ internal static class DIKE0125_PrivateMemberIsServed
         "HTTP callers see a private member",
         "HTTP callers of {0} see {1}, which is not public; return a type that is meant for them",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "MapDike shows every member that Dike stores, whatever its accessibility.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -15,7 +15,7 @@ internal static class DIKE0126_CheckIsSkipped
         "Check in an argument's type is skipped",
         "A node does not run {0}, so HTTP callers and imports can pass values that it refuses; check them in the handler",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Dike assigns stored values to an object's fields, and leaves out constructors and setters that could refuse a stored value.",
         helpLinkUri: RuleCategory.HelpLink(Id));

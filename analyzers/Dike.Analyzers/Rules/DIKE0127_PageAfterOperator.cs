@@ -19,7 +19,7 @@ internal static class DIKE0127_PageAfterOperator
         "Page is read after a LINQ operator",
         "After {0}, ToKeyPageAsync reads every row for each page and orders them by key, not by an index; call it directly on the {1}, and {2}",
         RuleCategory.Shape,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Only the sequence that a scan or a look-up returns can be read page by page. A LINQ operator hides it.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -11,7 +11,7 @@ internal static class DIKE0128_ConfigurationInHandler
         "Configuration in a handler",
         "'{0}' reads the configuration of one host: {1}; {2}",
         RuleCategory.Determinism,
-        DiagnosticSeverity.Warning,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Nodes can have different configurations, and a replay reads a later one.",
         helpLinkUri: RuleCategory.HelpLink(Id));

@@ -30,7 +30,7 @@ internal sealed record TypePart(TypeShape Shape, string Path, Location Location,
     /// <summary>Those that callers send, whether or not they are met elsewhere.</summary>
     public static List<TypePart> OfArguments(MachineShape machine) => Behind(machine, ArgumentsOf(machine));
 
-    /// <summary>Reports an error of this type, or a warning where release 0.2 compiled it.</summary>
+    /// <summary>Reports an error of this type. It is a warning in a subclass, which no command may ever store.</summary>
     public Diagnostic Report(DiagnosticDescriptor rule, params object[] arguments) =>
         Diagnostic.Create(rule, Location, IsInSubclass ? DiagnosticSeverity.Warning : rule.DefaultSeverity, null, null, arguments);
 

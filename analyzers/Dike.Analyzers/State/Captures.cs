@@ -33,8 +33,11 @@ internal static class Captures
                 .Select(use => use.Parent is IArgumentOperation { Parameter.RefKind: RefKind.Ref } ? use.Parent : use.Assignment());
             if (changes.FirstOrDefault(change => change is not null && ControlOrder.MayFollow(creation, change, captured.Key)) is { } later)
             {
+                // A single delegate may be meant to see the last value. Those that a loop makes would all see the same.
+                bool isShared = creation.Ancestors().Any(outer => outer is ILoopOperation && outer.Contains(later));
+                Verdict verdict = isShared ? Verdict.Error : Verdict.Warning;
                 body.Summary.Findings.Add(new Finding(
-                    Fault.ChangedCapture, Verdict.Warning, "copy it into a local that stays as it is", [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
+                    Fault.ChangedCapture, verdict, "copy it into a local that stays as it is", [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
             }
 
             IOperation[] uses = [.. captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use))];

@@ -28,7 +28,10 @@ internal static class DerivedCollections
         {
             var step = new Step(null, conversion.Syntax, $"{actual.ToDisplayString(SymbolDisplayFormat.MinimallyQualifiedFormat)} in {member.Name}");
             string advice = declared is IArrayTypeSymbol ? "only the restored array would take items of other classes; store a copy, [.. items]" : "store a copy of the declared class, and what else it has in members of their own";
-            body.Summary.Findings.Add(new(Fault.DerivedCollection, Verdict.Warning, advice, [step]) { Premise = new(Premise.NameOf(member.ContainingType)) });
+
+            // The class of an array shows only if code assigns its items.
+            Verdict verdict = declared is IArrayTypeSymbol ? Verdict.Warning : Verdict.Error;
+            body.Summary.Findings.Add(new(Fault.DerivedCollection, verdict, advice, [step]) { Premise = new(Premise.NameOf(member.ContainingType)) });
         }
     }
 

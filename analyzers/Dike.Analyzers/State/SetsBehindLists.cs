@@ -69,9 +69,13 @@ internal static class SetsBehindLists
         _ => null,
     };
 
+    /// <summary>Nothing can be added through a read-only interface, so its array may serve as well as the set.</summary>
     private static Diagnostic Report(Location place, IOperation set, ISymbol member) => Diagnostic.Create(
         DIKE0073_DerivedCollectionIsStored.Descriptor,
         place,
+        Views.IsSequence(member.TypeOfValue()) ? DiagnosticSeverity.Warning : DiagnosticSeverity.Error,
+        additionalLocations: null,
+        properties: null,
         $"{member.ContainingType.Name}.{member.Name}",
         "in a restored state or an argument the set becomes "
             + (Views.IsSequence(member.TypeOfValue()) ? "an array" : "a List, which takes duplicates"),

@@ -22,20 +22,20 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
         bool isRead = commands[member].Any(IsReliedOn);
         return isLost && AddsUpHistory([.. commands[member].Where(use => !IsOldSum(use))]) ? (DiagnosticSeverity.Error, "commands add to it and read it" + Rebuild)
             : isLost && commands[member].Any(Matters) && commands[member].All(use => use.Assignment() is null || IsCounted(use)) && eachCommand.Any(one => CountsOneWay(one[member]))
-                ? (DiagnosticSeverity.Warning, "some commands count it up and others down" + Rebuild)
+                ? (DiagnosticSeverity.Error, "some commands count it up and others down" + Rebuild)
             : isLost && commands[member].Any(IsFilledByKey) && eachCommand.Any(one => one[member].Any(IsLookedUp) && !one[member].Any(MayKeepUp))
                 ? (DiagnosticSeverity.Warning, "a command looks up what only others put into it" + Rebuild)
             : isLost && commands[member].Any(IsStoredInto) && eachCommand.Any(one => one[member].Any(IsTakenFrom) && !one[member].Any(use => IsStoredInto(use) || use.Assignment() is not null))
-                ? (DiagnosticSeverity.Warning, "a command takes out what only others put into it" + Rebuild)
+                ? (DiagnosticSeverity.Error, "a command takes out what only others put into it" + Rebuild)
             : isLost && IsTally([.. commands[member]])
-                ? (DiagnosticSeverity.Warning, "commands count in its entries and read them" + Rebuild)
+                ? (DiagnosticSeverity.Error, "commands count in its entries and read them" + Rebuild)
             : isLost && Mutability.IsPlain(member.TypeOfValue()) && commands[member].Any(IsChosen) && !commands[member].Concat(queries?[member] ?? []).Any(IsSetWithOthers)
                 && eachCommand.Any(one => one[member].Any(Matters) && !one[member].Any(MayRenew))
-                ? (DiagnosticSeverity.Warning, "a command reads what only others assign to it" + Rebuild)
+                ? (DiagnosticSeverity.Error, "a command reads what only others assign to it" + Rebuild)
             : isRead && replies is not null && replies[member].Any(IsSet)
-                ? (DiagnosticSeverity.Warning, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
+                ? (DiagnosticSeverity.Error, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
             : isRead && queries is not null && queries[member].Except(commands[member]).Any(IsCounted) && !queries[member].Any(use => use.IsOverwritten())
-                ? (DiagnosticSeverity.Warning, "commands read what a query counts in it, which runs on one replica alone; make that a command")
+                ? (DiagnosticSeverity.Error, "commands read what a query counts in it, which runs on one replica alone; make that a command")
             : null;
     }
 

@@ -27,6 +27,11 @@ public sealed class SymbolCatalogueTests
     {
         CatalogueRow row = CatalogueText.Rows[id];
         string members = new MemberUse(row, Framework).Members();
+        if (row.Verdict == Verdict.HostCulture)
+        {
+            await Shop.NeedsCultureAsync(HandlerRules.Of(row.Fault).Id, members);
+            return;
+        }
 
         ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Verify.InMachine(members));
 

@@ -17,7 +17,6 @@ public sealed class InquiryTests
     [InlineData("DIKE0052", "[Query] public int A() { List<Order> all = []; H0(all); return [|all[0].Amount++|]; }", "void H#(List<Order> to) => H+(to);", "void H#(List<Order> to) => to.AddRange(open);")]
     [InlineData("DIKE0052", "[Query] public int A() { H0(o => [|o.Amount++|]); return 0; }", "void H#(Action<Order> edit) => H+(edit);", "void H#(Action<Order> edit) => edit(current);")]
     [InlineData("DIKE0005", "[Command] public void A() => name = [|H0().First()|];", "List<string> H#() => H+();", "List<string> H#() => tags.ToList();")]
-    [InlineData("DIKE0032", "[Command] public void A(decimal price) => name = H0([|price|]);", "static string H#(object value) => H+(value);", """static string H#(object value) => $"{value}";""", DiagnosticSeverity.Warning)]
     public Task Value_ThroughManyHelpers_IsFollowed(string id, string handler, string link, string last, DiagnosticSeverity? severity = null) =>
         Shop.FlagsAsync(id, handler + Chain(Long, link, last), severity);
 

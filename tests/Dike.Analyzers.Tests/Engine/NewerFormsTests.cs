@@ -25,9 +25,6 @@ public sealed class NewerFormsTests
     [InlineData("DIKE0037", "[Command] public int A() => S.Next;", "static class S { public static int Next { get => ++field; } = 3; }")]
     [InlineData("DIKE0053", "[Command] public Reply A() { var all = new System.Collections.ObjectModel.ReadOnlySet<string>(tags); return Reply.Done.Then(r => Console.WriteLine(all.Count)); }", "")]
     [InlineData("DIKE0003", "public partial Guid Id { get; set; } public partial Guid Id { get => field; set; } = Guid.NewGuid();", "")]
-    [InlineData("DIKE0032", "[Command] public string A(int n) => n.Text + numbers.Count.Text;", "static class E { extension(int n) { public string Text => $\"{n}\"; } }")]
-    [InlineData("DIKE0032", "[Command] public string[] A() => [.. numbers.CountBy(n => n).Select(pair => $\"{pair.Key}\")];", "")]
-    [InlineData("DIKE0032", "[Command] public string[] A() => [.. Enumerable.Sequence(1, -9, -2).Select(n => $\"{n}\")];", "")]
     public async Task Fault_IsFlagged(string id, string members, string types)
     {
         string[] said = [.. (await SaidAsync(members, types)).Select(one => one.Id)];

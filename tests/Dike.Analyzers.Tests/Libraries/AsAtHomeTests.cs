@@ -85,7 +85,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     [InlineData("name = Rules.Any(tags);", "DIKE0005 Error")]
     [InlineData("name = Rules.Csv(tags);", "DIKE0005 Error")]
     [InlineData("name = tags.Front;", "DIKE0005 Error")]
-    [InlineData("Rules.Large(bills.Values)?.Settle();", "DIKE0005 Warning")]
+    [InlineData("Rules.Large(bills.Values)?.Settle();", "DIKE0005 Error")]
     [InlineData("bills.Values.Unpaid().First().Settle();", "DIKE0005 Error")]
     [InlineData("Rules.Share(bills.Values, 3);", "DIKE0005 Error")]
     [InlineData("Rules.Copy(tags, names);", "DIKE0005 Error")]
@@ -100,13 +100,14 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     [SampledTheory]
     [InlineData("ledger.Post(bill.Due);", "DIKE0005 Error")]
     [InlineData("bill.NoteIn(names);", "DIKE0005 Error")]
-    [InlineData("ledger.Touch(1, bill.Due);", "DIKE0005 Warning")]
+    [InlineData("ledger.Touch(1, bill.Due);", "DIKE0005 Error")]
     [InlineData("ledger.Pay(bill);", "DIKE0005 Error", "")]
     [InlineData("bill.Due = ledger.Next;", "DIKE0005 Error")]
     [InlineData("Rules.Stamp(bill, context);", "DIKE0005 Error")]
     [InlineData("Rules.Draw(bill, random);", "DIKE0005 Error")]
-    [InlineData("ledger.Post(1); bill.Settle(); ledger.Touch(bill.Due, count); ledger.Put(bill.Name, bill.Due); bill.Due = ledger.Open.Count;", "")]
-    [InlineData("ledger.Record(bill.Name, bill.Due, count);", "")]
+    [InlineData("ledger.Post(1); bill.Settle(); ledger.Touch(bill.Due, count); ledger.Put(bill.Name, count); bill.Due = ledger.Open.Count;", "")]
+    [InlineData("ledger.Record(bill.Name, count, count);", "")]
+    [InlineData("ledger.Record(bill.Name, bill.Due, count);", "DIKE0005 Error", "")]
     [InlineData("Ledger own = new(); own.Post(bill.Due); bill.NoteIn(own.Notes);", "")]
     public Task Order_OfALoopThatCallsAHelper_IsJudged(string body, string expected, string? byFacts = null) =>
         ExpectAsync(expected, $"[Command] public void A(CommandContext context) {{ DeterministicRandom random = context.Random; foreach (Bill bill in bills.Values) {{ {body} }} }}", byFacts);
@@ -120,19 +121,19 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
 
     /// <summary>What takes the code of both projects at once. The last column is what comes of the facts of a package.</summary>
     [SampledTheory]
-    [InlineData("private readonly Seat seat = new(); [Command] public string A() => seat.Label;", "", "DIKE0032 Warning")]
+    [InlineData("private readonly Seat seat = new(); [Command] public string A() => seat.Label;", "", "")]
     [InlineData("[Command] public DateTimeOffset A(CommandContext context) => context.Now();", "", "DIKE0030 Warning")]
     [InlineData("sealed class Fixed : IClock { public long Now => 1; } [Command] public bool A() => new Deadline(new Fixed()).IsOver;", "", "DIKE0001 Error")]
     [InlineData("[Command] public Reply A() { try { return Reply.Done; } catch (Refusal refusal) { return Reply.Reject(\"no\", refusal.Message); } }", "", "DIKE0041 Warning")]
     [InlineData("[Command] public Reply A() => Reply.Done.After(() => Console.WriteLine());", "", "DIKE0004 Error")]
     [InlineData("[Query] public int A() => Rules.Price(bills[name], isFinal: false);", "", "DIKE0052 Error")]
     [InlineData("[Command] public Reply A() => Reply.Done.After(() => count++);", "DIKE0050 Error", "")]
-    [InlineData("[Command] public string A(decimal price) => Rules.Text(\"{0}\", price);", "DIKE0032 Warning", "")]
+    [InlineData("[Command] public string A(decimal price) => Rules.Text(\"{0}\", price);", "", "")]
     [InlineData("[Query] public int A() => Rules.Find(bills, name).Value.Due++;", "DIKE0052 Error", "")]
     [InlineData("[Command] public int A(Sku sku) => sku.GetHashCode();", "DIKE0031 Error", "")]
     [InlineData("[Command] public int A(int n) => Rules.Depth(n);", "DIKE0055 Info", "")]
     [InlineData("[Transient] private readonly Shelf shelf = new(); [Command] public void A() => name = shelf.First();", "DIKE0005 Error", "")]
-    [InlineData("private readonly Badge badge = new(); [Command] public Reply A() { Badge held = badge; return Reply.Done.Then(_ => Console.WriteLine(held.Level)); }", "DIKE0053 Warning", "")]
+    [InlineData("private readonly Badge badge = new(); [Command] public Reply A() { Badge held = badge; return Reply.Done.Then(_ => Console.WriteLine(held.Level)); }", "DIKE0053 Error", "")]
     public Task Code_OfAnotherProject_IsReadAsTheOwn(string members, string expected, string byFacts) => ExpectAsync(expected, members, byFacts);
 
     private async Task ExpectAsync(string expected, string members, string? byFacts = null)

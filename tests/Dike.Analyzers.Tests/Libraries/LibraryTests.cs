@@ -45,7 +45,7 @@ public sealed class LibraryTests
     [InlineData("[Command] public int A() => Rules.Rate();", "DIKE0006 A → Rules.Rate; ask the bank")]
     [InlineData("[Command] public string A() => Rules.Any(tags);", "DIKE0005 A → Rules.Any → all")]
     [InlineData("[Command] public string A(string[] all) => Rules.Least(all);", "DIKE0032 A → Rules.Least → Enumerable.Order")]
-    [InlineData("[Command] public string A(Money m) => $\"{m}\";", "DIKE0032 A → Money as text")]
+    [InlineData("static readonly string Fee = $\"{default(Money)}\"; [Command] public string A() => Fee;", "DIKE0032 A → Fee → Money as text")]
     [InlineData("[Query] public int A() { Rules.Move(numbers, []); return 0; }", "")]
     [InlineData("[Query] public int A() { Rules.Move([], numbers); return 0; }", "DIKE0052 A → Rules.Move → List.AddRange")]
     [InlineData("#pragma warning disable DIKE0019\nprivate readonly Cart cart = new(); [Query] public int A() { cart.Grow(); return 0; }", "DIKE0052 A → Cart.Grow → Cart.Size")]

@@ -32,7 +32,7 @@ public sealed class HiddenHashesTests
     {
         Diagnostic said = Assert.Single(await SaidAsync(code));
 
-        Assert.Equal(("DIKE0005", DiagnosticSeverity.Warning), (said.Id, said.Severity));
+        Assert.Equal(("DIKE0005", DiagnosticSeverity.Error), (said.Id, said.Severity));
     }
 
     [Theory]

@@ -1,6 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
-using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Order;
 
@@ -42,8 +41,7 @@ public sealed class OrderedDictionaryTests
     [Fact]
     public Task Loop_ThatFillsAPlainDictionaryAndEndsEarly_IsStillFlagged() => Shop.FlagsAsync(
         "DIKE0005",
-        "[Command] public void A() => [|Take(stock)|]; void Take(IDictionary<string, int> to) { foreach (string tag in tags) { if (to.Count >= 3) break; to[tag] = 1; } }",
-        DiagnosticSeverity.Warning);
+        "[Command] public void A() => [|Take(stock)|]; void Take(IDictionary<string, int> to) { foreach (string tag in tags) { if (to.Count >= 3) break; to[tag] = 1; } }");
 
     [SampledTheory]
     [InlineData("[Command] public string A(string id) { line[id] = 1; return line.First().Key + line.GetAt(0).Key + string.Join(',', line.Keys); }")]

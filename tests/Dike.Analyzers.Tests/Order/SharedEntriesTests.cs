@@ -1,5 +1,4 @@
 using Dike.Analyzers.Tests.Verification;
-using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Order;
 
@@ -45,15 +44,16 @@ public sealed class SharedEntriesTests
     [InlineData("count = [|bySku.Values.SelectMany(all => lines.Values).First(l => l.Id == 1)|].Got;")]
     [InlineData("count = [|versions.Values.First(l => l.Id == 1)|].Got;")]
     [InlineData("count = [|lines.Values.First(l => { if (count > 0) return l.Id == 1; return true; })|].Got;")]
-    public Task Items_ThatMayMeet_AreFlagged(string body) => Shop.FlagsAsync("DIKE0005", Command(body), DiagnosticSeverity.Warning);
+    [InlineData("foreach (Line l in lines.Values) [|bySku[l.Name].Add(l.Id)|];")]
+    [InlineData("foreach (Part p in parts.Values) [|bySku[p.Sku].Add(p.Count)|];")]
+    public Task Items_ThatMayMeet_AreFlagged(string body) => Shop.FlagsAsync("DIKE0005", Command(body));
 
     [SampledTheory]
     [InlineData("foreach (Line l in lines.Values) byNumber[l.Id].Add(l.Sku);")]
-    [InlineData("foreach (Line l in lines.Values) { bySku[l.Name].Add(l.Id); byNumber[l.LineNumber].Add(l.Sku); l.Log.Add(l.Count); }")]
+    [InlineData("foreach (Line l in lines.Values) l.Log.Add(l.Count);")]
     [InlineData("foreach (var (sku, left) in stock) bySku[sku].Add(left);")]
     [InlineData("foreach (var (sku, id) in stock) byNumber[id].Add(sku);")]
     [InlineData("foreach (var entry in stock) bySku[entry.Key].Add(entry.Value);")]
-    [InlineData("foreach (Part p in parts.Values) { bySku[p.Sku].Add(p.Count); if (stock[p.Sku] >= p.Count) stock[p.Sku] -= p.Count; }")]
     [InlineData("foreach (Line l in lines.Values) { bySku[l.Sku].Add(1); bySku[l.Sku].Add(l.Sku.Length + stock[l.Sku]); }")]
     [InlineData("foreach (Line l in lines.Values) bySku[l.Sku].Add(l.Id); foreach (List<int> all in bySku.Values) all.Sort();")]
     [InlineData("foreach (Line l in lines.Values) { accounts[l.Sku].Seen.Clear(); accounts[l.Sku].Seen.Add(l.Id); }")]

@@ -93,11 +93,11 @@ public sealed class DIKE0005Tests
     [InlineData("[Command] public void A() { ImmutableHashSet<string> made = [.. list]; list = made.ToList(); }", DiagnosticSeverity.Error)]
     [InlineData("[Command] public void A() => list = names.ToList();", DiagnosticSeverity.Error)]
     [InlineData("[Command] public string A() => names.First();", DiagnosticSeverity.Error)]
-    [InlineData("[Command] public Order? A(string id) => orders.Values.FirstOrDefault(o => o.Id != id);", DiagnosticSeverity.Warning)]
-    [InlineData("[Command] public Order? A(string id) { foreach (Order o in orders.Values) { if (o.Id == id) return o; } return null; }", DiagnosticSeverity.Warning)]
-    [InlineData("[Command] public void A() { foreach (Order o in orders.Values) if (o.Count == 7) last = o.Id; }", DiagnosticSeverity.Warning)]
-    [InlineData("[Query] public List<string> A(int n) => orders.Keys.Skip(n).Take(10).ToList();", DiagnosticSeverity.Warning)]
-    [InlineData("[Query] public Order[] A(int n) => [.. orders.Values.OrderByDescending(o => o.Count).Skip(10 * n).Take(10)];", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public Order? A(string id) => orders.Values.FirstOrDefault(o => o.Id != id);", DiagnosticSeverity.Error)]
+    [InlineData("[Command] public Order? A(string id) { foreach (Order o in orders.Values) { if (o.Id == id) return o; } return null; }", DiagnosticSeverity.Error)]
+    [InlineData("[Command] public void A() { foreach (Order o in orders.Values) if (o.Count == 7) last = o.Id; }", DiagnosticSeverity.Error)]
+    [InlineData("[Query] public List<string> A(int n) => orders.Keys.Skip(n).Take(10).ToList();", DiagnosticSeverity.Error)]
+    [InlineData("[Query] public Order[] A(int n) => [.. orders.Values.OrderByDescending(o => o.Count).Skip(10 * n).Take(10)];", DiagnosticSeverity.Error)]
     public async Task Severity_OnlyASearchMayBeRight(string members, DiagnosticSeverity severity)
     {
         Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Source(members)));

@@ -70,13 +70,13 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] string? [|last|]; [Command] public void A(string s) => last = s; [Command] public void B() => name = last ?? \"\";")]
     [InlineData("[Transient] readonly Dictionary<string, int> [|tries|] = []; [Command] public void A(string s) { tries[s] = tries.GetValueOrDefault(s) + 1; if (tries[s] > 3) tags.Add(s); }")]
     [InlineData("[Transient] bool [|isPaused|]; [Command] public void A() { if (isPaused) throw new InvalidOperationException(); isPaused = true; } [Command] public int B() { if (isPaused) return 0; return 1; }")]
-    public Task Member_ThatCarriesSomethingFromCommandToCommand_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
+    public Task Member_ThatCarriesSomethingFromCommandToCommand_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members);
 
     [Theory]
     [InlineData("Queue<int>", "line.Enqueue(n)", "line.Dequeue()")]
     [InlineData("Stack<int>", "line.Push(n)", "line.TryPop(out int n) ? n : 0")]
     public Task Queue_BetweenCommands_IsFlagged(string type, string store, string take) => Shop.FlagsAsync(
-        "DIKE0018", $"[Transient] private readonly {type} [|line|] = []; [Command] public void A(int n) => {store}; [Command] public void B() => count = {take};", DiagnosticSeverity.Warning);
+        "DIKE0018", $"[Transient] private readonly {type} [|line|] = []; [Command] public void A(int n) => {store}; [Command] public void B() => count = {take};");
 
     [SampledTheory]
     [InlineData("[Command] public void A() { spare.Push(new()); while (spare.TryPop(out List<int>? one)) count += one.Count; }")]
@@ -91,7 +91,7 @@ public sealed class DIKE0018Tests
     [InlineData("[Transient] private Action? [|stamp|]; [Command] public Reply A() => Reply.Done.Then(reply => { stamp = Console.WriteLine; }); [Command] public void B() => stamp?.Invoke();")]
     [InlineData("[Transient] private int [|hits|]; [Query] public int A() => ++hits; [Command] public void B() { count = hits; hits = 0; }")]
     [InlineData("[Transient] private int [|sent|]; void Note(int n) => sent = n; [Command] public Reply A(int n) { count = sent; Note(0); return Reply.Done.Then(reply => Note(n)); }")]
-    public Task Member_ThatCarriesToACommandWhatOthersLack_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members, DiagnosticSeverity.Warning);
+    public Task Member_ThatCarriesToACommandWhatOthersLack_IsFlagged(string members) => Shop.FlagsAsync("DIKE0018", members);
 
     [SampledTheory]
     [InlineData("sealed class Service(Order order) { public void Add() => order.Grow(); } [Transient] readonly Service [|service|]; public Auction() => service = new(current);")]

@@ -1,6 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
-using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -15,51 +14,53 @@ public sealed class DIKE0032Tests
     [InlineData("[Command] public string? A() => [|open.Max(o => o.Id)|];")]
     [InlineData("[Command] public void A(string[] all) { Sort(slots); [|Sort(all)|]; } private static void Sort<T>(T[] items) => Array.Sort(items);")]
     [InlineData("""[Command] public string A() => [|Max(name, "b")|]; private static T Max<T>(T a, T b) where T : IComparable<T> => a.CompareTo(b) > 0 ? a : b;""")]
-    [InlineData("[Command] public double A(string s) => [|double.Parse(s, NumberStyles.Float)|] + [|double.Parse(s, null)|];")]
-    [InlineData("""[Command] public string A(int n, decimal? d) => $"{[|n|]}" + [|d|];""", DiagnosticSeverity.Warning)]
-    [InlineData("[Command] public void A(double d) => name += [|d|];", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public Reply A(CommandContext c) => Reply.Reject("late", "at " + $"{[|c.Time|]:t}");""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public Reply A(Item item) => Reply.Reject("dear", $"{[|item|]}");""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(Item item) => [|item.ToString()|] + string.Create(CultureInfo.InvariantCulture, $"{[|item|]}");""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(double d) => string.Format("{0} {1:X}", [|d|], count) + new StringBuilder().Append([|d|]).Append($"{[|d|]}") + [|string.Join(',', numbers)|];""", DiagnosticSeverity.Warning)]
-    [InlineData("""private int level; [Command] public string A() { level--; return $"{[|level|]}"; }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(int n) { int left = numbers.Count; left -= n; return $"{[|left|]} {[|numbers.Count|]:N0}"; }""", DiagnosticSeverity.Warning)]
     [InlineData("""const StringComparison Loosely = StringComparison.CurrentCultureIgnoreCase; [Command] public bool A() => name.Equals("a", [|Loosely|]);""")]
-    [InlineData("""[Command] public string A(long? n, string? s) => $"{[|n|]} {[|s?.Length - 5|]}";""", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public int A() => [|new Names()|].Count; private class Names : SortedSet<string>;")]
-    [InlineData("[Command] public double A(string s) => [|Read<double>(s)|]; static T Read<T>(string s) where T : IParsable<T> => T.Parse(s, null);")]
-    [InlineData("""[Command] public string A(double d) => [|Show(d)|]; static string Show<T>(T n) where T : IFormattable => n.ToString("F2", null);""")]
-    [InlineData("""[Command] public string A(int n, int m) { if (n < 0 && m < 0) return ""; if (m < 0) count++; return $"{[|n|]}" + (n is < 5 ? $"{[|m|]:D}" : ""); }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(int n) { if (n < 0) return ""; n -= 5; return $"{[|n|]}"; }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(int n) { if (n is < -1 or > 9) return ""; return $"{[|n|]}"; }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(int n) => [|Show(1)|] + Show(n); static string Show(int n) => $"{n}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""long last; [Command] public void Set(long n) => last = n; [Command] public string A() => $"{[|last|]}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(Order given) => $"{[|given.Amount|]}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A() => $"{[|current.Amount|]}"; static class Far { public static void Cut(Order o) => (o.Amount, _) = (-1, 0); }""", DiagnosticSeverity.Warning)]
-    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = new(n); [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = rev with { N = n }; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(Rev given) => rev = given; [Command] public string A() => $"{[|rev.N|]}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(string a, string b) => stock[a] < stock[b] ? $"{[|stock[a] - stock[b]|]} {stock[b] - stock[a]}" : "";""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(string t) { if (t.Length > 40) return $"{[|t.Length - 4000|]} too many"; return t; }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string[] A(int first) => [.. Enumerable.Range(first, 3).Select(n => $"A{[|n|]}")];""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string[] A() => [.. Enumerable.Range(0, 3).Select(n => -n).Select(n => $"A{[|n|]}")];""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public void A() { for (int row = 3; row > 0; row--) { row -= 5; name = $"R{[|row|]}"; } }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public void A() { for (int row = 3; row > -5; row--) name = $"R{[|row|]}"; }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(CommandContext context) => $"H{[|context.Time.Hour - 1|]}";""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A() { var found = (Index: numbers.IndexOf(3), Item: 3); return $"{[|found.Index|]}"; }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(decimal price) { var text = new StringWriter(); text.Write([|price|]); return text.ToString(); }""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public void A(List<decimal> prices) => prices.ForEach([|new StringWriter().Write|]);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public void A(decimal price, bool plain) => (plain ? new StringWriter(CultureInfo.InvariantCulture) : new StringWriter()).Write([|price|]);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public void A(double share) => new StreamWriter(new MemoryStream()).Write("{0} {1:F1}", name, [|share|]);""", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public int A([|SortedSet<(string, int)> all|]) => all.Min.Item2;")]
     [InlineData("public sealed record Name(string Text) : IComparable<Name> { public int CompareTo(Name? other) => Text.CompareTo(other!.Text); } [Command] public void A([|List<SortedDictionary<Name, int>> all|]) { }")]
     [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = []; } [Command] public int A([|Batch batch|]) => "
         + "batch.All.Min.Item2;")]
-    [InlineData("""[Command] public string A(decimal d) => Line("{0}", [|d|]); static string Line(string format, params object[] all) => string.Format(format, all);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(double d) => Show([|d|]); static string Show(object? one) => Inner(one); static string Inner(object? one) => $"<{one}>";""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(double d) => Show([|d|]); static string Show(params ReadOnlySpan<object> all) => string.Join(",", all);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public string A(decimal d) { object boxed = [|d|]; return "at " + boxed; }""", DiagnosticSeverity.Warning)]
-    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0032", members, severity);
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0032", members);
+
+    [SampledTheory]
+    [InlineData("[Command] public double A(string s) => double.Parse(s, NumberStyles.Float) + double.Parse(s, null);")]
+    [InlineData("""[Command] public string A(int n, decimal? d) => $"{n}" + d;""")]
+    [InlineData("[Command] public void A(double d) => name += d;")]
+    [InlineData("""[Command] public Reply A(CommandContext c) => Reply.Reject("late", "at " + $"{c.Time:t}");""")]
+    [InlineData("""[Command] public Reply A(Item item) => Reply.Reject("dear", $"{item}");""")]
+    [InlineData("""[Command] public string A(Item item) => item.ToString() + string.Create(CultureInfo.InvariantCulture, $"{item}");""")]
+    [InlineData("""[Command] public string A(double d) => string.Format("{0} {1:X}", d, count) + new StringBuilder().Append(d).Append($"{d}") + string.Join(',', numbers);""")]
+    [InlineData("""private int level; [Command] public string A() { level--; return $"{level}"; }""")]
+    [InlineData("""[Command] public string A(int n) { int left = numbers.Count; left -= n; return $"{left} {numbers.Count:N0}"; }""")]
+    [InlineData("""[Command] public string A(long? n, string? s) => $"{n} {s?.Length - 5}";""")]
+    [InlineData("[Command] public double A(string s) => Read<double>(s); static T Read<T>(string s) where T : IParsable<T> => T.Parse(s, null);")]
+    [InlineData("""[Command] public string A(double d) => Show(d); static string Show<T>(T n) where T : IFormattable => n.ToString("F2", null);""")]
+    [InlineData("""[Command] public string A(int n, int m) { if (n < 0 && m < 0) return ""; if (m < 0) count++; return $"{n}" + (n is < 5 ? $"{m:D}" : ""); }""")]
+    [InlineData("""[Command] public string A(int n) { if (n < 0) return ""; n -= 5; return $"{n}"; }""")]
+    [InlineData("""[Command] public string A(int n) { if (n is < -1 or > 9) return ""; return $"{n}"; }""")]
+    [InlineData("""[Command] public string A(int n) => Show(1) + Show(n); static string Show(int n) => $"{n}";""")]
+    [InlineData("""long last; [Command] public void Set(long n) => last = n; [Command] public string A() => $"{last}";""")]
+    [InlineData("""[Command] public string A() => $"{current.Amount}"; static class Far { public static void Cut(Order o) => (o.Amount, _) = (-1, 0); }""")]
+    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = new(n); [Command] public string A() => $"{rev.N}";""")]
+    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(long n) => rev = rev with { N = n }; [Command] public string A() => $"{rev.N}";""")]
+    [InlineData("""public sealed record Rev(long N); Rev rev = new(1); [Command] public void Set(Rev given) => rev = given; [Command] public string A() => $"{rev.N}";""")]
+    [InlineData("""[Command] public string A(string a, string b) => stock[a] < stock[b] ? $"{stock[a] - stock[b]} {stock[b] - stock[a]}" : "";""")]
+    [InlineData("""[Command] public string A(string t) { if (t.Length > 40) return $"{t.Length - 4000} too many"; return t; }""")]
+    [InlineData("""[Command] public string[] A(int first) => [.. Enumerable.Range(first, 3).Select(n => $"A{n}")];""")]
+    [InlineData("""[Command] public string[] A() => [.. Enumerable.Range(0, 3).Select(n => -n).Select(n => $"A{n}")];""")]
+    [InlineData("""[Command] public void A() { for (int row = 3; row > 0; row--) { row -= 5; name = $"R{row}"; } }""")]
+    [InlineData("""[Command] public void A() { for (int row = 3; row > -5; row--) name = $"R{row}"; }""")]
+    [InlineData("""[Command] public string A(CommandContext context) => $"H{context.Time.Hour - 1}";""")]
+    [InlineData("""[Command] public string A() { var found = (Index: numbers.IndexOf(3), Item: 3); return $"{found.Index}"; }""")]
+    [InlineData("""[Command] public string A(decimal price) { var text = new StringWriter(); text.Write(price); return text.ToString(); }""")]
+    [InlineData("""[Command] public void A(List<decimal> prices) => prices.ForEach(new StringWriter().Write);""")]
+    [InlineData("""[Command] public void A(decimal price, bool plain) => (plain ? new StringWriter(CultureInfo.InvariantCulture) : new StringWriter()).Write(price);""")]
+    [InlineData("""[Command] public void A(double share) => new StreamWriter(new MemoryStream()).Write("{0} {1:F1}", name, share);""")]
+    [InlineData("""[Command] public string A(decimal d) => Line("{0}", d); static string Line(string format, params object[] all) => string.Format(format, all);""")]
+    [InlineData("""[Command] public string A(double d) => Show(d); static string Show(object? one) => Inner(one); static string Inner(object? one) => $"<{one}>";""")]
+    [InlineData("""[Command] public string A(double d) => Show(d); static string Show(params ReadOnlySpan<object> all) => string.Join(",", all);""")]
+    [InlineData("""[Command] public string A(decimal d) { object boxed = d; return "at " + boxed; }""")]
+    public Task HostCulture_IsFlaggedOnlyInAStaticInitializer(string members) => Shop.NeedsCultureAsync("DIKE0032", members);
 
     [SampledTheory]
     [InlineData("""[Command] public bool A(string s) => s.StartsWith("a", StringComparison.Ordinal) && s.IndexOf('a', 1) > 0 && s.Contains("b") && s == name.ToUpperInvariant();""")]
@@ -104,8 +105,6 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public void A(decimal price) => new System.CodeDom.Compiler.IndentedTextWriter(new StringWriter()).Write(price);""")]
     [InlineData("""[Command] public void A(char[] letters, int from, int many) { var text = new StringWriter(); text.Write(letters, from, many); text.Write(letters); text.Write(numbers.Count); text.Write(true); }""")]
     [InlineData("[Command] public int A() { var all = ImmutableSortedSet.CreateBuilder<string>(); all.KeyComparer = StringComparer.Ordinal; return all.Count; }")]
-    [InlineData("[Command] public int A(SortedSet<string> names, SortedSet<(long, int)> pairs, HashSet<(string, int)> loose) => pairs.Min.Item2;")]
-    [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = new(Comparer<(string, int)>.Create((a, b) => a.Item2 - b.Item2)); } [Query] public int A(Batch batch) => batch.All.Count;")]
     [InlineData("""[Command] public string A(decimal d) => Line("{0}", d); static string Line(string format, params object[] all) => string.Format(CultureInfo.InvariantCulture, format, all);""")]
     [InlineData("""[Command] public string A(int n, Guid id) => Line("{0} {1:x} {2} {3}", id, n, open.Count, name); static string Line(string format, params object[] all) => string.Format(format, all);""")]
     [InlineData("""[Command] public void A(decimal d) => Require(d > 0, d); static void Require(bool holds, object shown) { if (!holds) throw new ArgumentException($"{shown}"); }""")]
@@ -115,7 +114,12 @@ public sealed class DIKE0032Tests
     [InlineData("""[Command] public string A(CommandContext c) => Line("{0} {1:O}", name, c.Time); static string Line(string format, object a, object b) => string.Format(format, a, b);""")]
     [InlineData("""[Command] public string? A(decimal d) => Show(d); static string? Show(object one) => (one as IFormattable)?.ToString(null, CultureInfo.InvariantCulture) ?? one.ToString();""")]
     [InlineData("""[Command] public string A(double d) { object boxed = (uint)d; return "at " + boxed + boxed.ToString(); }""")]
-    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+    public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(Shop.InStaticInitializer(members));
+
+    [Theory]
+    [InlineData("[Command] public int A(SortedSet<string> names, SortedSet<(long, int)> pairs, HashSet<(string, int)> loose) => pairs.Min.Item2;")]
+    [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = new(Comparer<(string, int)>.Create((a, b) => a.Item2 - b.Item2)); } [Query] public int A(Batch batch) => batch.All.Count;")]
+    public Task SortedArgument_WithAnOrderOfItsOwn_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
     [SampledTheory]
     [InlineData(
@@ -157,5 +161,9 @@ public sealed class DIKE0032Tests
     [InlineData(
         "[Command] public int A(string s) => (name + s).CompareTo(s);",
         "[Command] public int A(string s) => string.CompareOrdinal((name + s), s);")]
-    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CultureFixProvider>(members, expected);
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) =>
+        Shop.FixesAsync<CultureFixProvider>(InHostCulture(members)!, InHostCulture(expected));
+
+    private static string? InHostCulture(string? members) =>
+        members?.Contains(" A(", StringComparison.Ordinal) == true ? Shop.InStaticInitializer(members) : members;
 }

@@ -7,7 +7,7 @@ public sealed class DIKE0042Tests
 {
     [Theory]
     [InlineData("[Command] public void A() => slots = [|GC.AllocateUninitializedArray<int>(4)|];")]
-    [InlineData("[Command] public int A() => [|numbers.Capacity|];", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public int A() => [|numbers.Capacity|];")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0042", members, severity);
 
     [Theory]

@@ -1,6 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
-using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -9,12 +8,15 @@ public sealed class DIKE0046Tests
     [SampledTheory]
     [InlineData("""private static readonly Regex Word = new("a", RegexOptions.None, TimeSpan.FromSeconds(1)); [Command] public bool A() => [|Word|].IsMatch(name);""")]
     [InlineData("""[GeneratedRegex("a", RegexOptions.None, 100)] private static Regex Word() => null!; [Command] public bool A() => [|Word()|].IsMatch(name);""")]
-    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", [|RegexOptions.IgnoreCase|] | RegexOptions.Multiline);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, [|"(?i)id"|]);""", DiagnosticSeverity.Warning)]
-    [InlineData("""private static readonly Regex Word = new("a(?si-m:id)", RegexOptions.Compiled); [Command] public bool A() => [|Word|].IsMatch(name);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, [|"(?-s+I)id"|]);""", DiagnosticSeverity.Warning)]
-    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?i)id", [|RegexOptions.IgnoreCase|]);""", DiagnosticSeverity.Warning)]
-    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0046", members, severity);
+    [InlineData("""private static readonly Regex Word = new("a(?si-m:id)", RegexOptions.Compiled); [Command] public bool A() => [|Word|].IsMatch(name);""")]
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0046", members);
+
+    [SampledTheory]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.Multiline);""")]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?i)id");""")]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?-s+I)id");""")]
+    [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?i)id", RegexOptions.IgnoreCase);""")]
+    public Task HostCulture_IsFlaggedOnlyInAStaticInitializer(string members) => Shop.NeedsCultureAsync("DIKE0046", members);
 
     [SampledTheory]
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, Regex.InfiniteMatchTimeout);""")]
@@ -28,5 +30,9 @@ public sealed class DIKE0046Tests
         """[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase);""",
         """[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);""")]
     [InlineData("""[Command] public bool A() => Regex.IsMatch(name, "(?i)id");""", null)]
-    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<CultureFixProvider>(members, expected);
+    public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) =>
+        Shop.FixesAsync<CultureFixProvider>(InHostCulture(members)!, InHostCulture(expected));
+
+    private static string? InHostCulture(string? members) =>
+        members?.Contains(" A(", StringComparison.Ordinal) == true ? Shop.InStaticInitializer(members) : members;
 }

@@ -1,5 +1,6 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -25,7 +26,7 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply A() { var all = open.ToList(); return Reply.Done.Then(reply => { foreach (Order o in [|all|]) Console.WriteLine(o.Amount); }); }")]
     [InlineData("[Command] public Reply<int> A() { var all = open; return Reply.From(reply => [|all|].Count); }")]
     [InlineData("[Command] public Reply<int> A(Order o) { open.RemoveAll(other => other.Id == o.Id); open.Add(o); return Reply.From(reply => [|o|].Amount); }")]
-    [InlineData("[Command] public Reply<int> A(Order o) { Order old = current; current = o; return Reply.From(reply => [|o|].Amount + old.Amount); }")]
+    [InlineData("[Command] public Reply<int> A(Order o) { Order old = current; current = o; return Reply.From(reply => [|o|].Amount + old.Amount); }", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public Reply<int> A(string id) { if (!orders.Remove(id) || !orders.TryGetValue(name, out Order? o)) return 0; return Reply.From(reply => [|o|].Amount); }")]
     [InlineData("[Command] public Reply A() { Order o = open[1]; open.Remove(o); open.Insert(0, o); return [|Mailed(o)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     [InlineData("[Command] public Reply<int> A(string from, string to) { Order o = orders[to]; orders.Remove(from); return Reply.From(reply => [|o|].Amount); }")]
@@ -34,12 +35,20 @@ public sealed class DIKE0053Tests
     [InlineData("[Command] public Reply<int> A(string from, string to) { if (orders.GetValueOrDefault(to) is not { } o) return 0; Drop(from); return Reply.From(reply => [|o|].Amount); } void Drop(string id) => orders.Remove(id);")]
     [InlineData("[Command] public Reply A(string from, string to) { Order o = orders[to]; orders.Remove(from); return [|Mailed(o)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
     [InlineData("[Command] public Reply A() { Order o = open[1]; Purge(); return [|Mailed(o)|]; } void Purge() => open.RemoveAt(0); static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
-    [InlineData("[Command] public Reply A() { Order old = current; current = new(); return [|Mailed(current)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));")]
+    [InlineData("[Command] public Reply A() { Order old = current; current = new(); return [|Mailed(current)|]; } static Reply Mailed(Order o) => Reply.Done.Then(reply => Console.WriteLine(o.Amount));", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public Reply<int> A(Order o) { Reply<int> said = Reply.From(reply => [|o|].Amount); open.Add(o); return said; }")]
     [InlineData("sealed record Seen(string Name, IReadOnlyList<int> All); [Command] public Reply A() { var seen = new Seen(name, numbers); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count + seen.All[0])); }")]
     [InlineData("sealed record Seen(IEnumerable<int> Some); [Command] public Reply A() { Seen? seen = new(numbers.Where(n => n > 0)); return Reply.Done.Then(_ => Console.WriteLine([|seen.Some|].Sum())); }")]
-    [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { waits = []; var seen = new Seen(waits); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count)); }")]
-    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0053", members);
+    [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { waits = []; var seen = new Seen(waits); return Reply.Done.Then(_ => Console.WriteLine([|seen.All|].Count)); }", DiagnosticSeverity.Warning)]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0053", members, severity);
+
+    [Theory]
+    [InlineData("slots = [1, 2]", DiagnosticSeverity.Warning)]
+    [InlineData("{ slots = [1, 2]; slots[0] = 3; }", DiagnosticSeverity.Error)]
+    public Task Object_ThatCommandsOnlyReplace_IsAWarning(string change, DiagnosticSeverity severity) => Shop.FlagsAsync(
+        "DIKE0053",
+        $"[Command] public void Set() {{ {change}; }} [Command] public Reply<int> A() {{ int[] all = slots; return Reply.From(_ => [|all|][0]); }}",
+        severity);
 
     [SampledTheory]
     [InlineData("[Command] public Reply<List<int>> A() => Reply.With(numbers); [Query] public Order B() => current;")]

@@ -12,9 +12,13 @@ public sealed class DIKE0056Tests
 
     [Theory]
     [InlineData("[Command] public void A() => [|B()|]; [Command] public Reply B() => Reply.Done;")]
+    [InlineData("[Command] public void A() { Reply<int> fee = [|B()|]; } [Command] public Reply<int> B() => count++;")]
+    public Task DroppedReply_IsAnError(string members) => Shop.FlagsAsync("DIKE0056", members, DiagnosticSeverity.Error);
+
+    [Theory]
     [InlineData("[Command] public int A() => [|B()|].Value; [Command] public Reply<int> B() => count++;")]
     [InlineData("[Command] public int A() => numbers.Select(n => [|B()|]).Count(); [Command] public Reply<int> B() => count++;")]
-    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0056", members);
+    public Task UsedReply_IsAWarning(string members) => Shop.FlagsAsync("DIKE0056", members, DiagnosticSeverity.Warning);
 
     [SampledTheory]
     [InlineData("[Command] public int A() => B() + 1; [Query] public int B() => count;")]

@@ -1,14 +1,15 @@
 using Dike.Analyzers.Tests.Verification;
 using Dike.CodeFixes;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0058Tests
 {
     [Theory]
-    [InlineData("[Command] public Reply A(int n) { Reply done = Reply.Done.Then(reply => Console.WriteLine([|n|])); n++; return done; }")]
+    [InlineData("[Command] public Reply A(int n) { Reply done = Reply.Done.Then(reply => Console.WriteLine([|n|])); n++; return done; }", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public Reply A() { Reply all = Reply.Done; int sum = 0; foreach (int n in numbers) { sum += n; all = all.Then(reply => Console.WriteLine([|sum|])); } return all; }")]
-    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0058", members);
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0058", members, severity);
 
     [SampledTheory]
     [InlineData("[Command] public Reply A() { int sum = 0; foreach (int n in numbers) sum += n; return Reply.Done.Then(reply => Console.WriteLine(sum)); }")]

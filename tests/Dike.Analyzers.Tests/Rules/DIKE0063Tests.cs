@@ -1,4 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -41,18 +42,21 @@ public sealed class DIKE0063Tests
     [InlineData("record Pair(Lease A); Pair? top; readonly List<Pair> pairs = []; [Command] public bool A() => [|pairs.Remove(top!)|];")]
     [InlineData("record Stage(int[] Next); static readonly Stage Open = new([1]); Stage stage = Open; [Command] public bool A() => [|stage == Open|];")]
     [InlineData("sealed class Stage { public int N { get; init; } public static readonly Stage Open = new(); public bool IsOpen => this == Open; } Stage stage = Stage.Open; [Command] public bool A() => [|stage.IsOpen|];")]
+    [InlineData("public sealed class Stage { public int N { get; private set; } public static readonly Stage Open = new(); } Stage stage = new(); [Command] public bool A() => [|stage == Stage.Open|];")]
+    [InlineData(Kept + "[Command] public void A(string name) => kept = [|kept.Add(name, byHolder[name])|];")]
+    [InlineData(Kept + "[Command] public void A(string name) { if (byHolder.TryGetValue(name, out Lease? lease)) kept = [|kept.Add(value: lease, key: name)|]; }")]
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
+
+    [SampledTheory]
     [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; [Command] public bool A(Filter next) => [|next != now|] && [|now == next|];")]
     [InlineData("public record Filter(string Text, ImmutableArray<int> Tags); Filter? now; [Command] public bool A(int[] tags) { var next = new Filter(\"\", [.. tags]); return [|next.Equals(now)|]; }")]
     [InlineData("record Key(int[] Parts); readonly Dictionary<Key, int> uses = []; [Query] public bool A(int[] parts) => [|uses.ContainsKey(new Key(parts))|];")]
     [InlineData("record Key(IReadOnlyList<int> Parts); readonly List<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Remove(new(parts.ToArray()))|];")]
     [InlineData("[Command] public bool A(ImmutableArray<int> next) => [|before == next|];")]
-    [InlineData("public sealed class Stage { public int N { get; private set; } public static readonly Stage Open = new(); } Stage stage = new(); [Command] public bool A() => [|stage == Stage.Open|];")]
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly HashSet<Key> keys = []; [Command] public bool A(int[] parts) => [|keys.Add(new Key(1, [.. parts]))|];")]
     [InlineData("record Key(int Id, ImmutableArray<int> Parts); readonly Dictionary<Key, int> uses = []; [Command] public void A(int[] parts) => [|uses.Add(new Key(1, [.. parts]), 1)|];")]
     [InlineData("public readonly record struct Salted(ReadOnlyMemory<byte> Salt); private readonly HashSet<Salted> salts = []; [Command] public bool A(Salted given) => [|salts.Contains(given)|];")]
-    [InlineData(Kept + "[Command] public void A(string name) => kept = [|kept.Add(name, byHolder[name])|];")]
-    [InlineData(Kept + "[Command] public void A(string name) { if (byHolder.TryGetValue(name, out Lease? lease)) kept = [|kept.Add(value: lease, key: name)|]; }")]
-    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0063", State + members);
+    public Task NewValue_WhoseArrayMayBeEmpty_IsAWarning(string members) => Shop.FlagsAsync("DIKE0063", State + members, DiagnosticSeverity.Warning);
 
     [SampledTheory]
     [InlineData("[Command] public bool A() => first == last || first.Equals(last) || items.Remove(first);")]

@@ -1,4 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
 using static Dike.Analyzers.Tests.Libraries.OtherAssemblies;
 
 namespace Dike.Analyzers.Tests.Rules;
@@ -23,7 +24,7 @@ public sealed class DIKE0073Tests
     [SampledTheory]
     [InlineData("[Command] public void A() => lines = [|new Marked()|];")]
     [InlineData("[Command] public void A() => index ??= [|new Index()|];")]
-    [InlineData("[Command] public void A() => animals = [|animals.OfType<Dog>().ToArray()|];")]
+    [InlineData("[Command] public void A() => animals = [|animals.OfType<Dog>().ToArray()|];", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public void A() => lines = count > 0 ? [|new Marked()|] : new List<string>();")]
     [InlineData("[Command] public void A() { List<string> made = [|new Marked()|], other; other = made; lines = other; }")]
     [InlineData("[Command] public void A() => current = new() { Notes = [|new Marked()|] };")]
@@ -41,8 +42,9 @@ public sealed class DIKE0073Tests
     [InlineData("private (int, List<string>) pair = (1, [|new Marked()|]);")]
     [InlineData("sealed class Book { public List<List<string>> Pages = []; } private Book book = new() { Pages = { [|new Marked()|] } };")]
     [InlineData("private List<string> first = [|new Marked()|];")]
-    [InlineData("private readonly Animal[] kennel = [|new Dog[2]|];")]
-    public Task Collection_OfAnotherClass_IsReported(string members) => Shop.FlagsAsync("DIKE0073", Types + members);
+    [InlineData("private readonly Animal[] kennel = [|new Dog[2]|];", DiagnosticSeverity.Warning)]
+    public Task Collection_OfAnotherClass_IsReported(string members, DiagnosticSeverity? severity = null) =>
+        Shop.FlagsAsync("DIKE0073", Types + members, severity);
 
     [SampledTheory]
     [InlineData("[Command] public void A() { lines = [.. new Marked()]; animals = [.. new Dog[1]]; lines.AddRange(new Marked()); }")]

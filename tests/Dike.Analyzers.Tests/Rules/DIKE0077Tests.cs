@@ -9,16 +9,16 @@ public sealed class DIKE0077Tests
 
     [SampledTheory]
     [InlineData(Agenda, "[Query] public long A() => x.First().Due;")]
-    [InlineData(Agenda, "[Query] public long[] A() => [.. x.Select(one => one.Due)];")]
+    [InlineData(Agenda, "[Query] public long[] A() => [.. x.Select(one => one.Due)];", DiagnosticSeverity.Warning)]
     [InlineData(Agenda, "[Command] public void A(long now) { foreach (var one in x) { if (one.Due > now) break; x.Remove(one); } }")]
     [InlineData(Agenda, "long Next => x.First().Due; [Command] public long A() => Next; [Query] public long B() => Next;")]
     [InlineData("StateDictionary<Slot, int>", "[Command] public int A() { var all = x.Values; return all.Take(3).Sum(); }")]
     [InlineData("StateSet<Version>", "[Query] public Version A() => x.Last();")]
-    public async Task UseOfTheOrder_IsReportedOnce(string type, string members)
+    public async Task UseOfTheOrder_IsReportedOnce(string type, string members, DiagnosticSeverity severity = DiagnosticSeverity.Error)
     {
         Diagnostic said = Assert.Single(await WarningsAsync(type, members));
 
-        Assert.Equal("DIKE0077", said.Id);
+        Assert.Equal(("DIKE0077", severity), (said.Id, said.Severity));
         Assert.Contains("declare it as a StateSorted", said.GetMessage(null), StringComparison.Ordinal);
     }
 

@@ -27,24 +27,4 @@ public sealed class DIKE0103Tests
             [Effect] static Task Undo() => Task.Delay(1);
         }
         """));
-
-    [Fact]
-    public Task RetryLoopThatSwallowsACancel_IsReported() => MarkedLines.AssertAsync(Verify.WithUsings("""
-        using Dike.Workflows;
-        [StateMachine] partial class M
-        {
-            [Workflow] static async WorkflowTask Run(WorkflowContext<M> flow) => await Retry(flow); // DIKE0054 swallow a cancel
-
-            static async WorkflowTask Retry(WorkflowContext<M> flow)
-            {
-                for (int round = 0; round < 4; round++)
-                {
-                    try { await flow.Start().Pay(); return; }
-                    catch (System.Exception) { await flow.Delay(default); }
-                }
-            }
-
-            [Effect] static Task Pay() => Task.Delay(1);
-        }
-        """));
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
 using Microsoft.CodeAnalysis.Testing;
@@ -35,6 +36,18 @@ internal static class Shop
         """;
 
     public static string Source(string members) => Verify.InMachine(State + members);
+
+    /// <summary>Lets a static initializer reach the method <c>A</c>, which is no command then.</summary>
+    public static string InStaticInitializer(string members) => Regex.Replace(members, @"\[Command\] (public [^=;{]*? A\()", "$1")
+        + " static class Boot { public static readonly Delegate Run = new Auction().A; } [Command] public bool Use() => Boot.Run is null;";
+
+    /// <summary>Code that needs a culture is right in a command, and an error in a static initializer.</summary>
+    public static async Task NeedsCultureAsync(string id, string members)
+    {
+        Assert.DoesNotContain(await AnalyzerRun.DiagnosticsAsync(Source(members)), one => one.Id == id);
+        ImmutableArray<Diagnostic> said = await AnalyzerRun.DiagnosticsAsync(Source(InStaticInitializer(members)));
+        Assert.True(said.Any(one => one.Id == id && one.Severity == DiagnosticSeverity.Error), Describe(members, said));
+    }
 
     /// <param name="id">The rule.</param>
     /// <param name="members">With at least one mark.</param>
