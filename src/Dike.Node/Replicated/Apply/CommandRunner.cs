@@ -245,7 +245,7 @@ internal sealed class CommandRunner
         if (_type.MaxLevel is { } most && Level() > most)
         {
             throw new GroupHaltedException(
-                at.Slot, $"An earlier Dike has compiled the workflow {_type.Contract.Name}, for feature level {most} at most. Recompile its project.");
+                at.Slot, $"An earlier Dike has compiled the workflow {_type.Contract.Name}, for feature levels up to {most}. Recompile its project.");
         }
 
         Invariant.Require(_lines is null, $"lines of an earlier handler at slot {at.Slot}");
