@@ -97,6 +97,7 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
     [InlineData(2, "follows a named value", "k", "Plain", "text=a", "b")]
     [InlineData(2, "text: it is missing", "k", "Plain", "size=small")]
     [InlineData(2, "not null", "k", "Pay", "null")]
+    [InlineData(2, "not null", "k", "Pay", "[null]")]
     [InlineData(2, "expected JSON", "k", "Pay", "[")]
     [InlineData(2, "as an array", "k", "Pay", "{}")]
     [InlineData(2, "one of Cash", "k", "Pay", "[{}]")]

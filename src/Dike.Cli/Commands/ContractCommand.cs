@@ -16,7 +16,7 @@ internal sealed class ContractCommand : ICliVerb
         var older = new Argument<string>("OLD") { Description = Sources };
         var newer = new Argument<string?>("NEW") { Description = "The same. Without it OLD is a directory, whose unshipped changes are shown.", Arity = ArgumentArity.ZeroOrOne };
         var json = new Option<bool>("--json") { Description = "Writes everything as one JSON document." };
-        var deploy = new Option<bool>("--deploy") { Description = "Exits with 1 only if the deploy may be refused or lose data. Needs two assemblies." };
+        var deploy = new Option<bool>("--deploy") { Description = "Exits with 1 only if nodes may refuse, or lose data. Needs two assemblies." };
         var yes = new Option<bool>("--yes") { Description = "With --deploy, accepts the forecast's warnings." };
         var show = new Command("show", "Prints the contracts of all machines, as lines of a contract file.") { path, json };
         var diff = new Command(

@@ -1,5 +1,6 @@
 using System.Text;
 using Dike.Client;
+using Dike.Node.Backups;
 using Dike.Settings;
 using Dike.Wire;
 
@@ -183,12 +184,32 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             Require(false, "Dike:Backups:Location", fault);
         }
 
+        if (options is { IsDevelopment: false, Platform.HasThreads: true })
+        {
+            BackupsOfProduction(plan);
+        }
+
         if (Range("Dike:Backups:Every", plan.Every, TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
         {
             Range("Dike:Backups:KeepFor", plan.KeepFor, plan.Every, TimeSpan.FromDays(10_000), " (at least Every)");
         }
 
         Range("Dike:Backups:MaxNodeMemoryBytes", plan.MaxNodeMemoryBytes, BackupOptions.MinNodeMemoryBytes, 1L << 40);
+    }
+
+    private void BackupsOfProduction(DikeBackupPlan plan)
+    {
+        const string Setting = "Dike:Backups:Location";
+        if (!plan.IsEnabled)
+        {
+            bool isSetEmpty = options.TypedValues.TryGetValue(Setting, out (string Text, object Value) typed) && typed.Text is "";
+            Require(!isSetEmpty, Setting, "is empty, as from an unset variable, so no backup would be taken: name a location, or remove the setting");
+            return;
+        }
+
+        // From another working directory, the node would begin a second series, and never prune the first.
+        bool isAnchored = S3Location.IsUrl(plan.Location) || Path.IsPathFullyQualified(plan.Location) || Path.Exists(plan.Location);
+        Require(isAnchored, Setting, $"is the relative path {SettingText.Quote(plan.Location)}, which does not exist here: give a full path");
     }
 
     private bool Range<T>(string path, T value, T least, T most, string note = "")

@@ -131,8 +131,13 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
     }
 
     /// <summary>Writes an element of a tuple, or the item, key or value of a collection.</summary>
-    protected virtual void WritePart(Layout owner, int index, JsonElement value, ArgumentBuffer output) =>
-        Write(owner.HasMembers ? owner.Members[index].Layout : owner.Parts[index], value, output);
+    protected virtual void WritePart(Layout owner, int index, JsonElement value, ArgumentBuffer output)
+    {
+        Layout type = owner.HasMembers ? owner.Members[index].Layout : owner.Parts[index];
+        string place = owner.HasMembers ? owner.Members[index].Place : "";
+        RefuseNull(type, place.Length > 0 ? place : FormattableString.Invariant($"{owner.Place}/{index}"), value);
+        Write(type, value, output);
+    }
 
     /// <summary>Writes a tuple, or a key and its value, from an array.</summary>
     protected void WriteElements(Layout type, JsonElement value, ArgumentBuffer output)
@@ -221,6 +226,11 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
     {
         if (ScalarWriter.Warning(scalar, text) is { } warning)
         {
+            if (scalar == "TimeSpan")
+            {
+                throw new FormatException($"it {warning}.");
+            }
+
             warnings?.WriteLine($"Warning: argument {path} {warning}.");
         }
 
@@ -281,8 +291,23 @@ internal class ArgumentWriter(MachineSchema schema, TextWriter? warnings = null)
     private void WriteMember(LayoutMember member, JsonElement value, ArgumentBuffer output)
     {
         output.Path.EnterMember(member.Name);
+        RefuseNull(member.Layout, member.Place, value);
         Write(member.Layout, value, output);
         output.Path.Leave();
+    }
+
+    /// <summary>A node would store it. A schema of the first format does not say which places are nullable.</summary>
+    private void RefuseNull(Layout type, string place, JsonElement value)
+    {
+        if (value.ValueKind != JsonValueKind.Null || type.Form == LayoutForm.Nullable || type.Kind == "JsonElement" || !schema.IsStrict)
+        {
+            return;
+        }
+
+        if (!schema.Notes(SchemaNote.Nullable, place).Any())
+        {
+            throw new FormatException($"expected {type.Type}, not null.");
+        }
     }
 
     private byte[] Omitted(Layout type, LayoutMember member)

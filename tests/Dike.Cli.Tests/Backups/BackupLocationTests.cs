@@ -54,7 +54,8 @@ public sealed class BackupLocationTests : IDisposable
     [InlineData("bank.dikebak", "one backup file")]
     [InlineData("~/backups", "Write the path out")]
     [InlineData("data/backups", "inside Dike:Node:DataDirectory")]
-    [InlineData("data-backups", "^$")]
+    [InlineData("data-backups", "^[^\n]*relative path[^\n]*$")]
+    [InlineData("..", "^$")]
     public void Location_IsCheckedAtTheStart(string location, string fault)
     {
         var options = new DikeNodeOptions { Node = { Name = "a", DataDirectory = "data" } };

@@ -6,17 +6,15 @@ namespace Dike.Cli.Tests.Commands;
 
 public sealed class DurationArgumentTests
 {
-    [Theory]
-    [InlineData("48d", "^$")]
-    [InlineData("48:00:00", "delay is '48:00:00', which means 48 days")]
-    public void Days_WrittenLikeHours_Warn(string text, string warning)
+    [Fact]
+    public void Days_WrittenLikeHours_AreRefused()
     {
         ContractSheet sheet = new ContractSet("M command Wait | 00000001 | (delay: TimeSpan) | void").Sheets.Single();
-        using var warnings = new StringWriter();
+        var arguments = new CallArguments(new(sheet));
 
-        byte[] bytes = new CallArguments(new(sheet), warnings).Encode(sheet.Methods.Single(), [text]);
+        var error = Assert.Throws<UsageException>(() => arguments.Encode(sheet.Methods.Single(), ["48:00:00"]));
 
-        Assert.Equal(ScalarWriter.Bytes(TimeSpan.FromDays(48).Ticks), bytes);
-        Assert.Matches(warning, warnings.ToString());
+        Assert.Matches("delay.*'48:00:00', which means 48 days", error.Message);
+        Assert.Equal(ScalarWriter.Bytes(TimeSpan.FromDays(48).Ticks), arguments.Encode(sheet.Methods.Single(), ["48d"]));
     }
 }

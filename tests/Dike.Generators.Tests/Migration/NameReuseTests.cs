@@ -81,5 +81,6 @@ public sealed class NameReuseTests
     }
 
     private static Task<List<RolloutOutcome>> DeployAsync((MachineProbe Probe, Assembly Assembly)[] builds) => Rollout.RunAsync(
-        [.. builds.Select(build => build.Probe)], builds[0].Assembly.GetType("Caller")!.GetMethod("Touch")!.CreateDelegate<Func<IDikeClient, Task>>());
+        [.. builds.Select(build => build.Probe)],
+        builds[0].Assembly.GetType("Caller")!.GetMethod("Touch")!.CreateDelegate<Func<IDikeClient, Task>>());
 }

@@ -75,7 +75,7 @@ public sealed class ReleaseUpgradeTests
     {
         run.Configure = (_, options) => options.StateMachines.OptionsOf("Wallet").AcceptUpgrade = "0.5";
         var refusal = await Assert.ThrowsAsync<DikeConfigurationException>(() => run.RollAsync<FeeWallet>(run.Nodes[0]));
-        Assert.Contains($"set Dike:StateMachines:Wallet:AcceptUpgrade to {new DikeNodeOptions().Release}.", refusal.Message, StringComparison.Ordinal);
+        Assert.Matches($"set Dike:StateMachines:Wallet:AcceptUpgrade to {new DikeNodeOptions().Release}", refusal.Message);
 
         run.Configure = (_, options) => options.StateMachines.OptionsOf("Wallet").AcceptUpgrade = $"{options.Release}";
         await run.RollAsync<FeeWallet>(run.Nodes);

@@ -33,6 +33,17 @@ public sealed class DeploymentRisksTests
         Assert.Null(OptionsCheck.Invalid(Read("Cluster:Seeds=", "Cluster:Seeds:0=a:1")));
     }
 
+    [Fact]
+    public void EmptyBackupLocation_IsRefusedOutsideDevelopment()
+    {
+        DikeNodeOptions options = Read("Backups:Location=");
+        Assert.StartsWith("Dike:Backups:Location is empty", OptionsCheck.Invalid(options), StringComparison.Ordinal);
+
+        options.IsDevelopment = true;
+
+        Assert.Null(OptionsCheck.Invalid(options));
+    }
+
     [Theory]
     [InlineData("Strict", "AcceptUpgrade")]
     [InlineData("Client:StrictArguments", "nullable")]
