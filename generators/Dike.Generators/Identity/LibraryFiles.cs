@@ -39,7 +39,7 @@ internal sealed class LibraryFiles(Compilation compilation, ImmutableArray<Addit
 
     public string? PathOf(string name) => lists.SelectMany(list => list.GetText()?.Lines.Select(line => line.ToString()) ?? [])
         .Concat(compilation.References.OfType<PortableExecutableReference>().Select(reference => reference.FilePath))
-        .FirstOrDefault(file => name.Equals(Path.GetFileNameWithoutExtension(file), StringComparison.OrdinalIgnoreCase));
+        .FirstOrDefault(file => file is { Length: > 0 } && name.Equals(Path.GetFileNameWithoutExtension(file), StringComparison.OrdinalIgnoreCase));
 
     private static IEnumerable<Compilation> ProjectsOf(Compilation owner) =>
         owner.References.OfType<CompilationReference>().Select(reference => reference.Compilation);

@@ -21,7 +21,7 @@ internal sealed class ReachedCode(LibraryMethods library)
         if (member.Name is null && _types.Add(member.Type))
         {
             List<(string Assembly, string Type)> ancestors = library.AncestorsOf(member.Type);
-            uses.AddRange(ancestors.Select(one => LibraryMember.OfType(one.Assembly, one.Type)));
+            uses.AddRange(ancestors.Where(one => one.Assembly.Length > 0).Select(one => LibraryMember.OfType(one.Assembly, one.Type)));
             _text.Append($"{MethodText.NameOf(member.Type)}:{string.Join(",", ancestors.Select(one => MethodText.NameOf(one.Type)))}\n");
         }
 

@@ -5,6 +5,7 @@ using Dike.Node.Replicated;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.Emit;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Dike.Generators.Tests.Identity;
 
@@ -16,6 +17,7 @@ internal static class BuiltCode
     public static Compilation Generate(CSharpCompilation project)
     {
         Consumer.Driver().AddGenerators([new IdentityGenerator().AsSourceGenerator(), new BlockGenerator().AsSourceGenerator()])
+            .AddAdditionalTexts([new LibraryList()])
             .RunGeneratorsAndUpdateCompilation(project, out Compilation output, out var problems, TestContext.Current.CancellationToken);
         Assert.Empty(problems);
         return output;
@@ -42,4 +44,13 @@ internal static class BuiltCode
     /// <summary>The names of the parts of the older build that the newer one does not have with the same hash.</summary>
     public static string Changed(string older, string newer) =>
         string.Join(", ", older.Split('\n').Except(newer.Split('\n')).Select(line => line[..line.LastIndexOf(' ')]));
+
+    /// <summary>As MSBuild writes it, with a line break after its last path.</summary>
+    private sealed class LibraryList : AdditionalText
+    {
+        public override string Path => "obj/App.DikeLibraries.txt";
+
+        public override SourceText GetText(CancellationToken cancellationToken = default) =>
+            SourceText.From(typeof(IDikeClient).Assembly.Location + "\n");
+    }
 }
