@@ -55,6 +55,22 @@ public sealed class ForeignBaseTests
     public void Apply_ConstructorOfTheBaseClassPutsOneListIntoTwoFields_Fails() => Assert.False(new LoneReplica(MachineProbe.Of(
         Consumer.LoadWithProjectAsEdited(Own, "public abstract class B { readonly List<int> a = [], b; protected B() => b = a; [Command] public void Put() => b.Add(1); }"), "M")).Apply("Put", []).KeepsChanges);
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("[DikeUnique(\"Email\", \"_email\", IgnoreCase = true)]")]
+    public void UniqueRule_OfTheBaseClass_IsTheMachines(string repeated)
+    {
+        const string Level = """
+            [DikeUnique("Email", nameof(_email), IgnoreCase = true)]
+            public abstract class B { private string _email = "ann@example.org"; [Command] public void Set(string email) => _email = email; }
+            """;
+
+        MachineProbe probe = MachineProbe.Of(Consumer.LoadWithProjectAsEdited(repeated + Own, Level), "M");
+
+        Assert.Equal("Email", Assert.Single(probe.Contract.UniqueRules).Name);
+        Assert.Equal(["ann@example.org"], probe.Type.ReadUniqueMembers(probe.Create())!);
+    }
+
     [Fact]
     public void Import_FieldWasAppendedToTheBaseClass_HasItsInitialValue()
     {

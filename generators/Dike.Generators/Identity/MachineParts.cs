@@ -46,6 +46,12 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
             reach.AddFact("creates");
         }
 
+        // Release 0.5 ignored these rules, so its commands must not be replayed under them. The library's hash has their details.
+        if (UniqueShape.OfOtherProjects(machine.Type).Any())
+        {
+            reach.AddFact("inherits unique rules");
+        }
+
         // Any command may publish, even through a library. The header has the names of the events.
         reach.AddData(machine.ValidEvents.Select(declared => declared.Type));
         foreach (INamedTypeSymbol level in MachineLevels.Of(machine.Type))

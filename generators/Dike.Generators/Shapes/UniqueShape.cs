@@ -30,10 +30,9 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
     public static List<UniqueShape> Find(MachineShape machine)
     {
         List<UniqueShape> rules = [];
-        foreach (AttributeData attribute in MachineLevels.Of(machine.Type).SelectMany(level => level.GetAttributes()))
+        foreach (AttributeData attribute in DeclaredBy(MachineLevels.Of(machine.Type)).Concat(OfOtherProjects(machine.Type)))
         {
-            if (machine.Problem == MachineProblem.None && attribute is { AttributeClass: { } type, ConstructorArguments: { Length: 2 } arguments }
-                && SymbolNames.Is(type, KnownNames.UniqueAttribute))
+            if (machine.Problem == MachineProblem.None && attribute.ConstructorArguments is { Length: 2 } arguments)
             {
                 string name = arguments[0].Value as string ?? "";
                 string[] paths = arguments[1] is { Kind: TypedConstantKind.Array, IsNull: false } list
@@ -48,6 +47,18 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
 
         return [.. rules.OrderBy(rule => rule.Name, StringComparer.Ordinal)];
     }
+
+    /// <summary>The rules of base classes in other projects, except those that the machine's project repeats.</summary>
+    public static IEnumerable<AttributeData> OfOtherProjects(INamedTypeSymbol machine) =>
+        from rule in DeclaredBy(MachineLevels.ForeignOf(machine))
+        where !DeclaredBy(MachineLevels.Of(machine)).Any(own => own.ToString() == rule.ToString())
+        select rule;
+
+    private static IEnumerable<AttributeData> DeclaredBy(IEnumerable<INamedTypeSymbol> levels) =>
+        from level in levels
+        from attribute in level.GetAttributes()
+        where attribute.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.UniqueAttribute)
+        select attribute;
 
     private static string? FindProblem(MachineShape machine, string name, string[] paths, List<UniqueShape> earlier) => name switch
     {
