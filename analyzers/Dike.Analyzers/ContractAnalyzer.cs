@@ -16,6 +16,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
+        DIKE0000_AnalyzerFailed.Descriptor,
         DIKE0020_ContractNotRecorded.Descriptor, DIKE0021_ContractBroken.Descriptor, DIKE0022_ContractExtended.Descriptor,
         DIKE0024_ContractFileFaulty.Descriptor, DIKE0029_TrialImportChanged.Descriptor, DIKE0070_InitialValueMayChange.Descriptor, DIKE0071_InitialValueNotDeterministic.Descriptor,
     ];
@@ -25,7 +26,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
     {
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(OnStart);
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, OnStart));
     }
 
     private static void OnStart(CompilationStartAnalysisContext start)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.Libraries;
+using Dike.Generators.Failures;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -25,15 +26,16 @@ public sealed class FactsGenerator : IIncrementalGenerator
     internal const int MostUnasked = 200;
 
     /// <inheritdoc/>
-    public void Initialize(IncrementalGeneratorInitializationContext context) => context.RegisterImplementationSourceOutput(
-        context.CompilationProvider.Combine(context.AdditionalTextsProvider.Collect()).Select(static (input, cancellation) => Write(input.Left, input.Right, cancellation)),
-        static (output, text) =>
-        {
-            if (text is not null)
+    public void Initialize(IncrementalGeneratorInitializationContext context) =>
+        new GuardedSteps(context, nameof(FactsGenerator)).ImplementationOutput(
+            context.CompilationProvider.Combine(context.AdditionalTextsProvider.Collect()),
+            static (output, input) =>
             {
-                output.AddSource("DikeFacts.g.cs", text);
-            }
-        });
+                if (Write(input.Left, input.Right, output.CancellationToken) is { } text)
+                {
+                    output.AddSource("DikeFacts.g.cs", text);
+                }
+            });
 
     private static string? Write(Compilation compilation, ImmutableArray<AdditionalText> files, CancellationToken cancellation)
     {

@@ -23,6 +23,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
+        DIKE0000_AnalyzerFailed.Descriptor,
         DIKE0079_EntryIsShared.Descriptor, DIKE0084_ConstantIsStored.Descriptor,
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
         DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
@@ -36,7 +37,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
 
         // If one analyzer asks for generated files, the compiler binds their initializers once more for all, on one thread: a twentieth of a compile.
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.ReportDiagnostics);
-        context.RegisterCompilationStartAction(OnCompilationStart);
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, OnCompilationStart));
     }
 
     private static void OnCompilationStart(CompilationStartAnalysisContext context)
@@ -71,7 +72,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    /// <summary>The compiler only warns of an analyzer that fails. So if other projects cannot be opened, the own code is checked before it hears of that.</summary>
+    /// <summary>If other projects cannot be opened, the own code is still checked, because the user may suppress that failure.</summary>
     private static void OnFile(SemanticModelAnalysisContext context, Lazy<Checking> checking, DeterminismEngine alone)
     {
         Checking? opened = null;

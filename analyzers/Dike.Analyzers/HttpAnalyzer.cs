@@ -11,20 +11,21 @@ namespace Dike.Analyzers;
 public sealed class HttpAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>
-    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [DIKE0125_PrivateMemberIsServed.Descriptor];
+    public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
+        [DIKE0000_AnalyzerFailed.Descriptor, DIKE0125_PrivateMemberIsServed.Descriptor];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(start =>
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, start =>
         {
             if (start.Compilation.GetTypeByMetadataName("Dike.DikeApiBuilder") is not null)
             {
                 start.RegisterOperationAction(OnCall, OperationKind.Invocation);
             }
-        });
+        }));
     }
 
     private static void OnCall(OperationAnalysisContext context)

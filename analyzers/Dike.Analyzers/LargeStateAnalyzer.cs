@@ -14,14 +14,14 @@ public sealed class LargeStateAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-        [DIKE0075_CouldBeStateCollection.Descriptor, DIKE0077_ByteOrderIsUsed.Descriptor];
+        [DIKE0000_AnalyzerFailed.Descriptor, DIKE0075_CouldBeStateCollection.Descriptor, DIKE0077_ByteOrderIsUsed.Descriptor];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterSymbolAction(OnType, SymbolKind.NamedType);
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, start => start.RegisterSymbolAction(OnType, SymbolKind.NamedType)));
     }
 
     private static void OnType(SymbolAnalysisContext context)

@@ -18,6 +18,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
+        DIKE0000_AnalyzerFailed.Descriptor,
         DIKE0110_ReplyCommandInvalid.Descriptor,
         DIKE0115_IndexInvalid.Descriptor,
         DIKE0116_UniqueInvalid.Descriptor,
@@ -40,12 +41,12 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
     {
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
-        context.RegisterCompilationStartAction(ReportStrayMigrations);
-        context.RegisterCompilationStartAction(WorkflowRules.Register);
-        context.RegisterCompilationStartAction(DIKE0078_LazyTransactionCommands.Register);
-        context.RegisterCompilationStartAction(DIKE0127_PageAfterOperator.Register);
-        context.RegisterCompilationStartAction(DIKE0110_ReplyCommandInvalid.Register);
-        context.RegisterCompilationStartAction(start =>
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, ReportStrayMigrations));
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, WorkflowRules.Register));
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, DIKE0078_LazyTransactionCommands.Register));
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, DIKE0127_PageAfterOperator.Register));
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, DIKE0110_ReplyCommandInvalid.Register));
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, start =>
         {
             if (KnownTypes.TryCreate(start.Compilation) is { } known && DIKE0068_HandlerWithoutMachine.Find(start.Compilation, known) is { Length: > 0 } stray)
             {
@@ -67,7 +68,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                     start.RegisterCompilationEndAction(end => OnEnd(end, types, names));
                 }
             }
-        });
+        }));
     }
 
     private static void ReportStrayMigrations(CompilationStartAnalysisContext start)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Dike.Generators.Emitting;
+using Dike.Generators.Failures;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -18,7 +19,7 @@ public sealed class BlockGenerator : IIncrementalGenerator
 
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context) =>
-        context.RegisterImplementationSourceOutput(context.CompilationProvider, Generate);
+        new GuardedSteps(context, nameof(BlockGenerator)).ImplementationOutput(context.CompilationProvider, Generate);
 
     private static void Generate(SourceProductionContext output, Compilation compilation)
     {

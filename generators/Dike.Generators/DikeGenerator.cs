@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dike.Compatibility;
 using Dike.Generators.Emitting;
 using Dike.Generators.Expansion;
+using Dike.Generators.Failures;
 using Dike.Generators.Models;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -12,7 +13,7 @@ namespace Dike.Generators;
 
 /// <summary>
 /// Generates what stands between a state machine's class and the runtime: interface, client, accessor, codecs, dispatch and contract.
-/// It reports nothing: a faulty class gets a stub here and its one diagnostic from the analyzers, which compile the same rules (<c>Shapes</c>).
+/// It reports only its own failure: a faulty class gets a stub here and its one diagnostic from the analyzers, which compile the same rules (<c>Shapes</c>).
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class DikeGenerator : IIncrementalGenerator
@@ -32,43 +33,49 @@ public sealed class DikeGenerator : IIncrementalGenerator
     /// <inheritdoc/>
     public void Initialize(IncrementalGeneratorInitializationContext context)
     {
-        IncrementalValuesProvider<MachineModel> machines = context.CompilationProvider
-            .Select(ParsedMachines.Of)
+        var steps = new GuardedSteps(context, nameof(DikeGenerator));
+        IncrementalValuesProvider<MachineModel> machines = steps.Select(context.CompilationProvider, ParsedMachines.Of, fallback: default)
             .SelectMany(static (all, _) => all)
             .WithTrackingName(MachinesStep);
-        IncrementalValueProvider<ContractSet> contracts = context.AdditionalTextsProvider
-            .Where(static file => RecordedIds.IsContractFile(file.Path))
-            .Select(static (file, cancellationToken) => (file.Path, file.GetText(cancellationToken)?.ToString() ?? ""))
-            .Collect()
-            .Select(static (texts, _) => RecordedIds.Read(texts))
-            .WithTrackingName(ContractsStep);
-        IncrementalValueProvider<EquatableArray<string>> displaced = machines
-            .Select(static (machine, _) => new ClientClaim(machine.Type, machine.Client.Namespace, machine.ClientName))
-            .Collect()
-            .Select(static (claims, _) => new EquatableArray<string>(ClientNames.Clashes(claims).Select(clash => clash.Machine)));
-        IncrementalValueProvider<EquatableArray<string>> taken = machines.SelectMany(static (machine, _) => TakenMethods.By(machine)).Collect()
-            .Combine(context.CompilationProvider.Select(static (compilation, _) => TakenMethods.In(compilation)))
-            .Select(static (all, _) => new EquatableArray<string>(all.Left.Concat(all.Right)));
-        IncrementalValuesProvider<MachineModel> recorded = machines.Combine(taken)
-            .Select(static (all, _) => TakenMethods.Apply(all.Left, all.Right))
-            .Combine(contracts.Combine(displaced))
-            .Select(static (all, _) => RecordedIds.Apply(all.Right.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left, all.Right.Left))
-            .WithTrackingName(RecordedStep);
-        IncrementalValueProvider<ImmutableArray<MachineModel>> together = recorded.Collect();
-        IncrementalValuesProvider<FileModel> files = together.SelectMany(static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
-        context.RegisterSourceOutput(files.Select(BeginText), static (output, file) => output.AddSource(file.HintName, file.Text.Value));
-        context.RegisterSourceOutput(
+        IncrementalValueProvider<ImmutableArray<MachineModel>> together = WithRecordedIds(context, steps, machines).Collect();
+        IncrementalValuesProvider<FileModel> files = steps.SelectMany(together, static (all, _) => FileModel.Of(all)).WithTrackingName(FilesStep);
+        steps.Output(files.Select(BeginText), static (output, file) => output.AddSource(file.HintName, file.Text.Value));
+        steps.Output(
             machines.Where(static machine => machine.AddedSource?.Length > 0),
             static (output, machine) => output.AddSource("Members." + machine.HintName, machine.AddedSource!));
-        context.RegisterSourceOutput(
+        steps.Output(
             together.SelectMany(static (all, _) => all.Where(machine => machine.NeedsRegistrationStub).Take(1)),
             static (output, _) => output.AddSource(RegistrationEmitter.HintName, RegistrationEmitter.Emit()));
-        context.RegisterSourceOutput(
-            context.CompilationProvider.SelectMany(static (compilation, _) => AskMethods.Emit(ExpandedProject.Of(compilation).Compilation)),
+        steps.Output(
+            steps.SelectMany(context.CompilationProvider, static (compilation, _) => AskMethods.Emit(ExpandedProject.Of(compilation).Compilation)),
             static (output, text) => output.AddSource(AskMethods.HintName, text));
-        context.RegisterSourceOutput(
-            context.CompilationProvider.SelectMany(static (compilation, _) => ExpandedProject.Of(compilation).SharedSteps),
+        steps.Output(
+            steps.SelectMany(context.CompilationProvider, static (compilation, _) => ExpandedProject.Of(compilation).SharedSteps),
             static (output, text) => output.AddSource(SharedStepMethods.HintName, text));
+    }
+
+    /// <summary>Gives each model what depends on the rest of the project: the names that are still free, and the ids of the contract files.</summary>
+    private static IncrementalValuesProvider<MachineModel> WithRecordedIds(
+        IncrementalGeneratorInitializationContext context, GuardedSteps steps, IncrementalValuesProvider<MachineModel> machines)
+    {
+        IncrementalValuesProvider<(string Path, string Text)> texts = steps.Select(
+            context.AdditionalTextsProvider.Where(static file => RecordedIds.IsContractFile(file.Path)),
+            static (file, cancellationToken) => (file.Path, file.GetText(cancellationToken)?.ToString() ?? ""));
+        IncrementalValueProvider<ContractSet> contracts = steps
+            .Select(texts.Collect(), static (all, _) => RecordedIds.Read(all), fallback: RecordedIds.Read([]))
+            .WithTrackingName(ContractsStep);
+        IncrementalValueProvider<EquatableArray<string>> displaced = steps.Select(
+            machines.Select(static (machine, _) => new ClientClaim(machine.Type, machine.Client.Namespace, machine.ClientName)).Collect(),
+            static (claims, _) => new EquatableArray<string>(ClientNames.Clashes(claims).Select(clash => clash.Machine)),
+            fallback: default);
+        IncrementalValueProvider<EquatableArray<string>> taken = machines.SelectMany(static (machine, _) => TakenMethods.By(machine)).Collect()
+            .Combine(steps.Select(context.CompilationProvider, static (compilation, _) => TakenMethods.In(compilation), fallback: default))
+            .Select(static (all, _) => new EquatableArray<string>(all.Left.Concat(all.Right)));
+        IncrementalValuesProvider<MachineModel> named = steps.Select(
+            machines.Combine(taken), static (all, _) => TakenMethods.Apply(all.Left, all.Right));
+        IncrementalValuesProvider<MachineModel> placed = steps.Select(
+            named.Combine(displaced), static (all, _) => all.Right.Contains(all.Left.Type) ? MachineParser.StepAside(all.Left) : all.Left);
+        return steps.Select(placed.Combine(contracts), static (all, _) => RecordedIds.Apply(all.Left, all.Right)).WithTrackingName(RecordedStep);
     }
 
     /// <summary>

@@ -3,6 +3,7 @@ using Dike.Compatibility;
 using Dike.Generators.Edits;
 using Dike.Generators.Emitting;
 using Dike.Generators.Expansion;
+using Dike.Generators.Failures;
 using Dike.Generators.Identity;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
@@ -23,9 +24,10 @@ public sealed class IdentityGenerator : IIncrementalGenerator
     private const string Trimming = "global::System.Diagnostics.CodeAnalysis.DynamicallyAccessedMember";
 
     /// <inheritdoc/>
-    public void Initialize(IncrementalGeneratorInitializationContext context) => context.RegisterImplementationSourceOutput(
-        context.CompilationProvider.Combine(context.AdditionalTextsProvider.Where(LibraryFiles.IsList).Collect()),
-        static (output, input) => Generate(output, input.Left, input.Right));
+    public void Initialize(IncrementalGeneratorInitializationContext context) =>
+        new GuardedSteps(context, nameof(IdentityGenerator)).ImplementationOutput(
+            context.CompilationProvider.Combine(context.AdditionalTextsProvider.Where(LibraryFiles.IsList).Collect()),
+            static (output, input) => Generate(output, input.Left, input.Right));
 
     private static void Generate(SourceProductionContext output, Compilation compilation, ImmutableArray<AdditionalText> lists)
     {

@@ -7,7 +7,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Analyzers.Tests;
 
-/// <summary>Whatever the source, broken or strange, the analyzers end and never fail (AD0001).</summary>
+/// <summary>Whatever the source, broken or strange, the analyzers end and never fail (DIKE0000).</summary>
 public sealed class RobustnessTests
 {
     /// <summary>One of every construct the engine looks into.</summary>

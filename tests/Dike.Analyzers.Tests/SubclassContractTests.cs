@@ -27,7 +27,7 @@ public sealed class SubclassContractTests
 
         await project.EditAsync("/*new*/", "public int Y; public TimeSpan Z = TimeSpan.FromSeconds(1);");
         await project.FixAllAsync(new ContractFixProvider());
-        Assert.DoesNotContain(await project.DiagnosticsAsync(), one => one.Id is "AD0001" or "DIKE0021" or "DIKE0022");
+        Assert.DoesNotContain(await project.DiagnosticsAsync(), one => one.Id is "DIKE0000" or "DIKE0021" or "DIKE0022");
 
         await project.EditAsync("int number", "Guid number");
         Assert.Contains(await project.DiagnosticsAsync(), one => one.Id == "DIKE0021");

@@ -137,7 +137,7 @@ public sealed class ProjectSourcesTests
         AssertSays(Clock, await AnalyzerRun.DiagnosticsAsync(machine.AddReferences(library.ToMetadataReference())));
     }
 
-    /// <summary>The compiler only warns of an analyzer that fails, so the mark would count and the clock pass.</summary>
+    /// <summary>The user may suppress the failure, and the mark would then count and the clock pass.</summary>
     [Fact]
     public async Task OwnCode_BesideAProjectThatCannotBeOpened_IsStillChecked()
     {
@@ -146,7 +146,7 @@ public sealed class ProjectSourcesTests
 
         ImmutableArray<Diagnostic> said = await machine.WithAnalyzers([new HandlerDeterminismAnalyzer()], new AnalyzerOptions([new Unreadable()])).GetAnalyzerDiagnosticsAsync(Token);
 
-        Assert.Equal(["AD0001", "DIKE0001", "DIKE0007", "DIKE0061"], said.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal(["DIKE0000", "DIKE0001", "DIKE0007", "DIKE0061"], said.Select(one => one.Id).Distinct().Order(StringComparer.Ordinal));
     }
 
     [Fact]

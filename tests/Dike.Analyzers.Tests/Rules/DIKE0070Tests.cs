@@ -192,7 +192,7 @@ public sealed class DIKE0070Tests
 
         await project.EditAsync("Z = []", "Z = new int[]");
 
-        Assert.DoesNotContain(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "AD0001");
+        Assert.DoesNotContain(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "DIKE0000");
     }
 
     [Fact]

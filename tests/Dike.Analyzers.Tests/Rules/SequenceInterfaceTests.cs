@@ -78,6 +78,6 @@ public sealed class SequenceInterfaceTests
                 {{members.Replace("NOCASE", "StringComparer.OrdinalIgnoreCase", StringComparison.Ordinal)}}
             }
             """);
-        return (await AnalyzerRun.DiagnosticsAsync(source)).Select(one => one.Id).Where(id => id is "DIKE0065" or "DIKE0073" or "AD0001");
+        return (await AnalyzerRun.DiagnosticsAsync(source)).Select(one => one.Id).Where(id => id is "DIKE0065" or "DIKE0073" or "DIKE0000");
     }
 }

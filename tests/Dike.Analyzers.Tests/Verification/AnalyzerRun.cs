@@ -52,7 +52,7 @@ internal static class AnalyzerRun
             [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer(), new HttpAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
-        Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id == "AD0001");
+        Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id is "AD0001" or "DIKE0000");
         return diagnostics;
     }
 }
