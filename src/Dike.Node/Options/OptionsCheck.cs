@@ -129,6 +129,15 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
     {
         string registered = machines.Names.Count == 0 ? "none" : string.Join(", ", machines.Names);
         string durabilities = string.Join(", ", Enum.GetNames<Durability>());
+        foreach (string name in machines.Names)
+        {
+            string? part = machines.Find(name)!.MissingPart;
+            Require(
+                part is null,
+                $"The state machine {name}",
+                $"lacks {part}, which Dike generates: an earlier Dike compiled it, or a generator failed. Compile its project with this Dike");
+        }
+
         foreach ((string name, StateMachineOptions machine) in machines.Options)
         {
             string path = $"Dike:StateMachines:{name}";

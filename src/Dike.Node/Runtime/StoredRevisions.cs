@@ -58,7 +58,10 @@ internal sealed class StoredRevisions
     public IEnumerable<GroupId> Foreign => _groups.Where(stored => stored.IsForeign).Select(stored => stored.Group);
 
     /// <summary>The machines that this build must take over from another. None if some group still needs this build.</summary>
-    public string[] ChangedMachines => IsRescue ? [] : [.. Changed.Select(machine => machine.Key.Contract.Name).Order(StringComparer.Ordinal)];
+    /// <remarks>A machine whose data was written without code hashes is left out, because even its unchanged source gets another revision.</remarks>
+    public string[] ChangedMachines => IsRescue ? [] : [.. Edited.Select(machine => machine.Key.Contract.Name).Order(StringComparer.Ordinal)];
+
+    private IEnumerable<IGrouping<MachineType, Stored>> Edited => Changed.Where(machine => machine.Any(one => one.Revision.HasCodeHashes));
 
     private IEnumerable<IGrouping<MachineType, Stored>> Changed =>
         _groups.GroupBy(one => one.Type).Where(machine => machine.All(one => one.IsForeign));

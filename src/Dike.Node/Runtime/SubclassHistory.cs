@@ -28,7 +28,6 @@ internal sealed class SubclassHistory(NodeParts parts)
 
     /// <summary>Sets the rules. Call it before any command is replayed, and before this build's contracts are stored.</summary>
     /// <param name="groups">The groups that have a log here.</param>
-    /// <exception cref="DikeConfigurationException">A machine's codecs cannot follow its rule.</exception>
     public void Admit(IEnumerable<GroupId> groups)
     {
         bool hasLogs = groups.Any(group => group != GroupId.Directory);
@@ -43,7 +42,6 @@ internal sealed class SubclassHistory(NodeParts parts)
                 _ when contracts is null && hasLogs => SubclassRule.Unknown,
                 _ => OfDirectory(contracts?.GetValueOrDefault(name) ?? "", name, hasLogs),
             };
-            RequireCodecs(type);
             Announce(type);
         }
 
@@ -66,19 +64,6 @@ internal sealed class SubclassHistory(NodeParts parts)
             ? SubclassRule.Succeed
             : SubclassRule.Fail,
     };
-
-    private void RequireCodecs(MachineType type)
-    {
-        string name = type.Contract.Name;
-        if (type is { HasReleasedCodecs: true, Subclasses: SubclassRule.Fail or SubclassRule.Unknown }
-            && OfRelease(type.Contract.Text, name) == SubclassRule.Succeed)
-        {
-            throw Refusal.Configuration(
-                $"Commands of {name} in '{parts.Files.Directory.Location}' may have failed because they stored or returned a subclass. The machine "
-                + "was compiled with Dike 0.2, so a replay would let them succeed. Nothing was changed. Compile it with this version of Dike. "
-                + $"If no such command failed, you can set Dike:StateMachines:{name}:LoggedBy to 0.2 on every node instead.");
-        }
-    }
 
     private void Announce(MachineType type)
     {

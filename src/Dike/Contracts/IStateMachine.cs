@@ -28,7 +28,7 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual uint[] GuardedCommands => [];
 
-    /// <summary>Hashes of the code that the commands run. Empty if a generator before 0.3 compiled the machine.</summary>
+    /// <summary>Hashes of the code that the commands run. A node refuses a machine that has none.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual string CodeHashes => "";
 

@@ -163,15 +163,6 @@ public sealed partial class SourceIdentityTests
     }
 
     [Fact]
-    public void A_machine_from_a_released_generator_counts_by_the_module_id()
-    {
-        byte[] older = BuiltCode.Emit(Consumer.Generated(Consumer.Compile(Source("_n++;"))));
-        byte[] newer = BuiltCode.Emit(Consumer.Generated(Consumer.Compile(Source("_n--;"))));
-        Assert.Equal(BuiltCode.Load(older), BuiltCode.Load(older));
-        Assert.Equal("machine", BuiltCode.Changed(BuiltCode.Load(older), BuiltCode.Load(newer)));
-    }
-
-    [Fact]
     public void The_directory_has_no_identity() => Assert.Empty(new MachineType<DirectoryMachine>().Code);
 
     /// <summary>Logs store these hashes: if they change, an upgrade of Dike or the compiler looks like an edit.</summary>

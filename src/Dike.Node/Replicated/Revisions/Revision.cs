@@ -39,6 +39,12 @@ internal sealed class Revision
     /// <summary>See <see cref="SchemaNote.Format"/>.</summary>
     public bool IsStrict { get; }
 
+    /// <summary>
+    /// False for a build whose generator wrote no hashes, which releases up to 0.5 ran. Its only part stands for its whole assembly,
+    /// whereas each command and each member of a hashed machine has a part.
+    /// </summary>
+    public bool HasCodeHashes => Parts.Count > 1;
+
     public int Version => field > 0 ? field : field = (int)Sheet.Head!.Version;
 
     public static Revision Of(string code, string schema) => Known.GetOrAdd((code, schema), static key => new Revision(key.Code, key.Schema));

@@ -8,15 +8,12 @@ internal static class CodeIdentity
 {
     public static string Of(string generated, Assembly assembly)
     {
-        // The directory is Dike's own machine, and changes by feature level.
-        if (assembly == typeof(CodeIdentity).Assembly)
+        // The directory is Dike's own machine, and changes by feature level. A node refuses any other machine without hashes.
+        if (generated.Length == 0 || assembly == typeof(CodeIdentity).Assembly)
         {
             return "";
         }
 
-        CodePart[] parts = generated.Length > 0
-            ? CodePart.Parse(generated).Parts
-            : [new(CodePart.Machine, "", [(assembly.GetName().Name!, Guid.Empty)])];
-        return string.Concat(parts.Select(part => $"{part.Name} {LoadedCode.HashOf(part, assembly)}\n"));
+        return string.Concat(CodePart.Parse(generated).Parts.Select(part => $"{part.Name} {LoadedCode.HashOf(part, assembly)}\n"));
     }
 }

@@ -17,8 +17,8 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
 
     private readonly MachineCache _live = states.Live;
 
-    // Such bytes depend on an object's history, as those of a dictionary with holes do. Released generators do not say which packables have them.
-    private readonly bool _mayVary = type.Contract.ExportMayVary || (type.Contract.HasPackables && type.HasReleasedCodecs);
+    // Such bytes depend on an object's history, as those of a dictionary with holes do.
+    private readonly bool _mayVary = type.Contract.ExportMayVary;
     private ArrayBufferWriter<byte> _again = new();
 
     /// <summary>Call it only between entries: within one, state collections may hold a transaction's uncommitted writes.</summary>

@@ -38,8 +38,8 @@ internal abstract class MachineType
     /// <inheritdoc cref="IStateMachine{TSelf}.VersionGuards"/>
     public string Guards { get; init; } = "";
 
-    /// <summary>Whether the generator of release 0.1 or 0.2 compiled it.</summary>
-    public virtual bool HasReleasedCodecs => false;
+    /// <summary>The generated part that the class lacks, because its generator failed or is of an earlier release. Null if it has all.</summary>
+    public virtual string? MissingPart => null;
 
     /// <summary>Set by the node that runs it, before a group does. Null outside a node, where subclasses succeed.</summary>
     public SubclassRule? Subclasses { get; set; }
@@ -243,7 +243,14 @@ internal sealed class MachineType<T> : MachineType
 
     public override string Code => field ??= CodeIdentity.Of(CodeHashes, typeof(T).Assembly);
 
-    public override bool HasReleasedCodecs => T.CodeHashes.Length == 0;
+    public override string? MissingPart => this switch
+    {
+        { Contract.Text.Length: 0 } => null,
+        { CodeHashes.Length: 0 } => "the hashes of its code",
+        { HasWorkflow: true } when T.WorkflowOutlines.Length == 0 => "the outlines of its workflow",
+        { _workflow.HasBlockTables: false } => "the list of its workflow's catch and finally blocks",
+        _ => null,
+    };
 
     public override bool HasStateCollections { get; } = T.HasStateCollections;
 

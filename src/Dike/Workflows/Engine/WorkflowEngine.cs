@@ -17,7 +17,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 
     internal WorkflowCatalog Catalog { get; } = catalog.NamedBy(static () => T.Contract.Name);
 
-    /// <summary>A node whose machine lacks them holds the cluster below <see cref="Wire.FeatureLevels.WorkflowScopes"/>.</summary>
+    /// <summary>A node refuses a machine that lacks them.</summary>
     internal bool HasBlockTables { get; } = BlockTable.AreListedIn(typeof(T).Assembly);
 
     internal WorkflowCalls<T> Calls => calls;

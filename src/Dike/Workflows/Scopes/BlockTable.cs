@@ -13,7 +13,7 @@ internal sealed class BlockTable(FieldInfo state, string[] candidates)
     public const DynamicallyAccessedMemberTypes Fields =
         DynamicallyAccessedMemberTypes.PublicFields | DynamicallyAccessedMemberTypes.NonPublicFields;
 
-    /// <summary>False for an assembly that Dike 0.4 has compiled.</summary>
+    /// <summary>False if the generator has failed, or is of a release before 0.5.</summary>
     public static bool AreListedIn(Assembly assembly) => assembly.IsDefined(typeof(DikeWorkflowBlocksAttribute));
 
     /// <returns>Null if the method awaits in no such block.</returns>
