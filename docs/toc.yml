@@ -38,6 +38,7 @@
   - href: guides/erasure.md
   - href: guides/many-keys.md
   - href: guides/large-state.md
+  - href: guides/projects.md
   - href: guides/hosting.md
   - href: guides/aspire.md
   - href: guides/web.md

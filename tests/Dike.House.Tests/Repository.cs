@@ -22,7 +22,7 @@ internal static class Repository
     public static ImmutableArray<string> Files { get; } =
     [
         .. Enumerate(Root).Select(path => Path.GetRelativePath(Root, path).Replace('\\', '/'))
-            .Where(path => !IsTemplateCode(path)).Order(StringComparer.Ordinal),
+            .Where(path => !IsUserCode(path)).Order(StringComparer.Ordinal),
     ];
 
     /// <summary>All C# files that people write.</summary>
@@ -36,9 +36,10 @@ internal static class Repository
 
     public static string Read(string path) => File.ReadAllText(Path.Combine(Root, path));
 
-    /// <summary>The template's projects become the user's, so the rules for Dike's projects and namespaces do not apply.</summary>
-    private static bool IsTemplateCode(string path) =>
-        path.StartsWith("src/Dike.Templates/content/", StringComparison.Ordinal) && Path.GetExtension(path) is ".cs" or ".csproj";
+    /// <summary>The template and the test solution are a user's projects, so the rules for Dike's projects and namespaces do not apply.</summary>
+    private static bool IsUserCode(string path) =>
+        (path.StartsWith("src/Dike.Templates/content/", StringComparison.Ordinal) || path.StartsWith("tests/Solution/", StringComparison.Ordinal))
+        && Path.GetExtension(path) is ".cs" or ".csproj";
 
     private static string FindRoot()
     {
