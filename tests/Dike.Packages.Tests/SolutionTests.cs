@@ -137,7 +137,8 @@ public sealed class SolutionTests : IDisposable
         Assert.Equal("30", $"{(await _nodes.SendAsync("customers/ann/tipped"))!["cents"]}");
         JsonArray found = (await _nodes.SendAsync("customers/by-country?contact.home.country=NL"))!["items"]!.AsArray();
         Assert.Equal("ann", $"{Assert.Single(found)!["key"]}");
-        JsonNode? taken = await _nodes.SendAsync("customers/bob/register", ContactOf("ANN@example.org"), HttpStatusCode.UnprocessableEntity);
+        var contact = new { email = "ANN@example.org", home = new { country = "BE", town = "Gent" }, usual = "Standard" };
+        JsonNode? taken = await _nodes.SendAsync("customers/bob/register", new { contact }, HttpStatusCode.UnprocessableEntity);
         Assert.Equal("unique-taken", $"{taken!["rejectionCode"]}");
         await RedirectAsync(nextTown, isFinal: false);
         return build;
