@@ -43,9 +43,10 @@ internal static class ParsedMachines
         Parallel.ForEach(Enumerable.Range(0, marked.Length).Where(index => models[index] is null).ToArray(), options, index =>
         {
             models[index] = Parse(marked[index], compilation, cancellationToken);
-            Machines.GetOrCreateValue(marked[index]).Value = models[index] is { AddedSource: null } model ? new Parsed(project, model) : null;
+            Machines.GetOrCreateValue(marked[index]).Value =
+                models[index] is { AddedSource: null, Deferred.Count: 0 } model ? new Parsed(project, model) : null;
         });
-        project.Census = models.All(model => model is { IsValid: true, AddedSource: null })
+        project.Census = models.All(model => model is { IsValid: true, AddedSource: null, Deferred.Count: 0 })
             ? new Census(models!, marked.Select(declaration => declaration.SyntaxTree), names)
             : null;
         return project.Census?.Models ?? new(models.OfType<MachineModel>());

@@ -16,7 +16,7 @@ public sealed partial class Lease
     private long _lastToken;
 
     /// <summary>Answers when the caller holds the lock. A caller that gives up loses its place.</summary>
-    [Command(TicketLapses = true)]
+    [Command]
     public Reply<Grant> Acquire(string owner, TimeSpan duration, CommandContext context)
     {
         if (!IsValid(duration))

@@ -64,6 +64,49 @@ public sealed class DeferredTests
     }
 
     [Fact]
+    public void Tickets_LapseOnlyInCommandsThatCanDefer()
+    {
+        const string Machine = """
+            public interface IWay { Reply<int> Go(); }
+
+            public abstract class B
+            {
+                protected Deferred<int> ticket;
+                [Command] public Reply<int> ByOverride() => Wait();
+                [Command] public Reply<int> NotByOverride() => Answer();
+                [Command] public virtual Reply<int> Overridden() => 1;
+                protected abstract Reply<int> Wait();
+                protected virtual Reply<int> Answer() => Reply.Defer(out ticket);
+            }
+
+            [StateMachine]
+            public sealed partial class M : B
+            {
+                [Command] public Reply<int> Direct() => Reply.Defer(out ticket).Then(_ => { });
+                [Command] public Reply<int> ByHelper(int n) => n > 0 ? ByHelper(n - 1) : Pass(Wait());
+                [Command] public Reply<int> ByProperty() => Later;
+                [Command] public Reply<int> ByLocal() { return Go(); Reply<int> Go() => Wait(); }
+                [Command] public Reply<int> ByInterface() => Way()!.Go();
+                [Command(TicketLapses = false)] public Reply<int> Kept() => Wait();
+                [Command] public Reply<int> Plain(int n) => n < 0 ? Reply.Reject<int>("negative") : Pass(Reply.With(n));
+                [Command] public Reply<int> Completing(CommandContext context) => context.Complete(ticket, 1) ? 1 : Answer();
+                public override Reply<int> Overridden() => Wait();
+                protected override Reply<int> Wait() => Reply.Defer(out ticket);
+                protected override Reply<int> Answer() => 1;
+                private Reply<int> Later => Wait();
+                private static Reply<T> Pass<T>(Reply<T> reply) => reply;
+                private static IWay? Way() => null;
+            }
+            """;
+
+        MachineContract contract = MachineProbe.Of(Consumer.Of(Machine).Load(), "M").Contract;
+
+        Assert.Equal(
+            ["ByHelper", "ByInterface", "ByLocal", "ByOverride", "ByProperty", "Direct", "Overridden"],
+            contract.Methods.Where(method => method.TicketLapses).Select(method => method.Name).Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
     public void Contract_OfAMachineWithoutTickets_HasNone()
     {
         Consumer consumer = Consumer.Of("[StateMachine] public sealed partial class Plain { private long n; [Command] public Reply<long> Add() => ++n; }");

@@ -33,7 +33,7 @@ public sealed partial class Account
         context.After(this, interval).PayEvery(interval);
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<long> Watch() => Reply.Defer(out _watcher);
 
     [Command]

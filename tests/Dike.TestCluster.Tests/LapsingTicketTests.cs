@@ -22,7 +22,7 @@ public sealed class LapsingTicketTests
         Assert.Equal(1, await window.ServeAsync(Token));
         Assert.Equal(1, await second);
         Assert.Equal((CommandId.None, Outcome.Unknown), (error.CommandId, error.Outcome));
-        Assert.EndsWith("Its ticket lapses, so call again.", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Its ticket lapses, so a retry is a new call.", error.Message, StringComparison.Ordinal);
         await cluster.VerifyReplicasAsync();
     }
 
@@ -76,7 +76,7 @@ internal sealed partial class TicketWindow
 {
     private readonly Queue<Deferred<int>> _waiting = [];
 
-    [Command(TicketLapses = true)]
+    [Command]
     public Reply<int> Queue()
     {
         Reply<int> later = Reply.Defer(out Deferred<int> ticket);

@@ -123,10 +123,23 @@ internal sealed class HandlerParser(CodecBook codecs, ArgumentChecks checks, INa
             IsProven = valid && handler.IsProven,
             HasLongerOverload = valid && hasLongerOverload,
             IsInternal = handler.IsInternal,
-            TicketLapses = SymbolNames.NamedArgument(handler.Attribute, "TicketLapses", false),
+            TicketLapses = valid && TicketLapses(handler),
             IsLocal = IsLocal(handler),
             Effect = handler.IsEffect ? EffectOf(handler) : null,
         };
+    }
+
+    /// <summary>It reads a handler's body only if the machine has tickets of the result's type. No other model depends on one.</summary>
+    private bool TicketLapses(HandlerShape handler)
+    {
+        if (SymbolNames.NamedArgument<bool?>(handler.Attribute, "TicketLapses", null) is { } chosen)
+        {
+            return chosen;
+        }
+
+        return handler is { IsCommand: true, IsInternal: false, Form: ResultForm.ReplyOfT, Result: { } result }
+            && codecs.Deferred.Contains(codecs.NameOf(result))
+            && new Deferrals(machine, compilation).CanDefer(handler.Method);
     }
 
     private string? CheckOf(IParameterSymbol parameter, HandlerShape handler) =>

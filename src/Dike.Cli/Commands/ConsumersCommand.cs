@@ -30,7 +30,7 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
         Order(Remove(), ConsumerAction.Remove),
         Order(new("skip", "Permanently skips a consumer's next event in one partition.") { _event }, ConsumerAction.Skip),
         Order(new("rewind", "Moves a paused consumer back, so that it gets retained events again.") { _to }, ConsumerAction.Rewind),
-        Order(new("accept-gap", "Ends the warning that a consumer has missed events."), ConsumerAction.AcceptGap),
+        Order(new("accept-gap", "Lets a consumer continue without the events that it has missed."), ConsumerAction.AcceptGap),
     };
 
     /// <summary>The default value stands for the oldest events, because a required option cannot be null.</summary>
@@ -79,7 +79,7 @@ internal sealed class ConsumersCommand(Terminal terminal) : ICliVerb
             (action, before.State) switch
             {
                 (ConsumerAction.Resume, DikeConsumerState.Removed) =>
-                    "It was removed, so it continues at the oldest retained events that it has not handled. It misses any that were dropped.",
+                    $"It was removed. Where events were dropped meanwhile, it is held until 'dike consumers accept-gap {before.Name}'.",
                 (ConsumerAction.Pause, DikeConsumerState.Removed) => "It stays removed, and no events are kept for it.",
                 (ConsumerAction.Remove, not DikeConsumerState.Removed) => Invariant($"Events that it had not handled: {before.Lag:N0}."),
                 (ConsumerAction.Rewind, _) => $"It stays paused until 'dike consumers resume {before.Name}'.",

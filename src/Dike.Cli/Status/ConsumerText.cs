@@ -31,6 +31,7 @@ internal static class ConsumerText
             consumer.State == DikeConsumerState.Paused ? "paused" : null,
             consumer.IsHeld ? "held until 'dike outbox resume'" : null,
             consumer.IsAbandoned ? "abandoned (a leader's build does not register it)" : null,
+            consumer is { MissedUntil: { } missed, Lag: > 0 } && missed == consumer.TrimmedUntil ? "at a gap (see 'dike status')" : null,
             consumer.IsUnstarted ? "not started" : null,
             consumer.IsReadingStates ? "reading states" : null,
             consumer.LastError is null ? null : "failing",

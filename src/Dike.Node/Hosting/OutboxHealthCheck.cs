@@ -23,6 +23,11 @@ internal sealed class OutboxHealthCheck(HostedNode hosted) : IHealthCheck
                     $"{name} is not registered, and its events pile up. Register it again, or run 'dike consumers remove {consumer.Name}'.");
             }
 
+            if (consumer.IsHeldAtGap)
+            {
+                return HealthCheckResult.Degraded($"{name} is held because it has missed events, and new ones pile up. Run 'dike status'.");
+            }
+
             if (consumer.LastError is not null)
             {
                 return HealthCheckResult.Degraded($"{name} keeps failing, and its events pile up. Run 'dike consumers list'.");

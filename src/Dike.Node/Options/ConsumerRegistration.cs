@@ -38,6 +38,7 @@ internal static class ConsumerRegistration
         {
             MaxBatchSize = options.MaxBatchSize,
             Start = start,
+            SkipsDropped = options.IsStartSet && start is null,
             ConsumeAsync = consume,
             IsTimeoutSet = options.IsTimeoutSet,
         });

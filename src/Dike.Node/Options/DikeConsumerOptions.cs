@@ -4,9 +4,15 @@ namespace Dike.Node;
 public sealed class DikeConsumerOptions
 {
     private TimeSpan? _timeout;
+    private DikeConsumerStart? _start;
 
-    /// <summary>Where a new name starts. A name that has a position keeps it. Default: at the oldest retained events.</summary>
-    public DikeConsumerStart Start { get; set; }
+    /// <summary>
+    /// Where a new name starts. A name that has got events keeps its position.
+    /// Unless it is set, the consumer starts at the first event, and is held in each partition that has already dropped that one.
+    /// </summary>
+    public DikeConsumerStart Start { get => _start ?? DikeConsumerStart.Oldest; set => _start = value; }
+
+    internal bool IsStartSet => _start is not null;
 
     /// <summary>The most events in a batch. Batches start small, and grow while they are quick. 1 to 65,536. Default: 1,000.</summary>
     public int MaxBatchSize { get; set; } = 1_000;

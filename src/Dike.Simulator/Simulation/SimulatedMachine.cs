@@ -33,7 +33,7 @@ internal sealed partial class SimulatedMachine
     }
 
     /// <summary>As <see cref="Add"/>, but whoever calls it waits for a later command: <see cref="Add"/> tells it the value, <see cref="Swap"/> and <see cref="Drop"/> refuse it.</summary>
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<long> AddLater(long n)
     {
         _value = unchecked(_value + n);
@@ -43,7 +43,7 @@ internal sealed partial class SimulatedMachine
     }
 
     /// <summary>As <see cref="Add"/>, but a timer answers, with the value of now.</summary>
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<long> AddTimed(long n, CommandContext context)
     {
         _value = unchecked(_value + n);

@@ -14,7 +14,7 @@ internal sealed partial class Logbook
     }
 
     /// <summary>A timer appends the entry, and gives the deferred reply.</summary>
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);

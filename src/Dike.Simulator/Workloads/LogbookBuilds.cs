@@ -26,7 +26,7 @@ internal sealed partial class FirstLogbook : IStamped
         return (1 * IStamped.Unit) + _entries.Count;
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
@@ -61,7 +61,7 @@ internal sealed partial class EditedLogbook : IStamped
         return (2 * IStamped.Unit) + _entries.Count;
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
@@ -97,7 +97,7 @@ internal sealed partial class MigratedLogbook : IStamped
         return (3 * IStamped.Unit) + _values.Count;
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
@@ -133,7 +133,7 @@ internal sealed partial class RaisedLogbook : IStamped
         return (4 * IStamped.Unit) + _entries.Count;
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);
@@ -169,7 +169,7 @@ internal sealed partial class PickyLogbook
         return Add(entry);
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> AppendLater(int entry, int delayMs, CommandContext context)
     {
         Reply<int> reply = Reply.Defer(out Deferred<int> ticket);

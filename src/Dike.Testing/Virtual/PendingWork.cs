@@ -16,7 +16,8 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
         from consumer in leader.Feed.Policy.Consumers
         let position = leader.Applier.Events.Find(consumer.Consumer) ?? new(consumer.Consumer)
         where position.State == DikeConsumerState.Running && !(ignoresPaused && leader.Applier.Outbox.Head.IsPaused)
-        where ConsumerRun.IsBehind(position, leader.Applier) || (consumer.Start is not null && leader.Feed.OwesStart(consumer.Consumer))
+        where (ConsumerRun.IsBehind(position, leader.Applier) && !consumer.IsHeldAt(position, leader.Applier.Events))
+            || (consumer.Start is not null && leader.Feed.OwesStart(consumer.Consumer))
         let next = leader.Applier.Events.Retained.After(position.Through).FirstOrDefault()
         let item = new OutboxItem(WorkKind.Event, next.Key ?? "", next.Type, default) { Sequence = next.Sequence, PeerKey = consumer.Consumer }
         select new PendingWork(leader.Description.Ring, leader.Description.Partition, leader, item);

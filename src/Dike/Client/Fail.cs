@@ -29,7 +29,8 @@ internal static class Fail
 
     public static ArgumentException BadCommandId(CommandId id, string parameter) => new(
         $"{id} is not an id under which a command can be sent: take one from a DikeException, or make one with a start of 0 or more "
-        + "and a sequence of 1 or more.",
+        + "and a sequence of 1 or more."
+        + (id == CommandId.None ? " The error of a deferred reply has an id only if its command sets TicketLapses = false." : ""),
         parameter);
 
     public static ArgumentException? IfTooLarge(Call call, int maxFrameBytes, string parameter)
@@ -266,7 +267,8 @@ internal static class Fail
         string advice = call.Request switch
         {
             { HasIdempotencyKey: true } => $"{Words(outcome)} A retry with the same idempotency key is safe.",
-            _ when call.Lapses => $"{Words(outcome)} Its ticket lapses, so call again.",
+            _ when call.Lapses =>
+                $"{Words(outcome)} Its ticket lapses, so a retry is a new call. To resume a wait, give the call an idempotency key.",
             _ when call.RetryId != CommandId.None => Fate(call.RetryId, outcome),
             CreateRingRequest => $"{Words(outcome)} Creating it again is harmless.",
             SlotRequest or ToolRequest when call.ChangesState => $"{Words(outcome)} Ordering it again is harmless.",

@@ -37,8 +37,9 @@ public sealed class CommandAttribute : Attribute
     public bool Creates { get; init; }
 
     /// <summary>
-    /// Ends the command's deferred reply when its caller cancels or times out, so that <see cref="CommandContext.Complete{T}"/> returns false.
-    /// Set it where the answer grants something, such as a lock. Such a call cannot be resumed under its command id.
+    /// Whether a deferred reply ends when its caller cancels or times out, so that <see cref="CommandContext.Complete{T}"/> returns false.
+    /// Default true for a command that calls <see cref="Reply.Defer{T}"/>. Set it to false to let callers resume under the error's command id.
+    /// A call with an idempotency key, or with a command id of the caller's own, keeps its ticket in both cases.
     /// </summary>
-    public bool TicketLapses { get; init; }
+    public bool TicketLapses { get; init; } = true;
 }

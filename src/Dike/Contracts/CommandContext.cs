@@ -142,9 +142,11 @@ public sealed partial class CommandContext
     /// The value is written now, so later changes of the state do not reach the caller.
     /// </summary>
     /// <typeparam name="T">The value's type.</typeparam>
-    /// <param name="ticket">The ticket, from a command of the same group.</param>
+    /// <param name="ticket">The ticket, from a command of the same key, or of the same partition with <see cref="StateScope.Partition"/>.</param>
     /// <param name="value">What the caller gets.</param>
-    /// <returns>False if nobody can be answered: the ticket was completed before, its session has expired, or it is the running command's own. Nothing was done then.</returns>
+    /// <returns>
+    /// False if no caller gets the value: the ticket was answered, has lapsed or expired, is another key's, or is the running command's own.
+    /// </returns>
     /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
     public bool Complete<T>(Deferred<T> ticket, T value)
     {
@@ -153,7 +155,6 @@ public sealed partial class CommandContext
             return false;
         }
 
-        _desk?.NoteAnswer(ticket.CommandId, this);
         (_completions ??= []).Add(new Completion<T>(ticket, Reply.With(value), _desk?.Encode(value)));
         return true;
     }
@@ -179,7 +180,6 @@ public sealed partial class CommandContext
             return false;
         }
 
-        _desk?.NoteAnswer(ticket.CommandId, this);
         (_completions ??= []).Add(new Completion<T>(ticket, rejection, null));
         return true;
     }
@@ -248,6 +248,13 @@ public sealed partial class CommandContext
         if (_frozen)
         {
             throw new InvalidOperationException("The command has been applied: a ticket is answered by the handler, not by its reply delegate.");
+        }
+
+        if (_desk?.IsOfOtherKey(ticket.Slot, ticket.CommandId, this) == true)
+        {
+            // It does not throw, because the same key in another partition would not know the ticket, and would get false.
+            TicketLog.OfOtherKey(Logger);
+            return false;
         }
 
         return ticket.Slot > 0 && FindCompletion(ticket) is null && _desk?.IsOpen(ticket.Slot, ticket.CommandId) != false;

@@ -17,7 +17,7 @@ public sealed record MethodContract(uint Tag, string Name, bool IsQuery, Consist
     /// <summary>Whether it is an effect or a type of event. Contracts list one as a command, but no dispatch table has it.</summary>
     public bool IsEffect { get; init; }
 
-    /// <inheritdoc cref="CommandAttribute.TicketLapses"/>
+    /// <summary>Whether a client gives up the ticket of a call that it abandons; see <see cref="CommandAttribute.TicketLapses"/>.</summary>
     public bool TicketLapses { get; init; }
 
     /// <summary>Says what a client refuses in the arguments of a call, or returns null.</summary>

@@ -6,10 +6,8 @@ internal abstract class TicketDesk
     /// <summary>Whether a caller may still be answered by this ticket.</summary>
     public abstract bool IsOpen(long slot, CommandId commandId);
 
-    /// <summary>The command that runs answers the open ticket of a call.</summary>
-    public virtual void NoteAnswer(CommandId commandId, CommandContext context)
-    {
-    }
+    /// <summary>Whether the running command must not answer an open ticket, because another key has deferred it.</summary>
+    public virtual bool IsOfOtherKey(long slot, CommandId commandId, CommandContext context) => false;
 
     /// <summary>The command that runs wanted to set more timers than so many.</summary>
     public virtual void RanOutOfTimers(int allowed)

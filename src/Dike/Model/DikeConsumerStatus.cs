@@ -50,6 +50,9 @@ public sealed record DikeConsumerStatus(string Ring, string Name, DikeConsumerSt
     /// <summary>Whether such a leader has yet to log that start.</summary>
     internal bool IsUnstarted { get; init; }
 
+    /// <summary>Whether a leader holds it before a gap. Only that leader's node knows, because status pages leave it out.</summary>
+    internal bool IsHeldAtGap { get; init; }
+
     /// <summary>Adds up the parts of each consumer.</summary>
     internal static IEnumerable<DikeConsumerStatus> Sum(IEnumerable<DikeConsumerStatus> parts) => parts.OrderByDescending(one => one.OldestAge)
         .GroupBy(one => (one.Ring, one.Name, one.State), (_, same) => same.First() with
@@ -64,6 +67,7 @@ public sealed record DikeConsumerStatus(string Ring, string Name, DikeConsumerSt
             IsReadingStates = same.Any(one => one.IsReadingStates),
             HasOwnStart = same.Any(one => one.HasOwnStart),
             IsUnstarted = same.Any(one => one.IsUnstarted),
+            IsHeldAtGap = same.Any(one => one.IsHeldAtGap),
             UsagePercent = same.Max(one => one.UsagePercent),
             LastError = same.FirstOrDefault(one => one.LastError is not null)?.LastError,
             FailingEvents = [.. same.SelectMany(one => one.FailingEvents)],

@@ -95,6 +95,12 @@ internal static class FeatureLevels
     /// <summary>Each failed timer is kept as a dead letter. Only the repeats of a schedule merge.</summary>
     public const int KeptTimers = 8;
 
+    /// <summary>Only the key that has deferred a reply can answer its ticket.</summary>
+    public const int OwnTickets = 8;
+
+    /// <summary>A consumer that is held before its first event takes a start that is chosen later.</summary>
+    public const int LateStarts = 8;
+
     /// <summary>An acknowledged signal is read by an instance, or kept in a dead letter.</summary>
     public const int KeptSignals = 8;
 

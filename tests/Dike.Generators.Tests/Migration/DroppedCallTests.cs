@@ -39,6 +39,28 @@ public sealed class DroppedCallTests
         Assert.Equal((2, 7), (table.Timers.Count, table.Outbox.Count));
     }
 
+    [Fact]
+    public void FailedTimer_WithoutItsCommand_IsDroppedAtLevel7_AndRefusesTheBuildAtLevel8()
+    {
+        MachineType next = MachineProbe.Of(Consumer.Of(Builds.Source(Kept, "\"method:Mail\"")).Load(), "M").Type;
+        CallMigration migration = CallMigration.From(Old.Schema.Text, next)!;
+        RecordTable[] tables = [WithFailedTimer(7), WithFailedTimer(8)];
+
+        migration.Migrate(tables[0]);
+        var refusal = Assert.Throws<MigrationException>(() => migration.Migrate(tables[1]));
+
+        Assert.Equal([0, 1], tables.Select(table => table.Outbox.Count));
+        Assert.Contains("add \"method:Tick\" to", refusal.Message, StringComparison.Ordinal);
+
+        RecordTable WithFailedTimer(int level)
+        {
+            var table = new RecordTable(next);
+            table.RaiseLevel(level);
+            table.Outbox.AddDeadLetter(new(WorkKind.Received, "a", TagOf("Tick"), default), "failed");
+            return table;
+        }
+    }
+
     private static uint TagOf(string method) => Old.Contract.Methods.Single(one => one.Name == method).Tag;
 
     private static RecordTable Filled(MachineType type)

@@ -58,6 +58,28 @@ public sealed class AbandonedCallTests
         await Eventually.TrueAsync(() => SessionBytes(cluster) < 1024, "the release");
     }
 
+    [Fact]
+    public async Task DisposedClient_LetsItsTicketLapse()
+    {
+        await using TestCluster cluster = await StartAsync();
+        IDepot depot = cluster.Client.Depot("a");
+        await depot.WakeAsync(0);
+        long idle = SessionBytes(cluster);
+        Task wait;
+        long waiting;
+        await using (DikeClient client = await cluster.ConnectAsync())
+        {
+            wait = client.Depot("a", Patient).WaitOrLapseAsync();
+            await Eventually.GetAsync(() => depot.WaitsAsync(), count => count == 1, "the wait");
+            await Eventually.TrueAsync(() => SessionBytes(cluster) > idle, "the ticket");
+            waiting = SessionBytes(cluster);
+        }
+
+        await Assert.ThrowsAsync<DikeCanceledException>(() => wait);
+        await Eventually.TrueAsync(() => SessionBytes(cluster) < waiting, "the release");
+        Assert.False(await depot.WakeAsync(7));
+    }
+
     private static long SessionBytes(TestCluster cluster) => cluster.Nodes[0]!.Runtime.Member!.Shard.Groups.Find(1)!.SessionBytes;
 
     private static async Task<TestCluster> StartAsync(Action<DikeNodeOptions>? configure = null)

@@ -15,7 +15,7 @@ public sealed partial class Depot
         return new byte[4096];
     }
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<int> Wait()
     {
         _waits++;
@@ -23,6 +23,9 @@ public sealed partial class Depot
         _last = ticket;
         return reply;
     }
+
+    [Command]
+    public Reply<int> WaitOrLapse() => Wait();
 
     [Command]
     public bool Wake(int value, CommandContext context) => context.Complete(_last, value);

@@ -56,23 +56,96 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
     }
 
     [Fact]
-    public async Task ManyFailedTimers_AreBounded_AndFillNoOutbox()
+    public async Task ThousandsOfFailedTimers_SurviveASplitAndABackup_AndAllRunWhenRetried()
     {
-        await StartAsync(configure: node => node.Limits.MaxOutboxBytes = 4 << 10);
+        await StartAsync();
         await Plan.BreakAsync(true);
-        await Plan.BurstAsync(3_100);
+        await Plan.BurstAsync(5_000);
+        await Cluster.RunUntilIdleAsync();
+        await Admin.Cluster.SplitRingAsync(nameof(Plan), 4);
+        byte[] file = await Cluster.Client.BackUpAsync();
+        await using DikeTestCluster target = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Plan>(ring => ring.Partitions = 4));
+        await target.Client.RestoreAsync(file);
+
+        await target.Client.Plan("plan").BreakAsync(false);
+        await target.Client.Admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters));
+        await target.RunUntilIdleAsync();
+
+        Assert.Equal(5_000, (await target.Client.Plan("plan").BillsAsync()).Length);
+    }
+
+    [Theory]
+    [InlineData(true, 100)]
+    [InlineData(false, 0)]
+    public async Task FailedTimers_FillTheOutbox_UntilTheyAreRetriedOrDiscarded(bool retries, int bills)
+    {
+        await StartAsync(configure: node => node.Limits.MaxOutboxBytes = 64 << 10);
+        await Plan.BreakAsync(true);
+        await Plan.BurstAsync(100);
         await Cluster.RunUntilIdleAsync();
 
-        RingOutbox ring = Assert.Single((await Admin.GetOutboxAsync()).Rings);
-        Assert.Equal((2_970, 0), (ring.DeadLetters, ring.UsagePercent));
+        var refusal = await Assert.ThrowsAsync<DikeOverloadedException>(() => Plan.BurstAsync(1));
+        Assert.Contains("100 dead letters", refusal.Message, StringComparison.Ordinal);
         await Plan.BreakAsync(false);
+        var letters = new OutboxFilter(OutboxParts.DeadLetters);
+        await (retries ? Admin.RetryAllOutboxEntriesAsync(letters) : Admin.DiscardAllOutboxEntriesAsync(letters));
+        await Cluster.RunUntilIdleAsync();
         await Plan.BurstAsync(1);
         await Cluster.RunUntilIdleAsync();
-        Assert.Single(await Plan.BillsAsync());
+
+        Assert.Equal(bills + 1, (await Plan.BillsAsync()).Length);
+    }
+
+    [Theory]
+    [InlineData(7, 32)]
+    [InlineData(8, 40)]
+    public async Task EqualTimers_DoNotMerge(int level, int letters)
+    {
+        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = level);
+        await Plan.BreakAsync(true);
+        DateTimeOffset due = Cluster.Now.AddSeconds(2);
+        await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => Plan.AtAsync(due, 1)));
+        await WaitAsync(3);
+        Assert.Equal(letters, (await EntriesAsync()).Count);
+
+        await FixAndRetryAsync();
+
+        Assert.Equal(40, (await Plan.BillsAsync()).Length);
     }
 
     [Fact]
-    public async Task FailedTimer_HoldsUpNoBuildThatLacksItsCommand()
+    public async Task AtLevel7_TheLeaderHoldsTheTimersThatWouldPassTheCap()
+    {
+        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 7);
+        await Plan.BreakAsync(true);
+        await Plan.BurstAsync(5_000);
+        await WaitForWarningAsync("Timers of Bill wait");
+
+        await FixAndRetryAsync();
+
+        Assert.Equal(5_000, (await Plan.BillsAsync()).Length);
+        await WaitAsync(3);
+        Assert.Empty(await WarningsAsync());
+    }
+
+    [Fact]
+    public async Task FailedTimer_KeepsItsKeyFromExpiring()
+    {
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Payout>(nodes: 1);
+        IPayout payout = cluster.Client.Payout("a");
+        await payout.OpenAsync();
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(30));
+        Assert.True(await payout.IsOpenAsync());
+
+        await cluster.Client.Admin.DiscardOutboxEntryAsync(Assert.Single((await cluster.Client.Admin.GetOutboxAsync()).Entries).Id);
+        await cluster.AdvanceTimeAsync(TimeSpan.FromMinutes(1));
+
+        Assert.False(await payout.IsOpenAsync());
+    }
+
+    [Fact]
+    public async Task FailedTimer_RefusesABuildThatLacksItsCommand()
     {
         await StartAsync();
         await FailOnceAsync();
@@ -80,12 +153,9 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
         await using DikeTestCluster target = await DikeTestCluster.StartAsync(
             new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<PlanWithoutBill>(ring => ring.Partitions = 2));
 
-        await target.Client.RestoreAsync(file);
-        await target.Client.Admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters));
-        await target.RunUntilIdleAsync();
+        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => target.Client.RestoreAsync(file));
 
-        Assert.Equal(5, file[7]);
-        Assert.True(await target.Client.PlanWithoutBill("plan").IsStuckAsync());
+        Assert.Contains("method:Bill", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -101,10 +171,36 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
         Assert.Empty(await EntriesAsync());
     }
 
+    private async Task FixAndRetryAsync()
+    {
+        await Plan.BreakAsync(false);
+        await Admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters));
+        await Cluster.RunUntilIdleAsync();
+    }
+
     private async Task FailOnceAsync()
     {
         await Plan.BreakAsync(true);
         await Plan.AtAsync(Cluster.Now, 1);
         await WaitAsync(1);
     }
+}
+
+[StateMachine(ExpireAfter = "10s")]
+internal sealed partial class Payout
+{
+    private bool _isOpen;
+
+    [Command]
+    public void Open(CommandContext context)
+    {
+        _isOpen = true;
+        context.After(this, TimeSpan.FromSeconds(1)).Pay();
+    }
+
+    [Command(Internal = true)]
+    public void Pay() => throw new InvalidOperationException(_isOpen ? "no bank" : "not open");
+
+    [Query]
+    public bool IsOpen() => _isOpen;
 }

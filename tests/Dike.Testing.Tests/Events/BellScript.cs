@@ -6,8 +6,8 @@ namespace Dike.Testing.Tests.Events;
 /// <summary>A <see cref="DeployScript"/> with a ring of bells.</summary>
 internal static class BellScript
 {
-    public static Task RunAsync(Func<DeployScript, Task> script, Action<DikeNodeOptions>? configure = null, int nodes = 1) =>
-        DeployScript.RunAsync(nodes, async run =>
+    public static Task RunAsync(Func<DeployScript, Task> script, Action<DikeNodeOptions>? configure = null, int nodes = 1, int? level = null) =>
+        DeployScript.RunAsync(nodes, configure: (_, node) => node.Cluster.MaxFeatureLevel = level, script: async run =>
         {
             run.Configure = (_, node) => configure?.Invoke(node);
             await run.DeployAsync<Bell>();

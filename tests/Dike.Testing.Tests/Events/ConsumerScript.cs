@@ -16,6 +16,11 @@ public abstract class ConsumerScript
     /// <summary>How nodes that start from now on register the consumer; null if they do not.</summary>
     protected DikeConsumerStart? Start { get; set; } = DikeConsumerStart.Oldest;
 
+    /// <summary>Whether they register it without choosing a start.</summary>
+    protected bool HasDefaultStart { get; set; }
+
+    protected int? MaxFeatureLevel { get; set; }
+
     protected IDikeAdmin Admin => Run.Client.Admin;
 
     protected static async Task<string> RefusalAsync(Task order) => (await Assert.ThrowsAsync<DikeConfigurationException>(() => order)).Message;
@@ -31,12 +36,18 @@ public abstract class ConsumerScript
         {
             node.StateMachines.OptionsOf(nameof(Bell)).Partitions = partitions;
             node.StateMachines.OptionsOf(nameof(Bell)).MaxEventBytes = 4 << 10;
+            node.Cluster.MaxFeatureLevel = MaxFeatureLevel;
             if (Start is { } start)
             {
                 node.StateMachines.AddConsumer<Bell, Listener>("ear", ear => ear.Start = start);
             }
+            else if (HasDefaultStart)
+            {
+                node.StateMachines.AddConsumer<Bell, Listener>("ear");
+            }
         },
-        nodes);
+        nodes,
+        MaxFeatureLevel);
 
     protected Task IdleAsync() => new IdleWait(Run.Cluster).RunAsync();
 

@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Testing.Workloads;
 
 namespace Dike.Testing.Tests.Events;
 
@@ -25,8 +26,55 @@ public sealed class ConsumerStartTests : ConsumerScript
         await Admin.RemoveConsumerAsync("ear");
         await Run.RingAsync("a", 60);
         await Admin.ResumeConsumerAsync("ear");
-        Assert.Matches("missed events", await WarningsAsync());
+        int heard = Ear.Heard.Count;
+        Assert.Matches("held, because it has missed events", await WarningsAsync());
+        Assert.Equal(heard, Ear.Heard.Count);
     });
+
+    [Fact]
+    public Task WithoutAStart_AfterATrim_IsHeld_AndKeepsLaterEvents_UntilTheGapIsAccepted() => RunAsync(async () =>
+    {
+        await AddHeldAsync();
+        await Run.RingAsync("late", 60);
+
+        Assert.Matches("'ear'.*It is held.*accept-gap ear.*set Start", await WarningsAsync());
+        Assert.Contains(Run.Warnings.Lines, line => line.Contains("It is held", StringComparison.Ordinal));
+        Assert.Empty(Ear.Heard);
+        await Admin.AcceptConsumerGapAsync("ear");
+        await IdleAsync();
+
+        Assert.Equal(60, Ear.Heard.Count(one => one.Key == "late"));
+        Assert.Empty(await WarningsAsync());
+    });
+
+    [Theory]
+    [InlineData(DikeConsumerStart.CurrentStates, 100)]
+    [InlineData(DikeConsumerStart.Now, 0)]
+    public Task HeldConsumer_TakesAStartThatIsChosenLater(DikeConsumerStart start, int states) => RunAsync(async () =>
+    {
+        await AddHeldAsync();
+
+        await AddAsync(start);
+        await IdleAsync();
+        await Run.RingAsync("late");
+        await IdleAsync();
+
+        Assert.Equal((states, 1), (Ear.Heard.Count(one => one.Data is Bell), Ear.Heard.Count(one => one.Data is Rung)));
+        Assert.Empty(await WarningsAsync());
+    });
+
+    [Fact]
+    public Task HeldConsumer_AtLevel7_TakesNoLaterStart()
+    {
+        MaxFeatureLevel = 7;
+        return RunAsync(async () =>
+        {
+            await AddHeldAsync();
+            await AddAsync(DikeConsumerStart.CurrentStates);
+            Assert.Matches("It is held.*below feature level 8", await WarningsAsync());
+            Assert.Empty(Ear.Heard);
+        });
+    }
 
     [Fact]
     public Task FromNow_GetsEveryLaterEvent_AlsoAPartitionsFirst_AndKeepsItsPosition() => RunAsync(
@@ -99,6 +147,18 @@ public sealed class ConsumerStartTests : ConsumerScript
         },
         nodes: 3,
         partitions: 6);
+
+    [Fact]
+    public Task Workload_WithALateStart_Passes() => new FeedWorkload(5).RunAsync();
+
+    private async Task AddHeldAsync()
+    {
+        await FillAsync(100);
+        HasDefaultStart = true;
+        await Run.DeployAsync<Bell>();
+        await Run.Cluster.UntilAsync("its position", () => Run.Cluster.Replicas.Any(replica => replica.Applier.Events.Find("ear") is not null));
+        await IdleAsync();
+    }
 
     private Task AddAsync(DikeConsumerStart start)
     {

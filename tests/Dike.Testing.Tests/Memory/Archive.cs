@@ -27,7 +27,7 @@ public sealed partial class Archive
     [Command]
     public Reply<int> Wait() => Reply.Defer(out _ticket);
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<byte[]> Order()
     {
         Reply<byte[]> later = Reply.Defer(out Deferred<byte[]> ticket);

@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Testing.Tests.Deploys;
 using Dike.Testing.Tests.Rings;
 
 namespace Dike.Testing.Tests.Splits;
@@ -181,27 +182,36 @@ public sealed class SplitOperationTests : SplitCluster
     [Theory]
     [InlineData(null)]
     [InlineData("once")]
-    public async Task RingWhoseKeysAnswerEachOthersTickets_IsNotSplit(string? idempotencyKey)
+    public async Task TicketOfAnotherKey_IsNotAnswered_InAnyLayout(string? idempotencyKey)
     {
-        await StartAsync();
+        var warnings = new WarningRecorder();
+        await StartAsync(new DikeTestClusterOptions { LoggerFactory = warnings }.AddStateMachine<Stall>(ring => ring.Partitions = 1));
+        var options = new DikeCallOptions { Timeout = TimeSpan.FromMinutes(2), IdempotencyKey = idempotencyKey };
+        Task<int> reply = Client.Stall("a", options).WaitAsync();
+        await SettleAsync();
+
+        await OnAllAsync(key => Client.Stall("a").HandOverAsync(key, 1));
+        await SplitAsync();
+        await OnAllAsync(key => Client.Stall("a").HandOverAsync(key, 2));
+        await Client.Stall("a").HandOverAsync("a", 3);
+        await Cluster.RunUntilIdleAsync();
+
+        Assert.Equal(3, await reply);
+        await AssertStocksAsync(-2);
+        Assert.Contains(warnings.Lines, line => line.StartsWith("Error 2505", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task AtLevel7_AnotherKeyStillAnswersATicket_SoItsRingIsNotSplit()
+    {
+        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 7);
         await BalanceAsync();
-        Assert.Equal(1, await WaitForAnswerOfAsync("a"));
-        await SplitAsync(2);
-        await BalanceAsync();
+        Task<int> reply = Client.Stall("a", new() { Timeout = TimeSpan.FromMinutes(1) }).WaitAsync();
+        await SettleAsync();
+        await Client.Stall("a").HandOverAsync("b", 1);
 
-        string neighbour = Keys.First(key => KeyRing.PartitionOf(key, 2) == KeyRing.PartitionOf("a", 2));
-        Assert.Equal(1, await WaitForAnswerOfAsync(neighbour));
-
-        await AssertRefusedAsync("split-cancelled", "deferred reply of another key");
-
-        async Task<int> WaitForAnswerOfAsync(string key)
-        {
-            var options = new DikeCallOptions { Timeout = TimeSpan.FromMinutes(1), IdempotencyKey = idempotencyKey is null ? null : key };
-            Task<int> reply = Client.Stall("a", options).WaitAsync();
-            await SettleAsync();
-            await Client.Stall("a").HandOverAsync(key, 1);
-            return await reply;
-        }
+        Assert.Equal(1, await reply);
+        await AssertRefusedAsync("split-cancelled", "Below feature level 8");
     }
 
     [Fact]

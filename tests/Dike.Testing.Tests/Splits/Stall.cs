@@ -66,7 +66,7 @@ internal sealed partial class Stall
     public void HandOver(string key, int value, CommandContext context) => context.Send<Stall>(key).AnswerFor(_waiting!.Value, value);
 
     [Command(Internal = true)]
-    public void AnswerFor(Deferred<int> ticket, int value, CommandContext context) => context.Complete(ticket, value);
+    public void AnswerFor(Deferred<int> ticket, int value, CommandContext context) => _stock += context.Complete(ticket, value) ? 1 : -1;
 
     [Command]
     public long Stamp(CommandContext context) => context.Index;

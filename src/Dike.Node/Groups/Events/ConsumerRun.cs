@@ -43,7 +43,8 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
     public long? NextDueMs => IsUnderWay ? 0 : HasWork(policy, applier) ? _dueMs : null;
 
     public static bool HasWork(ConsumerPolicy policy, Applier applier) => !applier.Outbox.Head.IsPaused
-        && applier.Events.Find(policy.Consumer) is { State: DikeConsumerState.Running } logged && IsBehind(logged, applier);
+        && applier.Events.Find(policy.Consumer) is { State: DikeConsumerState.Running } logged && IsBehind(logged, applier)
+        && !policy.IsHeldAt(logged, applier.Events);
 
     /// <summary>Whether events, states or retries wait for a consumer.</summary>
     public static bool IsBehind(ConsumerPosition position, Applier applier) => applier.Events.Retained.HasAfter(position.Through)

@@ -23,11 +23,16 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
     /// <inheritdoc cref="ConsumerRun.NextDueMs"/>
     public long? NextDueMs => Current is not { } runs ? null : policy.IsMissingFrom(Applier.Events) ? 0 : runs.Min(run => run.NextDueMs);
 
+    /// <summary>A node that has just started may know the level only from the group's log.</summary>
+    private int Level => Math.Max(Applier.Tables.Level, clusterLevel());
+
     /// <summary>Null unless this replica leads and has begun its work.</summary>
     public ConsumerRun? Find(string name) => Array.Find(Current ?? [], run => run.Policy.Consumer == name);
 
     /// <summary>For a consumer with its own start. An unused group waits for its first command, because an entry ties it to a build.</summary>
-    public bool OwesStart(string name) => Applier.Events.Find(name) is null && (Applier.Version.Number > 0 || Proposer.HasHadCommands || !HasLevel());
+    public bool OwesStart(string name) => Applier.Events.Find(name) is { } known
+        ? Applier.Events.AwaitsStart(known) && Level >= FeatureLevels.LateStarts
+        : Applier.Version.Number > 0 || Proposer.HasHadCommands || !HasLevel();
 
     public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && HasLevel() && !Applier.IsClosed;
 
@@ -91,8 +96,7 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
         return true;
     }
 
-    /// <summary>A node that has just started may know the level only from the group's log.</summary>
-    private bool HasLevel() => Math.Max(Applier.Tables.Level, clusterLevel()) >= FeatureLevels.Background;
+    private bool HasLevel() => Level >= FeatureLevels.Background;
 
     private StartConsumer? FindUnstarted()
     {

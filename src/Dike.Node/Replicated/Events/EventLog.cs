@@ -50,6 +50,9 @@ internal sealed class EventLog
     /// <summary>Changes whenever a quarter of the retention's bytes has been published. Not replicated.</summary>
     public long Generation => Retention == default ? 0 : 4 * _publishedBytes / Retention.Bytes;
 
+    /// <summary>Whether the group has reached <see cref="FeatureLevels.LateStarts"/>.</summary>
+    public bool TakesLateStarts { get; set; }
+
     public FeedHead Head => new(Last, Trimmed, Retention, Consumers);
 
     /// <summary>No later event of a key was dropped. It can be far below <see cref="Trimmed"/>, so a busy key expires few others' cursors.</summary>
@@ -92,8 +95,13 @@ internal sealed class EventLog
     }
 
     /// <summary>The last event that was dropped before a consumer got it, or 0.</summary>
-    public long MissedBy(ConsumerPosition consumer) =>
-        consumer.Through < Trimmed && consumer.State != DikeConsumerState.Removed ? Trimmed : consumer.Missed;
+    public long MissedBy(ConsumerPosition consumer) => HasGapAt(consumer) ? Trimmed : consumer.Missed;
+
+    /// <summary>Whether a consumer's next event was dropped.</summary>
+    public bool HasGapAt(ConsumerPosition consumer) => consumer.Through < Trimmed && consumer.State != DikeConsumerState.Removed;
+
+    /// <summary>Whether a consumer stands at a gap, and has never got an event.</summary>
+    public bool AwaitsStart(ConsumerPosition consumer) => consumer.Through == 0 && HasGapAt(consumer);
 
     /// <summary>Why a rewind must change nothing, or null. The client has checked the same, but the log may have moved on since.</summary>
     public string? RefuseRewind(ConsumerOrder order) => Find(order.Name) is { State: not DikeConsumerState.Paused }
@@ -145,8 +153,7 @@ internal sealed class EventLog
             ConfigureFeed settings => Configure(settings),
             Consumed done => Find(done.Name) is { Generation: 0 } known && Put(known with { Through = Math.Max(known.Through, done.Through) }),
             ConsumerProgress progress => Advance(Find(progress.Reached.Name)!, progress.Reached),
-            StartConsumer start => Find(start.Name) is null
-                && Put(new(start.Name, Through: Last) { Generation = 1, StatesAfter = start.ReadsStates ? "" : null }),
+            StartConsumer start => Start(start),
             _ => Obey(((ConsumerOrderMessage)message).Order),
         };
         Trim();
@@ -176,6 +183,20 @@ internal sealed class EventLog
         }
 
         return differs;
+    }
+
+    private bool Start(StartConsumer start)
+    {
+        ConsumerPosition? known = Find(start.Name);
+        if (known is not null && !(TakesLateStarts && AwaitsStart(known)))
+        {
+            return false;
+        }
+
+        known ??= new(start.Name);
+        var started = known with { Through = Last, Generation = known.Generation + 1, Missed = 0, StatesAfter = start.ReadsStates ? "" : null };
+        Invariant.Require(!HasGapAt(started), $"{started} starts before the dropped event {Trimmed}");
+        return Put(started);
     }
 
     private bool Advance(ConsumerPosition known, ConsumerPosition reached) => Put(known with

@@ -47,7 +47,7 @@ internal sealed record Consumed(string Name, long Through) : FeedCommand(SystemC
     }
 }
 
-/// <summary>From the group's leader: a new consumer starts after the events so far. A known one stays where it is.</summary>
+/// <summary>From the group's leader: a new consumer starts after the events so far. So does one that awaits its start at a gap.</summary>
 internal sealed record StartConsumer(string Name, bool ReadsStates) : FeedCommand(SystemCommandKind.StartConsumer)
 {
     protected override void Write(WireWriter writer)

@@ -16,8 +16,14 @@ internal sealed class ConsumerPolicy(MachineContract machine, string consumer, E
     /// <summary>The entry that adds it. Null if it starts at the oldest events, by a <see cref="ConfigureFeed"/>.</summary>
     public StartConsumer? Start { get; init; }
 
+    /// <summary>Whether the application has chosen the oldest retained events, and so does without the earlier ones.</summary>
+    public bool SkipsDropped { get; init; }
+
     /// <summary>Creates the user's consumer and calls it.</summary>
     public required Func<DikeEvent[], EffectContext, Task> ConsumeAsync { get; init; }
+
+    /// <summary>Whether its next event was dropped, and neither the application nor an operator has accepted that.</summary>
+    public bool IsHeldAt(ConsumerPosition position, EventLog log) => log.HasGapAt(position) && !(SkipsDropped && position.Through == 0);
 }
 
 /// <summary>What a node's options say about a machine's events. Only leaders use it, so nodes may differ in it.</summary>

@@ -105,11 +105,15 @@ internal sealed class KeyExpiry
         return time + Math.Clamp(time - awaited.Since, ShortestWaitTicks, LongestWaitTicks);
     }
 
-    /// <summary>The key's oldest effect, wait or result that is under way, or null.</summary>
+    /// <summary>The key's oldest effect, wait or result that is under way, or its oldest failed timer; or null.</summary>
     /// <remarks>Effects without a result command count too, because builds of one revision may differ in an effect's options.</remarks>
     private OutboxItem? FindAwaited(string key) => _applier.Tables.Level >= FeatureLevels.PatientExpiry
-        ? Array.Find(_applier.Outbox.OwnedBy(key), item => item is { IsTimer: false, IsOrphan: false, Failure: null })
+        ? Array.Find(_applier.Outbox.OwnedBy(key), IsAwaited)
         : null;
+
+    /// <summary>An expiry would delete a failed timer. A failed expiry does not count, because it must run again.</summary>
+    private bool IsAwaited(OutboxItem item) =>
+        item.IsTimer ? _applier.Outbox.KeepsTimers && item.Method != Method : item is { IsOrphan: false, Failure: null };
 
     /// <summary>When the first of the key's own timers was due, if that has passed; or null.</summary>
     private long? FindLateTimer(string key, long time) => _applier.Tables.Level >= FeatureLevels.PromptExpiry

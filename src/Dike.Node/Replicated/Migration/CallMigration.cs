@@ -50,7 +50,7 @@ internal sealed class CallMigration
         CommandOutput[] prepared = [.. table.Transactions.Prepared.Select(one => one.Effects?.Output ?? CommandOutput.None)];
         IEnumerable<(uint Method, bool IsEffect)> calls = table.Outbox.ToArray()
             .Concat(prepared.SelectMany(output => output.Drafts, (_, draft) => draft.Item))
-            .Where(item => item.Kind != WorkKind.Message && !item.IsTimer)
+            .Where(item => item.Kind != WorkKind.Message && (!item.IsTimer || table.Outbox.KeepsTimers))
             .Select(item => (item.Method, item.Kind is WorkKind.Effect or WorkKind.Event))
             .Concat(table.Timers.Methods.Concat(prepared.SelectMany(output => output.Timers, (_, timer) => timer.Method))
                 .Concat(table.Transactions.Waiters.Select(waiter => waiter.Method)).Select(method => (method, false)));
@@ -68,12 +68,12 @@ internal sealed class CallMigration
     public void Migrate(RecordTable table)
     {
         PendingTimer[] droppedTimers = [.. table.Timers.All.Where(timer => Drops(timer.Method))];
-        OutboxItem[] droppedItems = Array.FindAll(table.Outbox.ToArray(), item => Drops(item, table.Outbox.Head));
+        OutboxItem[] droppedItems = Array.FindAll(table.Outbox.ToArray(), item => Drops(item, table.Outbox));
         (int Timers, int Items) kept = (table.Timers.Count - droppedTimers.Length, table.Outbox.Count - droppedItems.Length);
         PendingTimer[] timers = [.. table.Timers.All.Where(timer => !Drops(timer.Method)).Select(Convert)];
         Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
         PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
-        OutboxItem[] items = [.. table.Outbox.ToArray().Where(item => !Drops(item, table.Outbox.Head)).Select(Convert)];
+        OutboxItem[] items = [.. table.Outbox.ToArray().Where(item => !Drops(item, table.Outbox)).Select(Convert)];
         EventQueue events = Events.Convert(table.Events.Retained);
         Array.ForEach(items, item => RequireReceivable(item, table.Outbox.Head));
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
@@ -137,12 +137,12 @@ internal sealed class CallMigration
     /// <summary>Whether this build says that the pending calls of a stored method may go.</summary>
     private bool Drops(uint method) => _stored.Find(method) is { } known && _schema.Drops(known.Name);
 
-    private bool Drops(OutboxItem item, OutboxHead head) => (item.IsTimer && !CanConvert(item))
+    private bool Drops(OutboxItem item, OutboxTable outbox) => (item.IsTimer && !outbox.KeepsTimers && !CanConvert(item))
         || (item.Kind == WorkKind.Event && Events.Convert(item.Method, item.Key, item.Arguments) is null)
         || (Drops(item.Method) && (item.Ask is null || item.Kind == WorkKind.Wait)
-            && (item.Kind != WorkKind.Message || head.Signatures[item.SignatureId].Machine == _contract.Name));
+            && (item.Kind != WorkKind.Message || outbox.Head.Signatures[item.SignatureId].Machine == _contract.Name));
 
-    /// <summary>A timer that has failed holds up no deploy.</summary>
+    /// <summary>Below <see cref="FeatureLevels.KeptTimers"/>, a timer that has failed holds up no deploy.</summary>
     private bool CanConvert(OutboxItem timer)
     {
         try

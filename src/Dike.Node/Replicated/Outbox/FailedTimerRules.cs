@@ -1,19 +1,24 @@
+using Dike.Paxos;
+
 namespace Dike.Node.Replicated;
 
-/// <summary>
-/// Bounds the dead letters of timers. A program may let its timers throw as a matter of course, and must not fill up with them.
-/// The limits are constants, because they are applied.
-/// </summary>
+/// <summary>Says which failed timers stay as dead letters. The limits are constants, because they are applied.</summary>
 internal static class FailedTimerRules
 {
+    /// <summary>What all failed timers of a group may take below <see cref="Dike.Wire.FeatureLevels.KeptTimers"/>.</summary>
     public const int MaxBytes = 4 << 20;
 
-    /// <summary>One schedule that always fails must not push out the dead letters of all others.</summary>
+    /// <summary>A schedule that always fails must not fill the outbox.</summary>
     public const int MaxOfOneCall = 32;
 
-    /// <summary>Drops the oldest failed timers until another fits.</summary>
+    /// <summary>Whether a schedule's failed run merges into its call's dead letters. It replaces none, as one may be a plain timer.</summary>
+    public static bool Merges(HeldCommand run, OutboxTable table) =>
+        table.KeepsTimers && Find(run, table).Count(item => item.Failure is not null) >= MaxOfOneCall;
+
+    /// <summary>Drops the oldest failed timers until another fits. This is the rule below <see cref="Dike.Wire.FeatureLevels.KeptTimers"/>.</summary>
     public static void MakeRoom(OutboxItem timer, OutboxTable table)
     {
+        Invariant.Require(!table.KeepsTimers, $"a failed timer is dropped for one of key '{timer.Key}'");
         if (Find(timer, table) is { Length: >= MaxOfOneCall } same)
         {
             table.Drop(same[0]);

@@ -70,7 +70,7 @@ internal static class InboxRules
             return true;
         }
 
-        // A failed timer holds up no deploy, so its command may be gone.
+        // Below the level KeptTimers, a failed timer holds up no deploy, so its command may be gone.
         if (item.IsTimer && (applier.Contract.Find(item.Method) is not { IsEffect: false, IsQuery: false }
             || applier.Contract.Check(item.Method, item.Arguments.Span) == Fit.No))
         {

@@ -38,8 +38,11 @@ internal sealed class OutboxTable
     /// <summary>Without waits. Their requests and replies count, and a group that is full of waits must still take the replies.</summary>
     public long Bytes => Messages.Bytes + Effects.Bytes + Inbox.Bytes + DeadLetters.Bytes;
 
-    /// <summary>What counts towards <c>MaxOutboxBytes</c>. Failed timers and stopped loops do not, because they must hold up nothing.</summary>
-    public long BacklogBytes => Bytes - DeadLetters.TimerBytes - DeadLetters.LoopBytes;
+    /// <summary>What counts towards <c>MaxOutboxBytes</c>. Stopped loops do not, and neither do failed timers while they have a cap.</summary>
+    public long BacklogBytes => Bytes - (KeepsTimers ? 0 : DeadLetters.TimerBytes) - DeadLetters.LoopBytes;
+
+    /// <summary>Whether the group has reached <see cref="Dike.Wire.FeatureLevels.KeptTimers"/>.</summary>
+    public bool KeepsTimers { get; set; }
 
     /// <summary>The part of <see cref="BacklogBytes"/> that loops of messages have caused.</summary>
     public long LoopBytes => Messages.LoopBytes + Effects.LoopBytes + Inbox.LoopBytes;
@@ -155,7 +158,7 @@ internal sealed class OutboxTable
 
     public void AddDeadLetter(OutboxItem item, string reason)
     {
-        if (item.IsTimer)
+        if (item.IsTimer && !KeepsTimers)
         {
             FailedTimerRules.MakeRoom(item, this);
         }

@@ -88,6 +88,8 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
         States.InvariantAfter ??= Level >= FeatureLevels.InvariantCulture ? States.Applying : null;
         Timers.Calls.ComparesValues = Level >= FeatureLevels.EqualArguments;
         Timers.Hold(Level == FeatureLevels.WorkflowScopes && Type.HasSignals ? IsSignalExpiry : null);
+        Outbox.KeepsTimers = Level >= FeatureLevels.KeptTimers;
+        Events.TakesLateStarts = Level >= FeatureLevels.LateStarts;
         States.Indexes?.MaySave = Level >= FeatureLevels.Background;
         if (Disk is null && layers is not null && States.KeepsBytes)
         {

@@ -1,3 +1,6 @@
+using Dike.Paxos;
+using Dike.Wire;
+
 namespace Dike.Node.Replicated;
 
 /// <summary>The open tickets of a group as its commands see them: they live in the sessions of those who wait, replicated, so every replica says the same.</summary>
@@ -24,12 +27,17 @@ internal sealed class GroupTickets(SessionTable sessions, MachineContract contra
         return isOpen;
     }
 
-    public override void NoteAnswer(CommandId commandId, CommandContext context)
+    /// <summary>A ticket from a backup, or from before results had owners, passes for the key's own.</summary>
+    public override bool IsOfOtherKey(long slot, CommandId commandId, CommandContext context)
     {
-        if (sessions.FindTicket(commandId) is { Owner: > KeyTag.None } ticket && ticket.Owner != KeyTag.Of(context.Ring!, context.Key))
+        if (context.Level < FeatureLevels.OwnTickets || contract.Scope != StateScope.Key || !sessions.IsOpenTicket(slot, commandId))
         {
-            sessions.HasSharedTickets = true;
+            return false;
         }
+
+        StoredResult? ticket = sessions.FindTicket(slot, commandId);
+        Invariant.Require(ticket is { Status: CallStatus.Deferred } && ticket.Slot == slot, $"the open ticket of {commandId} at slot {slot}");
+        return ticket.Owner > KeyTag.None && ticket.Owner != KeyTag.Of(context.Ring!, context.Key);
     }
 
     public override void RanOutOfTimers(int allowed) => findings()?.TimersLeft = allowed;

@@ -62,9 +62,6 @@ internal sealed class SessionTable
     /// <summary>The <see cref="Session.Released"/> of all sessions that have one, in the order of their last use.</summary>
     public IEnumerable<SessionRelease> Releases => _byUse.Select(session => session.Released).OfType<SessionRelease>();
 
-    /// <summary>Whether a command has answered a ticket of another key since this table was loaded. Not replicated.</summary>
-    public bool HasSharedTickets { get; set; }
-
     /// <summary>Results and open tickets that outlive their sessions.</summary>
     public IdempotencyTable Idempotency { get; } = new();
 
@@ -145,7 +142,8 @@ internal sealed class SessionTable
     public bool IsOpenTicket(long slot, CommandId commandId) => HoldsTicket(slot, commandId) || Idempotency.IsOpenTicket(slot, commandId);
 
     /// <summary>What stands for the result of a command whose ticket is open.</summary>
-    public StoredResult? FindTicket(CommandId commandId) => Find(commandId)?.Find(commandId.Sequence) ?? Idempotency.FindUnfinished(commandId);
+    public StoredResult? FindTicket(long slot, CommandId commandId) =>
+        HoldsTicket(slot, commandId) ? Find(commandId)!.Find(commandId.Sequence) : Idempotency.FindUnfinished(commandId);
 
     /// <summary>Answers an open ticket.</summary>
     public void Complete(CommandId commandId, StoredResult result)

@@ -54,6 +54,9 @@ internal static class TimerRules
         }
     }
 
+    /// <summary>Whether it runs again after a failure: a schedule does, and so does a key's expiry.</summary>
+    public static bool Repeats(PendingTimer timer, Applier applier) => timer.Every is not null || timer.Method == applier.Expiry?.Method;
+
     /// <summary>An origin for a schedule from before its level, which may run for years. No command has a negative index.</summary>
     private static IdSecret? Adopt(in SystemContext context) => context.Applier.Tables.Level >= FeatureLevels.Origins
         ? context.At.Header.Secret?.FreshOrigin(context.At.Header.Seed, -context.At.Slot.Value)
@@ -72,15 +75,20 @@ internal static class TimerRules
         Applier applier = context.Applier;
         string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}";
         bool isKept = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
-        if (isKept)
+        bool merges = isKept && Repeats(timer, applier) && FailedTimerRules.Merges(timer, applier.Outbox);
+        if (isKept && !merges)
         {
+            int before = applier.Outbox.DeadLetters.Count;
             applier.Outbox.AddDeadLetter(ItemOf(timer, context), reason);
+            Invariant.Require(!applier.Outbox.KeepsTimers || applier.Outbox.DeadLetters.Count == before + 1, $"{timer.Id} displaces a dead letter");
         }
 
         if (isHolder)
         {
             string command = applier.Contract.Find(timer.Method)?.Name ?? timer.Method.ToString("x8", CultureInfo.InvariantCulture);
-            string fate = isKept ? "It is a dead letter; see 'dike outbox list'. " : "";
+            string fate = merges ? $"It repeats, and has {FailedTimerRules.MaxOfOneCall} dead letters already, so this run gets none. "
+                : isKept ? "It is a dead letter; see 'dike outbox list'. "
+                : "";
             context.Outputs.FailedTimers.Add(new FailedTimer(command, timer.Key, context.At.Slot, fate + reason));
         }
     }

@@ -115,7 +115,7 @@ internal sealed class GroupCapture
     {
         OutboxTable table = applier.Outbox;
         ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All).Concat(table.Waits.All)
-            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.Event) && !item.IsTimer && item.Method != AskNote.NoMethod)
+            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.Event) && item.Method != AskNote.NoMethod)
             .ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
         return !table.Head.IsUsed ? null : new OutboxSummary(
             table.Messages.Count + table.Inbox.Count + table.Waits.Count,

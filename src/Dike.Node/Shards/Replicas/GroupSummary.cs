@@ -75,8 +75,8 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <inheritdoc cref="StateTable.StoredBytes"/>
     public long StateBytes { get; } = core.Applier.States.StoredBytes;
 
-    /// <inheritdoc cref="SessionTable.HasSharedTickets"/>
-    public bool HasSharedTickets { get; } = core.Applier.Sessions.HasSharedTickets;
+    /// <summary>Whether its machine keeps or passes tickets of deferred replies.</summary>
+    public bool HasTickets { get; } = !core.Applier.Contract.Deferred.IsEmpty;
 
     public long SessionBytes { get; } = core.Applier.Sessions.Bytes;
 

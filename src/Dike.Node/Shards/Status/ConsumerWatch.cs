@@ -54,7 +54,14 @@ internal sealed class ConsumerWatch(ShardSetup setup)
                 + $"Register it again, or run 'dike consumers remove {consumer.Name}'.";
         }
 
-        if (consumer.MissedUntil is { } missed)
+        if (consumer is { IsHeldAtGap: true, MissedUntil: { } dropped })
+        {
+            yield return Invariant($"It is held, because it has missed events up to {dropped:u}, which were dropped before it got them. ")
+                + $"To continue without them, run 'dike consumers accept-gap {consumer.Name}'. "
+                + "Or set Start in AddConsumer: CurrentStates begins with each key's state, Oldest with the retained events, and Now with new ones. "
+                + "That needs a new name if the consumer has run before, or below feature level 8.";
+        }
+        else if (consumer.MissedUntil is { } missed)
         {
             yield return Invariant($"It has missed events up to {missed:u}, which were dropped before it started or while it was removed. ")
                 + $"Register it under a new name with Start = CurrentStates, or run 'dike consumers accept-gap {consumer.Name}'.";

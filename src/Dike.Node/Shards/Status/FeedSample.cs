@@ -65,6 +65,7 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
             Lag = log.Retained.CountFrom(next) + (position.StatesAfter is null ? 0 : 1),
             IsReadingStates = position.StatesAfter is not null,
             MissedUntil = ConsumerStatusCodec.TimeOf(log.MissedBy(position)),
+            IsHeldAtGap = core.Feed.Policy.Consumers.Any(one => one.Consumer == position.Name && one.IsHeldAt(position, log)),
             OldestAge = AgeAt(next, log.Retained, utcTicks),
             UsagePercent = next == 0 ? int.CreateSaturating(100 * log.PinnedBytes / options.MaxOutboxBytes) : 0,
             LastError = run?.Error,

@@ -17,6 +17,7 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
     private Observers? _observers;
     private Sorter? _sorter;
     private int _lastEntry;
+    private bool _hasHealed;
 
     public override int Acknowledged => _acknowledged.Count;
 
@@ -37,7 +38,16 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
         machines.AddConsumer<Diary, Sorter>(Sorter.Name, consumer => consumer.MaxRetryDelay = TimeSpan.FromMilliseconds(300));
         if (_sorter is not null)
         {
-            machines.AddConsumer<Diary, Mirror>(Mirror.Name, one => (one.Start, one.MaxBatchSize) = (DikeConsumerStart.CurrentStates, 1));
+            machines.AddConsumer<Diary, Mirror>(Mirror.Name, one =>
+            {
+                // In odd seeds it has no start at first, so it must be held wherever events were dropped.
+                if (Seed % 2 == 0 || _hasHealed)
+                {
+                    one.Start = DikeConsumerStart.CurrentStates;
+                }
+
+                one.MaxBatchSize = 1;
+            });
         }
     }
 
@@ -89,6 +99,7 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
 
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
+        _hasHealed = true;
         _observers!.AreEager = true;
         await CatchUpAsync(run).ConfigureAwait(true);
 

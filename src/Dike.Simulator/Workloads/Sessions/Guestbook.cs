@@ -12,7 +12,7 @@ internal sealed partial class Guestbook
     [Command]
     public string Sign(int entry, CommandContext context) => Add(entry, context.CommandId);
 
-    [Command]
+    [Command(TicketLapses = false)]
     public Reply<string> SignLater(int entry, int delayMs, CommandContext context)
     {
         Reply<string> reply = Reply.Defer(out Deferred<string> ticket);

@@ -6,11 +6,15 @@ namespace Dike.Testing.Workloads;
 /// <summary>
 /// Commands, transactions, messages and timers race with the expiry of their keys. No key may be revived, no cancelled timer may run, no message
 /// may arrive before it was sent, and each coin must reach the office once. The hosts have a culture that no handler may see.
+/// In odd seeds, no failed timer may be lost, and no key may answer the ticket of another.
 /// </summary>
 internal sealed class TimeWorkload(int seed) : Workload(seed)
 {
     private const int Keys = 8;
 
+    private static readonly string[] Gongs = ["gong 0", "gong 1", "gong 2"];
+
+    private int _certainStrokes;
     private int _lastEntry;
     private int _certainCoins;
     private int _doubtfulCoins;
@@ -23,13 +27,43 @@ internal sealed class TimeWorkload(int seed) : Workload(seed)
 
     protected override bool UpgradesDike => false;
 
+    private bool HasGongs => Seed % 2 == 1;
+
     public override async Task RunAsync()
     {
         CultureInfo.CurrentCulture = new CultureInfo("") { NumberFormat = { NumberDecimalSeparator = "," } };
         await base.RunAsync().ConfigureAwait(false);
     }
 
-    protected override void AddMachine(StateMachineCollection machines) => machines.Add<Locker>();
+    protected override void AddMachine(StateMachineCollection machines)
+    {
+        machines.Add<Locker>();
+        if (HasGongs)
+        {
+            machines.Add<Gong>(ring => ring.Partitions = 2);
+        }
+    }
+
+    protected override async Task OperateAsync(SimulationContext run)
+    {
+        for (int round = 0; HasGongs && round < 4; round++)
+        {
+            string key = Gongs[run.Random.Next(Gongs.Length)];
+            try
+            {
+                await run.Client.Gong(key).WindAsync().ConfigureAwait(true);
+                _certainStrokes += Gong.Strokes;
+                string answerer = await run.Client.Gong(key).LendAsync(Gongs[run.Random.Next(Gongs.Length)]).ConfigureAwait(true);
+                run.Require(answerer == key, $"The key '{answerer}' has answered a ticket of '{key}'.");
+            }
+            catch (DikeException error) when (error is not CommandFailedException)
+            {
+                run.Cluster.Note($"{key}: {error.Message}");
+            }
+
+            await PauseAsync(run, 800).ConfigureAwait(true);
+        }
+    }
 
     protected override async Task CallAsync(SimulationContext run)
     {
@@ -74,8 +108,23 @@ internal sealed class TimeWorkload(int seed) : Workload(seed)
         run.Require(
             coins >= _certainCoins && coins <= _certainCoins + _doubtfulCoins,
             $"The office has {coins} coins of {_certainCoins} certain and {_doubtfulCoins} doubtful ones.");
+        if (HasGongs && isLast)
+        {
+            await CheckGongsAsync(run).ConfigureAwait(true);
+        }
 
         static bool IsBusy(Node.Groups.GroupCore replica) => replica.Machine == nameof(Locker) && replica.Members.Role == Paxos.ReplicaRole.Voter
             && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applier.States.Keys.Any(key => key != Locker.Office));
+    }
+
+    private async Task CheckGongsAsync(SimulationContext run)
+    {
+        await Task.WhenAll(Gongs.Select(key => run.Client.Gong(key).FixAsync())).ConfigureAwait(true);
+        await run.Client.Admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters)).ConfigureAwait(true);
+        await run.RunUntilIdleAsync().ConfigureAwait(true);
+
+        (int Set, int Struck)[] gongs = await Task.WhenAll(Gongs.Select(key => run.Client.Gong(key).ReadAsync())).ConfigureAwait(true);
+        (int set, int struck) = (gongs.Sum(gong => gong.Set), gongs.Sum(gong => gong.Struck));
+        run.Require(struck == set && set >= _certainStrokes, $"{struck} of {set} timers have run, of {_certainStrokes} acknowledged ones.");
     }
 }

@@ -72,7 +72,7 @@ public static class DikeConsumerAdmin
         this IDikeAdmin admin, string name, DateTimeOffset? from, string? ring = null, CancellationToken cancellationToken = default) =>
         new ConsumerCalls(admin, ring, cancellationToken).OrderAsync(ConsumerAction.Rewind, name, from: from);
 
-    /// <summary>Clears <see cref="DikeConsumerStatus.MissedUntil"/> and its warning.</summary>
+    /// <summary>Lets a consumer continue without the events that it has missed, and clears <see cref="DikeConsumerStatus.MissedUntil"/>.</summary>
     /// <inheritdoc cref="PauseConsumerAsync"/>
     public static Task<DikeConsumerChange> AcceptConsumerGapAsync(
         this IDikeAdmin admin, string name, string? ring = null, CancellationToken cancellationToken = default) =>
