@@ -78,6 +78,10 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
         }
     }
 
+    /// <summary>An error quotes the node's reason without its period.</summary>
+    private static bool RefusesRange(ContractMismatchException error) =>
+        error.Message.Contains(EventRange.Refusal.TrimEnd('.'), StringComparison.Ordinal);
+
     private static Task EndAsync(CancellationTokenSource stop, IEnumerable<Task> calls)
     {
 #pragma warning disable CA1849 // CancelAsync would leave the thread of a virtual cluster.
@@ -141,7 +145,7 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
         {
             answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
         }
-        catch (ContractMismatchException error) when (WithDeletions && error.Message.Contains(EventRange.Refusal, StringComparison.Ordinal))
+        catch (ContractMismatchException error) when (WithDeletions && RefusesRange(error))
         {
             // A node that lacks the field holds its cluster below the level at which deletions are noted.
             call = call with { Arguments = Payloads.Encode(range.Write) };
