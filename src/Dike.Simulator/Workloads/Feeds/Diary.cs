@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Testing.Workloads;
 
 /// <param name="Number">Counts a key's entries from 1.</param>
@@ -19,6 +21,15 @@ internal abstract class DiaryBase
 
     /// <summary>Some calls reject after they have published, which must leave nothing.</summary>
     protected static Reply End(int entry) => entry % 7 == 0 ? Reply.Reject("unlucky") : Reply.Done;
+
+    /// <summary>Some calls pass the key on to its next owner, whose entries count from 1 again.</summary>
+    protected static void MayLeave(int entry, CommandContext context)
+    {
+        if (entry % 3 == 0 && context.Level >= FeatureLevels.EventDeletions)
+        {
+            context.Forget();
+        }
+    }
 
     protected int Add(int entry)
     {
@@ -46,6 +57,13 @@ internal sealed partial class Diary : DiaryBase
     }
 
     [Command]
+    public void Stay(int entry, CommandContext context)
+    {
+        context.Publish(new Written(Add(entry), entry));
+        MayLeave(entry, context);
+    }
+
+    [Command]
     public void Forward(int entry, string to, CommandContext context) => context.Send<Diary>(to).Write(entry);
 }
 
@@ -63,6 +81,13 @@ internal sealed partial class WideDiary : DiaryBase
         }
 
         return End(entry);
+    }
+
+    [Command]
+    public void Stay(int entry, CommandContext context)
+    {
+        context.Publish(new WidelyWritten(Add(entry), entry));
+        MayLeave(entry, context);
     }
 
     [Command]

@@ -72,10 +72,16 @@ internal sealed class FeedWorkload(int seed) : Workload(seed)
 
     protected override async Task CallAsync(SimulationContext run)
     {
-        (string one, string other, int kind) = (Keys[run.Random.Next(Keys.Length)], Keys[run.Random.Next(Keys.Length)], run.Random.Next(5));
+        (string one, string other, int kind) = (Keys[run.Random.Next(Keys.Length)], Keys[run.Random.Next(Keys.Length)], run.Random.Next(6));
         int entry = ++_lastEntry;
         try
         {
+            if (kind == 5)
+            {
+                await run.Client.Diary(FeedAudit.SharedKey).StayAsync(entry).ConfigureAwait(true);
+                return;
+            }
+
             await (kind switch
             {
                 0 => run.Client.TransactAsync(transaction =>

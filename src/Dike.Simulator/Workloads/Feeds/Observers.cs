@@ -1,3 +1,5 @@
+using Dike.Client;
+
 namespace Dike.Testing.Workloads;
 
 /// <summary>A watcher and a reader for each key, and a reader of the ring. They dawdle, break off, and continue from their cursors.</summary>
@@ -21,6 +23,7 @@ internal sealed class Observers(SimulationContext run, FeedAudit audit, string[]
     public void Start()
     {
         _ = RepeatAsync("", () => ReadAsync(RingReader, ""));
+        _ = RepeatAsync(FeedAudit.SharedKey, ReadAsOwnerAsync);
         foreach (string key in keys)
         {
             _ = RepeatAsync(key, () => WatchAsync(key), isWatch: true);
@@ -95,6 +98,22 @@ internal sealed class Observers(SimulationContext run, FeedAudit audit, string[]
             if (await BreaksOffAsync().ConfigureAwait(true))
             {
                 return;
+            }
+        }
+    }
+
+    /// <summary>Reads as an HTTP stream does: from the key's last deletion to its next one.</summary>
+    private async Task ReadAsOwnerAsync()
+    {
+        OwnerFeed feed = ((IOwnedEvents)run.Client.DiaryEvents(FeedAudit.SharedKey)).OfOwner!;
+        string? start = await feed.FindStartAsync(cursor: null, CancellationToken.None).ConfigureAwait(true);
+        int? before = mayExpire && start is null ? null : 0;
+        await foreach (DikeEventBatch batch in feed.ReadBatchesAsync(start, CancellationToken.None).ConfigureAwait(true))
+        {
+            foreach (Written value in batch.Events.Select(one => (Written)one.Data!))
+            {
+                audit.SawAsOwner(value, before);
+                before = value.Number;
             }
         }
     }
