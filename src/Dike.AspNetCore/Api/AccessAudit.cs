@@ -73,5 +73,14 @@ internal sealed class AccessAudit(ApiMachine machine, DikeApiBuilder api, ApiSta
             hasIssuer || providers.Length < 2,
             $"the route {name} identifies a user without the issuer, but users of {string.Join(" and ", providers)} can have the same id or name. "
             + $"{UserIds.Advice}. If ids are unique across all of them, call SuppressWarning(\"{UserIds.Subject}\")");
+
+        foreach (string scheme in hasIssuer ? [] : providers)
+        {
+            string? issuers = SchemeIssuers.DescribeSeveralAsync(services, scheme).GetAwaiter().GetResult();
+            machine.Require(
+                issuers is null,
+                $"the route {name} identifies a user without the issuer, but the scheme {scheme} accepts {issuers}, whose users can have the same "
+                + $"id or name. {UserIds.Advice}. If ids are unique across all of them, call SuppressWarning(\"{UserIds.Subject}\")");
+        }
     }
 }

@@ -26,6 +26,9 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
     /// <summary>Whether its policy can tell one key from another. The audit sets it at the start.</summary>
     public bool PolicyMayReadKey { get; set; } = true;
 
+    /// <summary>Whether the caller chooses a key of which the authorization middleware has shown the policy nothing.</summary>
+    public bool ChecksBuiltKey => PolicyMayReadKey && machine.Key.HasOnlyOtherParameters;
+
     /// <summary>Null unless it takes the user's id or name. The audit sets it at the start.</summary>
     public UserIds? Users { get; set; }
 
@@ -39,6 +42,11 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
         {
             http.Response.Headers.CacheControl = "no-store";
             Users?.Check(http);
+            if (ChecksBuiltKey)
+            {
+                await RequireBuiltKeyAsync(http).ConfigureAwait(false);
+            }
+
             await AnswerAsync(http).ConfigureAwait(false);
         }
         catch (Exception error) when (http.RequestAborted.IsCancellationRequested && error is OperationCanceledException or DikeException)
@@ -75,6 +83,15 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
     /// <summary>The policy to ask about each key that the route finds, or null if its answer cannot depend on the key.</summary>
     protected async ValueTask<KeyPolicy?> KeyPolicyAsync(HttpContext http) =>
         PolicyMayReadKey ? await KeyPolicy.OfAsync(http).ConfigureAwait(false) : null;
+
+    private async Task RequireBuiltKeyAsync(HttpContext http)
+    {
+        KeyPolicy? policy = await KeyPolicy.OfAsync(http).ConfigureAwait(false);
+        if (policy is not null && !await policy.AdmitsAsync(machine.KeyOf(http)).ConfigureAwait(false))
+        {
+            throw new InvalidRequestException(RouteKey.Name, "The policy refuses this key.", StatusCodes.Status403Forbidden);
+        }
+    }
 
     /// <summary>The middleware for request timeouts cancels the token that otherwise says that the caller has left.</summary>
     private async Task<bool> TryAnswerTimeoutAsync(HttpContext http, Exception error)

@@ -15,7 +15,7 @@ public static class DikeApiExtensions
     /// <summary>
     /// Serves the chosen methods of a machine. The app starts only if you call <c>RequireAuthorization</c> or <c>AllowAnonymous</c> on the
     /// result or on an enclosing group. A policy finds the key in the route value <c>key</c>, which is empty for a route without that segment.
-    /// A route that finds keys then asks the policy about each of them.
+    /// A route that finds keys then asks the policy about each of them, and so does one that builds its key from other route parameters.
     /// </summary>
     /// <typeparam name="TMachine">The state machine.</typeparam>
     /// <param name="endpoints">The app or a route group.</param>

@@ -53,7 +53,7 @@ internal sealed class ExactCacheKey(ApiRoute route, IOutputCachePolicy? inner) :
         }
 
         // A cached answer would bypass the policy's check of each key.
-        if (route is KeysRoute || (route is PageRoute or OwnerRoute && route.PolicyMayReadKey))
+        if (route is KeysRoute || route.ChecksBuiltKey || (route is PageRoute or OwnerRoute && route.PolicyMayReadKey))
         {
             context.AllowCacheStorage = false;
         }

@@ -28,9 +28,10 @@ internal sealed class KeyPolicy(HttpContext http, AuthorizationPolicy policy)
     }
 
     /// <summary>The policy finds the key in the route value <c>key</c>, as in a route for one key.</summary>
-    /// <param name="key">As a URL has it, before <c>KeyFrom</c>.</param>
+    /// <param name="key">As a URL has it, before <c>KeyFrom</c>. If the template has no <c>{key}</c>, the key that it builds.</param>
     public async Task<bool> AdmitsAsync(string? key)
     {
+        object? routed = http.Request.RouteValues[RouteKey.Name];
         http.Request.RouteValues[RouteKey.Name] = key;
         try
         {
@@ -38,7 +39,7 @@ internal sealed class KeyPolicy(HttpContext http, AuthorizationPolicy policy)
         }
         finally
         {
-            http.Request.RouteValues[RouteKey.Name] = "";
+            http.Request.RouteValues[RouteKey.Name] = routed;
         }
     }
 }

@@ -13,6 +13,7 @@ internal sealed class RequestTemplate
     private const string UserIssuer = "user:issuer";
     private const string UserName = "user:name";
     private const string ClaimPrefix = "claim:";
+    private const string IssuerClaim = $"{ClaimPrefix}iss";
 
     private readonly DikeHttpOptions _options;
 
@@ -41,14 +42,17 @@ internal sealed class RequestTemplate
 
     public bool HasKey => Uses(RouteKey.Name);
 
+    /// <summary>Whether the caller chooses its value by route parameters, none of which is the route value <c>key</c>.</summary>
+    public bool HasOnlyOtherParameters => !HasKey && RouteParameters.Any();
+
     /// <summary>Whether it takes a value from the signed-in user, which the caller cannot choose.</summary>
-    public bool DependsOnUser => Sources.Except(RouteParameters).Any(source => source != UserIssuer);
+    public bool DependsOnUser => Sources.Except(RouteParameters).Any(source => source is not (UserIssuer or IssuerClaim));
 
     /// <summary>Whether it takes a value that identifies a user only among those of one issuer.</summary>
     public bool NamesUser => Sources.Any(source => source is UserId or UserName or $"{ClaimPrefix}sub" or $"{ClaimPrefix}{ClaimTypes.NameIdentifier}"
         || source == ClaimPrefix + _options.UserIdClaim);
 
-    public bool NamesIssuer => Uses(UserIssuer) || Uses($"{ClaimPrefix}iss");
+    public bool NamesIssuer => Uses(UserIssuer) || Uses(IssuerClaim);
 
     /// <summary>Whether all its strings for one caller begin alike, and end with the URL's key.</summary>
     public bool EndsWithKey => _parts is [.., var last, ""] && IsKey(last) && Sources.Count(IsKey) == 1;

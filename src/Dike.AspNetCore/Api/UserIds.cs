@@ -5,7 +5,7 @@ namespace Dike.AspNetCore.Api;
 
 /// <summary>
 /// Keeps one id from standing for two users, on the routes that build the same keys from it. The start sees the app's schemes. But one scheme
-/// can have several issuers, and only requests show those.
+/// can have several issuers, and its options do not always show those.
 /// </summary>
 /// <param name="machine">Has the options, and names the machine in messages.</param>
 /// <param name="hasIssuer">Whether the routes put the issuer beside the id.</param>

@@ -85,7 +85,9 @@ internal sealed class BackupScheduler(NodeParts parts, BackupCondition condition
             // No failure of a backup or of its store may stop the node.
             stopping.ThrowIfCancellationRequested();
             string reason = stall.IsCancellationRequested ? $"The store made no progress for {StallTimeout.Minutes} minutes." : error.Message;
-            condition.Error = reason;
+
+            // Status output gets pasted into tickets, and the cluster's id, which names its folder, is the secret of HTTP cursors.
+            condition.Error = reason.Replace(clusterId.ToString(), "CLUSTER-ID", StringComparison.Ordinal);
             BackupLog.Failed(parts.Logger, _node, _plan.Location, reason);
             return false;
         }

@@ -25,6 +25,8 @@ public sealed class AccessTests
             (EveryUser, web => web.MapDike<Jar>("/j", api => api.ExposePages()).RequireAuthorization("users")),
             (EveryUser, web => web.MapGroup("/g").RequireAuthorization().MapDike<Jar>("/j", api => api.ExposeKeys("Read"))),
             (EveryUser, web => web.MapDike<Jar>("/{id}", api => api.KeyFrom("{id}").Expose("Read")).RequireAuthorization()),
+            (EveryUser, web => web.MapDike<Jar>("/{a}/{b}", api => api.KeyFrom("j-{a}:{b}").ExposeEvents()).RequireAuthorization()),
+            (EveryUser, web => web.MapDike<Jar>("/{id}", api => api.KeyFrom("{claim:iss}|{id}").Expose("Read")).RequireAuthorization()),
             (EveryUser, web => web.MapDike<Jar>("/j", api => api.ExposeEvents()).RequireAuthorization(policy => policy.RequireAuthenticatedUser())),
             ("started", web => web.MapDike<Jar>("/j", api => api.Expose("Read").AllowAllKeys()).RequireAuthorization()),
             ("started", web => web.MapDike<Jar>("/j", api => api.KeyFrom("only").Expose("Read")).RequireAuthorization()),
@@ -110,6 +112,22 @@ public sealed class AccessTests
 
         Assert.Equal("200 {'key':'ann','value':7}", await app.SendAsync("/lockers/owner-of-tag?tag=red", null, Ann));
         Assert.Matches("^404 .*No key has this value", await app.SendAsync("/lockers/owner-of-tag?tag=blue", null, Ann));
+    }
+
+    [Theory]
+    [InlineData("/{id}", "{id}", "")]
+    [InlineData("/{tenant}/{id}", "{tenant}:{id}", "acme")]
+    [InlineData("/{key}/{id}", "{id}", "ann")]
+    public async Task KeyFromOtherRouteParameters_IsShownToThePolicy(string pattern, string template, string first)
+    {
+        await using PurseApp app = await JarApp.StartAsync(
+            web => web.MapDike<Jar>(pattern, api => api.KeyFrom(template).Expose("Tip", "Read")).RequireAuthorization("own"), AddPolicies);
+        string prefix = first == "" ? "" : $"/{first}";
+
+        Assert.Equal("200 5", await app.SendAsync($"{prefix}/ann/tip", "{'amount':5}", Ann));
+        Assert.Matches("^403 ", await app.SendAsync($"{prefix}/bob/tip", "{'amount':5}", Ann));
+        Assert.Matches("^403 ", await app.SendAsync($"{prefix}/bob/read", null, Ann));
+        Assert.Equal(1, await app.Cluster.Client.JarPartitions().CountAsync());
     }
 
     /// <summary>The message of the refusal, or "started".</summary>

@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using System.Text.Encodings.Web;
 using Dike.Testing;
 using HttpApi;
 using Microsoft.AspNetCore.Authentication;
@@ -8,6 +9,7 @@ using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Dike.TestCluster.Tests.Web;
@@ -46,6 +48,28 @@ public sealed class IdentityProviderTests
         static void Forwarding(IServiceCollection services) => Bearers(services.AddAuthentication("any").AddPolicyScheme("any", null, _ => { }).Services);
 
         static AuthorizeAttribute Only(string scheme) => new() { AuthenticationSchemes = scheme };
+    }
+
+    [Fact]
+    public async Task Start_IsRefused_IfTheOptionsOfOneSchemeShowSeveralIssuers()
+    {
+        const string Entra = "https://login.example.org";
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Jar>(nodes: 1);
+        (string Expected, string Key, Action<TokenOptions> Configure)[] cases =
+        [
+            ("scheme jwt accepts the issuers a and b.*user:issuer", "{user:id}", one => one.TokenValidationParameters = new(null, ["a", "b"])),
+            ("the issuers a and b", "{user:name}", one => one.TokenValidationParameters = new("a", ["b"])),
+            ("the tenants of .*/common", "{user:id}", one => one.Authority = $"{Entra}/common/v2.0"),
+            ("the tenants of .*/organizations", "{user:id}", one => one.Authority = $"{Entra}/organizations"),
+            ("started", "{user:id}", one => one.Authority = $"{Entra}/acme/v2.0"),
+            ("started", "{user:id}", one => one.TokenValidationParameters = new("a", ["a"])),
+            ("started", "{user:issuer}|{user:id}", one => one.TokenValidationParameters = new(null, ["a", "b"])),
+        ];
+
+        await Assert.AllAsync(cases, async one => Assert.Matches(one.Expected, await AccessTests.TryStartAsync(
+            cluster,
+            web => Map(web, one.Key).RequireAuthorization(),
+            services => Begin(services).AddScheme<TokenOptions, TokenHandler>("jwt", one.Configure))));
     }
 
     [Fact]
@@ -108,5 +132,21 @@ public sealed class IdentityProviderTests
     {
         services.AddDataProtection().DisableAutomaticKeyGeneration().UseEphemeralDataProtectionProvider();
         return services.AddAuthorization().AddAuthentication();
+    }
+
+    private sealed record TokenRules(string? ValidIssuer, IEnumerable<string>? ValidIssuers);
+
+    /// <summary>Has the properties of <c>JwtBearerOptions</c> and <c>OpenIdConnectOptions</c> that name issuers.</summary>
+    private sealed class TokenOptions : AuthenticationSchemeOptions
+    {
+        public string? Authority { get; set; }
+
+        public TokenRules TokenValidationParameters { get; set; } = new(null, null);
+    }
+
+    private sealed class TokenHandler(IOptionsMonitor<TokenOptions> options, ILoggerFactory logs)
+        : AuthenticationHandler<TokenOptions>(options, logs, UrlEncoder.Default)
+    {
+        protected override Task<AuthenticateResult> HandleAuthenticateAsync() => Task.FromResult(AuthenticateResult.NoResult());
     }
 }

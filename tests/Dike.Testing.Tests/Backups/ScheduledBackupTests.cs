@@ -43,6 +43,21 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
         });
     }
 
+    [Fact]
+    public async Task Warning_HidesTheIdOfTheCluster()
+    {
+        await StartAsync();
+        await UntilAsync(() => _store.Puts == 1);
+        string folder = _store.All[0].Folder;
+        _store.Before = (_, _) => Task.FromException(new IOException($"Access to /backups/{folder} is denied."));
+
+        await UntilAsync(() => Conditions.Any(one => one.Error is not null));
+
+        IReadOnlyList<NodeStatus> nodes = await _cluster.Client.Admin.GetStatusAsync(Token);
+        Assert.EndsWith("/backups/CLUSTER-ID is denied.", Conditions.First(one => one.Error is not null).Warning, StringComparison.Ordinal);
+        Assert.DoesNotContain(nodes.SelectMany(node => node.Warnings), text => text.Contains(folder, StringComparison.Ordinal));
+    }
+
     [Theory]
     [InlineData("list", false)]
     [InlineData("put", false)]
