@@ -35,6 +35,8 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
 
     public ushort Protocol { get; private set; }
 
+    public ushort FeatureLevel { get; private set; }
+
     /// <summary>Whether a Hello has been accepted or refused.</summary>
     public bool IsHandshaken => _isHandshaken;
 
@@ -196,6 +198,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
         }
 
         Protocol = Protocols.Choose(hello)!.Value;
+        FeatureLevel = hello.Extensions.FeatureLevel;
 
         // The Welcome is queued before the role is open: it is the first frame the other end sees.
         connection.Send(acceptor.Local.MakeWelcome(hello.Role, Protocol));

@@ -32,7 +32,7 @@ public sealed class BackupFileTests
             Assert.NotNull(await RefusalAsync([.. file[..(at + 1)], (byte)random.Next(256), .. file[(at + 1)..]]));
         }
 
-        Assert.Matches("has format 6", await RefusalAsync([.. file[..7], 6, .. file[8..]]));
+        Assert.Matches("has format 7", await RefusalAsync([.. file[..7], 7, .. file[8..]]));
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class IdTests
     public async Task WorkflowOfAnEarlierLevel_KeepsItsGuids_AndOneOfALaterLevelIsRefused()
     {
         await using DikeTestCluster held = await DikeTestCluster.StartAsync(Options(LevelOfRelease4, nodes: 1));
-        await using DikeTestCluster newest = await DikeTestCluster.StartAsync(Options(null, nodes: 1));
+        await using DikeTestCluster newest = await DikeTestCluster.StartAsync(Options(LevelOfRelease4 + 1, nodes: 1));
         await StartRafflesAsync(held);
         await newest.Client.RestoreAsync(await held.Client.BackUpAsync());
         Assert.Equal(await EndRafflesAsync(held), await EndRafflesAsync(newest));

@@ -31,7 +31,7 @@ public sealed class EventBackupTests : IDisposable
         DikeConsumerChange resumed = await target.Client.Admin.ResumeConsumerAsync("books");
         await SettleAsync(target);
 
-        Assert.Equal((5, new BackupRing("Till", "Till", 4, 3, 1, 0) { Events = 3 }), (file[7], info.Rings.Single()));
+        Assert.Equal((6, new BackupRing("Till", "Till", 4, 3, 1, 0) { Events = 3 }), (file[7], info.Rings.Single()));
         Assert.Matches("cursors are refused.*consumers are held in Till", string.Concat(info.Notices));
         Assert.Equal(events.Select(Facts), (await HistoryAsync(target.Client.TillEvents())).Select(Facts));
         await AssertReplacedAsync(target.Client.TillEvents(), events[0].Cursor);

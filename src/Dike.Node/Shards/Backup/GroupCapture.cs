@@ -42,6 +42,7 @@ internal sealed class GroupCapture
         Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier)) with
         {
             NeedsFormat5 = NeedsFormat5(applier, keepsOrigins) || (keepsTags && kinds.Any(kind => kind is { HasTags: true, Count: > 0 })),
+            NeedsFormat6 = NeedsFormat6(applier),
         };
         _writer = new WireWriter(_head);
         _cursor = new StateCursor(_states);
@@ -103,6 +104,17 @@ internal sealed class GroupCapture
     private static bool NeedsFormat5(Applier applier, bool keepsOrigins) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
         || applier.Outbox.Effects.All.Concat(applier.Outbox.DeadLetters.All).Any(item => item.Control is not null)
         || (keepsOrigins && (applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null)));
+
+    /// <summary>Any workflow counts, because only a pass over all states could tell the rules of their histories.</summary>
+    private static bool NeedsFormat6(Applier applier)
+    {
+        (int level, OutboxTable outbox) = (applier.Tables.Level, applier.Outbox);
+        bool hasWorkflows = applier.Type.HasWorkflow && applier.States.Count + outbox.DeadLetters.Count > 0;
+        bool hasFailedTimers = outbox.DeadLetters.TimerBytes + outbox.Inbox.TimerBytes > 0;
+        return (level >= FeatureLevels.KeptSignals && hasWorkflows)
+            || (level >= FeatureLevels.KeptTimers && hasFailedTimers)
+            || applier.Events.Retained.WithDeletionsAfter(0).Any(one => one.IsDeletion);
+    }
 
     private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
         ? new EventSummary(events.After(0).Count(), NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))

@@ -42,6 +42,12 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
         // Nearly every timer has an origin, and the backups of an older tool must not fail for that.
         bool knowsFormat5 = request.Client.Protocol >= Protocols.BackupFormat5;
         PartitionSummary summary = spool.Capture(applier, setup.Identity.Name, keepsOrigins: knowsFormat5);
+        if (summary.NeedsFormat6 && request.Client.FeatureLevel < FeatureLevels.EventDeletions)
+        {
+            return request.Failed(
+                "this client cannot back up workflows, failed timers or a deleted key's events at feature level 8. Use release 0.6 or later");
+        }
+
         if (summary.NeedsFormat5 && !knowsFormat5)
         {
             return request.Failed("this client cannot back up an effect with a stop, a limit or a heartbeat. Use release 0.5 or later");

@@ -11,6 +11,9 @@ internal interface IAnswerSink
     /// <summary>The version of the wire that the caller speaks.</summary>
     ushort Protocol => Protocols.Newest;
 
+    /// <summary>The highest feature level that the caller's build supports.</summary>
+    ushort FeatureLevel => FeatureLevels.Newest;
+
     /// <summary>Takes the answer; never blocks. A caller that is gone gets nothing.</summary>
     void Answer(Frame answer);
 }

@@ -21,6 +21,9 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     /// <summary>As format 4, but items may have origins or be stopped effects, and the manifest names the rings that were left out.</summary>
     public const byte FormatWithOrigins = 5;
 
+    /// <summary>As format 5, but items may be deletions among the events, or workflows and failed timers of feature level 8.</summary>
+    public const byte FormatWithDeletions = 6;
+
     private const int FirstReadBytes = 4096;
 
     /// <summary>The version of the format follows it.</summary>
@@ -88,10 +91,10 @@ internal sealed class BackupBlocks(Stream stream, CancellationToken cancellation
     {
         await TakeAsync(_field.AsMemory(0, Magic.Length + 1)).ConfigureAwait(false);
         Format = _field[Magic.Length];
-        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithOrigins)
+        if (!_field.AsSpan().StartsWith(Magic) || Format is < 1 or > FormatWithDeletions)
         {
             throw new InvalidDataException(_field.AsSpan().StartsWith(Magic)
-                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithOrigins}. Use the release that wrote it."
+                ? $"The backup has format {Format}, and this release reads formats 1 to {FormatWithDeletions}. Use the release that wrote it."
                 : "This is not a Dike backup. If it is compressed or encrypted, unpack it first.");
         }
     }

@@ -63,7 +63,7 @@ internal sealed record BackupManifest(ulong Id, long CreatedAt, TimeSpan Pause, 
         writer.Int64(Pause.Ticks);
         writer.List(Builds, build => build.Write(writer));
         writer.List(Rings, ring => ring.Write(writer));
-        bool hasFlags = HasOutbox || HasEvents || !Omitted.IsEmpty || Partitions.Any(one => one.NeedsFormat4 || one.NeedsFormat5);
+        bool hasFlags = HasOutbox || HasEvents || !Omitted.IsEmpty || Partitions.Any(one => one.HasFormatBits);
         foreach (PartitionSummary partition in HasIdempotencyKeys || hasFlags ? Partitions : [])
         {
             writer.Int32(partition.IdempotencyKeys);

@@ -10,7 +10,8 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
     public BackupManifest Manifest => manifest;
 
     /// <summary>The feature level that a restore needs.</summary>
-    public int Level => manifest.Partitions.Any(one => one.NeedsFormat5) ? FeatureLevels.Origins
+    public int Level => manifest.Partitions.Any(one => one.NeedsFormat6) ? FeatureLevels.EventDeletions
+        : manifest.Partitions.Any(one => one.NeedsFormat5) ? FeatureLevels.Origins
         : manifest.Partitions.Any(one => one.NeedsFormat4) ? FeatureLevels.Background
         : manifest.HasOutbox || manifest.HasEvents ? FeatureLevels.Outbox
         : blocks.Format >= BackupBlocks.FormatWithLayouts ? FeatureLevels.Revisions

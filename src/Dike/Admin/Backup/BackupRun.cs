@@ -57,7 +57,8 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
         {
             BackupManifest manifest = await CaptureAsync(calls, cut, table, fenceMs).ConfigureAwait(false);
             RequireConsent(manifest);
-            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat5) || !manifest.Omitted.IsEmpty ? BackupBlocks.FormatWithOrigins
+            blocks.Format = manifest.Partitions.Any(one => one.NeedsFormat6) ? BackupBlocks.FormatWithDeletions
+                : manifest.Partitions.Any(one => one.NeedsFormat5) || !manifest.Omitted.IsEmpty ? BackupBlocks.FormatWithOrigins
                 : manifest.Partitions.Any(one => one.NeedsFormat4) ? BackupBlocks.FormatWithSchedules
                 : manifest.Partitions.Any(one => one.NeedsFormat3) ? BackupBlocks.FormatWithLayouts
                 : manifest.HasIdempotencyKeys ? BackupBlocks.FormatWithKeys

@@ -22,6 +22,8 @@ internal sealed record PartitionSummary(
     private const int EventsBit = 2;
     private const int Format4Bit = 4;
     private const int Format5Bit = 8;
+    private const int Format6Bit = 16;
+    private const int AllBits = OutboxBit | EventsBit | Format4Bit | Format5Bit | Format6Bit;
 
     /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithLayouts"/>. Only the answer to a capture has it.</summary>
     public bool HasLayouts { get; init; }
@@ -38,7 +40,12 @@ internal sealed record PartitionSummary(
     /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithOrigins"/>.</summary>
     public bool NeedsFormat5 { get; init; }
 
-    public bool NeedsFormat3 => NeedsFormat5 || NeedsFormat4 || HasLayouts || Outbox is not null || Events is not null;
+    /// <summary>Whether the backup needs <see cref="BackupBlocks.FormatWithDeletions"/>.</summary>
+    public bool NeedsFormat6 { get; init; }
+
+    public bool HasFormatBits => NeedsFormat4 || NeedsFormat5 || NeedsFormat6;
+
+    public bool NeedsFormat3 => HasFormatBits || HasLayouts || Outbox is not null || Events is not null;
 
     public long Items => (long)Keys + Timers + IdempotencyKeys + (Outbox?.Items ?? 0) + (Events?.Items ?? 0);
 
@@ -69,11 +76,12 @@ internal sealed record PartitionSummary(
         return reader.Remaining > 0 ? (read with { HasLayouts = reader.Bool() }).ReadOutbox(ref reader) : read;
     }
 
-    public PartitionSummary ReadOutbox(ref WireReader reader) => reader.Byte() is <= (OutboxBit | EventsBit | Format4Bit | Format5Bit) and byte parts
+    public PartitionSummary ReadOutbox(ref WireReader reader) => reader.Byte() is <= AllBits and byte parts
         ? this with
         {
             NeedsFormat4 = (parts & Format4Bit) != 0,
             NeedsFormat5 = (parts & Format5Bit) != 0,
+            NeedsFormat6 = (parts & Format6Bit) != 0,
             Outbox = (parts & OutboxBit) == 0 ? null : OutboxSummary.Read(ref reader),
             Events = (parts & EventsBit) == 0 ? null : EventSummary.Read(ref reader),
         }
@@ -101,7 +109,7 @@ internal sealed record PartitionSummary(
 
     public void WriteOutbox(WireWriter writer)
     {
-        int formats = (NeedsFormat4 ? Format4Bit : 0) | (NeedsFormat5 ? Format5Bit : 0);
+        int formats = (NeedsFormat4 ? Format4Bit : 0) | (NeedsFormat5 ? Format5Bit : 0) | (NeedsFormat6 ? Format6Bit : 0);
         writer.Byte((byte)((Outbox is null ? 0 : OutboxBit) | (Events is null ? 0 : EventsBit) | formats));
         Outbox?.Write(writer);
         Events?.Write(writer);
