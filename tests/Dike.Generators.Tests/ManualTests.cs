@@ -56,11 +56,9 @@ public sealed class ManualTests
         IEnumerable<string> shown = DocsPage.Blocks(page, "text").SelectMany(block => block.Split('\n'))
             .Where(line => line.Contains(": error DIKE", StringComparison.Ordinal));
 
-        IEnumerable<Diagnostic> found = await Consumer.Generated(ProjectOf(page))
-            .WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer()])
-            .GetAllDiagnosticsAsync(TestContext.Current.CancellationToken);
+        IEnumerable<Diagnostic> found = await ProblemsAsync(ProjectOf(page));
 
-        string printed = string.Join('\n', found.Where(diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning));
+        string printed = string.Join('\n', found);
         Assert.True(string.Join('\n', shown) == printed, $"For {page} the compiler prints:\n{printed}");
     }
 
@@ -74,15 +72,25 @@ public sealed class ManualTests
         await Task.WhenAll(tests.Select(test => (Task)test.Invoke(null, null)!));
     }
 
-    /// <summary>A page may use the tutorial's Counter and the machine guide's Account without declaring them.</summary>
-    private static CSharpCompilation ProjectOf(string page)
+    internal static async Task<Diagnostic[]> ProblemsAsync(CSharpCompilation project)
     {
-        IEnumerable<SyntaxTree> own = DocsPage.Blocks(page)
+        IEnumerable<Diagnostic> found = await Consumer.Generated(project)
+            .WithAnalyzers([new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer()])
+            .GetAllDiagnosticsAsync(TestContext.Current.CancellationToken);
+        return [.. found.Where(diagnostic => diagnostic.Severity >= DiagnosticSeverity.Warning)];
+    }
+
+    /// <summary>A page may use the tutorial's Counter and the machine guide's Account without declaring them.</summary>
+    internal static CSharpCompilation ProjectOf(string page, Func<string, string[]> blocksOf)
+    {
+        IEnumerable<SyntaxTree> own = blocksOf(page)
             .Select(block => Tier.IsFull ? block : block.Replace("seeds: 5,", "seeds: 1,", StringComparison.Ordinal)).Select(FileOf);
-        string[] shared = [DocsPage.Blocks("docs/start/tutorial.md")[0], DocsPage.Blocks("docs/guides/machines.md")[0]];
+        string[] shared = [blocksOf("docs/start/tutorial.md")[0], blocksOf("docs/guides/machines.md")[0]];
         IEnumerable<SyntaxTree> missing = shared.Select(FileOf).ExceptBy(own.Select(file => file.FilePath), file => file.FilePath);
         return Consumer.Compile(Scope).AddReferences(References).AddSyntaxTrees(own.Concat(missing));
     }
+
+    private static CSharpCompilation ProjectOf(string page) => ProjectOf(page, name => DocsPage.Blocks(name));
 
     /// <summary>Statements become a method of Examples. Declarations stay as written, so diagnostics have the lines that a reader sees.</summary>
     private static SyntaxTree FileOf(string block, int index)

@@ -12,8 +12,12 @@ internal static class DocsPage
         .. PackageReadmesIn("src"), .. PackageReadmesIn("generators"),
     ];
 
-    public static string[] Blocks(string page, string language = "csharp") =>
-        [.. File.ReadAllText(PathOf(page)).ReplaceLineEndings("\n").Split($"```{language}\n").Skip(1).Select(part => part.Split("```")[0])];
+    public static string[] Blocks(string page, string language = "csharp") => BlocksIn(Read(page), language);
+
+    public static string Read(string path) => File.ReadAllText(PathOf(path)).ReplaceLineEndings("\n");
+
+    public static string[] BlocksIn(string text, string language = "csharp") =>
+        [.. text.Split($"```{language}\n").Skip(1).Select(part => part.Split("```")[0])];
 
     /// <summary>The only example that contains <paramref name="text"/>.</summary>
     public static string ExampleWith(string text) =>
