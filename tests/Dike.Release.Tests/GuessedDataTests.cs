@@ -46,7 +46,7 @@ public sealed class GuessedDataTests : IDisposable
         using var log = new ProblemLog(lines.Enqueue);
         var listener = DikeListener.Bind("127.0.0.1:0");
         DikeNodeOptions options = NodeHost.Options(Path.Combine(_directory.FullName, ProcessCluster.NameOf(0)), listener, [listener.Address], log);
-        options.StateMachines.Add<FractionalFare>(fare => fare.AcceptUpgrade = $"{options.Release}");
+        options.StateMachines.Add<FractionalFare>(fare => fare.AcceptUpgrade = typeof(DikeNode).Assembly.GetName().Version!.ToString(2));
 
         await using DikeNode node = await DikeNode.StartAsync(options, Token);
 

@@ -18,6 +18,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
     [InlineData("502be2a-single.zip")]
     [InlineData("ed5e1bf-single.zip")]
     [InlineData("3a05a94-single.zip")]
+    [InlineData("61086c1-single.zip")]
     public async Task Grow_ToThreeAndFiveNodes_KeepsTheDataWithoutTheFirstNode(string archive)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
@@ -26,6 +27,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
         await AddNodeAsync(log);
         await using DikeClient client = await DikeClient.ConnectAsync([_nodes[0].Address], new() { Timeout = Expect.Timeout }, Token);
         IDikeClusterAdmin admin = client.Admin.Cluster;
+        await Levels.ReachNewestAsync(client);
 
         foreach (int size in (int[])[3, 5])
         {

@@ -11,6 +11,12 @@ public sealed class StoredClubsTests : IDisposable
     [InlineData("3a05a94-clubs-disk-stopped.zip")]
     [InlineData("3a05a94-clubs-disk-killed.zip")]
     [InlineData("3a05a94-clubs-backup.dikebak")]
+    [InlineData("61086c1-clubs-memory-stopped.zip")]
+    [InlineData("61086c1-clubs-memory-killed.zip")]
+    [InlineData("61086c1-clubs-disk-stopped.zip")]
+    [InlineData("61086c1-clubs-disk-killed.zip")]
+    [InlineData("61086c1-clubs-backup.dikebak")]
+    [InlineData("61086c1-level6-clubs-memory-killed.zip")]
     public async Task Open_DataOfARelease_KeepsWhatItDrewAndReachesItsRecordedEnd(string name)
     {
         string file = PathOf(name);
@@ -18,11 +24,11 @@ public sealed class StoredClubsTests : IDisposable
         await using var clubs = new StoredClubs(_directory.FullName, file);
 
         await clubs.OpenAsync();
-        AssertSameLines(recorded, await clubs.ReadAsync());
+        Reports.AssertSameLines(recorded, await clubs.ReadAsync());
 
         // The second start reads the release's records followed by this build's.
         await clubs.RestartAsync();
-        AssertSameLines(recorded, await clubs.ReadAsync());
+        Reports.AssertSameLines(recorded, await clubs.ReadAsync());
     }
 
     [Fact]
@@ -32,12 +38,4 @@ public sealed class StoredClubsTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     private static string PathOf(string name) => Path.Combine(AppContext.BaseDirectory, "Data", name);
-
-    private static void AssertSameLines(string[] recorded, string[] actual)
-    {
-        // xUnit would show only the start of the first line that differs.
-        string[] differences = [.. recorded.Except(actual).Select(line => $"- {line}"), .. actual.Except(recorded).Select(line => $"+ {line}")];
-        Assert.True(differences.Length == 0, $"The release's report (-) and this build's (+) differ:\n{string.Join('\n', differences)}");
-        Assert.Equal(recorded, actual);
-    }
 }

@@ -22,6 +22,10 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("ed5e1bf-killed.zip")]
     [InlineData("3a05a94-stopped.zip")]
     [InlineData("3a05a94-killed.zip")]
+    [InlineData("61086c1-stopped.zip")]
+    [InlineData("61086c1-killed.zip")]
+    [InlineData("61086c1-level3-killed.zip")]
+    [InlineData("61086c1-level4-killed.zip")]
     public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertDataAsync);
 
     [SampledTheory]
@@ -31,6 +35,8 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("ed5e1bf-grown-killed.zip")]
     [InlineData("3a05a94-grown-stopped.zip")]
     [InlineData("3a05a94-grown-killed.zip")]
+    [InlineData("61086c1-grown-stopped.zip")]
+    [InlineData("61086c1-grown-killed.zip")]
     public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertGrownAsync);
 
     public async ValueTask DisposeAsync()
@@ -45,12 +51,14 @@ public sealed class StoredDataTests : IAsyncDisposable
         var problem = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var log = new ProblemLog(line => problem.TrySetException(new InvalidDataException(line)));
 
+        await await Task.WhenAny(problem.Task, assert(await StartAsync(log, maxLevel: null), 1));
+        await StopAsync();
+
         // The second start reads the release's records followed by this build's.
-        for (int start = 1; start <= 2; start++)
-        {
-            await await Task.WhenAny(problem.Task, assert(await StartAsync(log), start));
-            await StopAsync();
-        }
+        IDikeClient client = await StartAsync(log, Levels.Newest);
+        await await Task.WhenAny(problem.Task, Levels.ReachNewestAsync(client));
+        await await Task.WhenAny(problem.Task, assert(client, 2));
+        await StopAsync();
     }
 
     private static async Task AssertGrownAsync(IDikeClient client, int start)
@@ -97,14 +105,16 @@ public sealed class StoredDataTests : IAsyncDisposable
         Assert.Equal(42, await saver.DepositedByAsync("timer", Token));
     }
 
-    private async Task<IDikeClient> StartAsync(ProblemLog log)
+    private async Task<IDikeClient> StartAsync(ProblemLog log, int? maxLevel)
     {
         DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
         string[] seeds = [.. listeners.Select(listener => listener.Address)];
         foreach ((int node, DikeListener listener) in listeners.Index())
         {
             string directory = Path.Combine(_directory, ProcessCluster.NameOf(node));
-            _nodes.Add(await DikeNode.StartAsync(NodeHost.Options(directory, listener, seeds, log), Token));
+            DikeNodeOptions options = NodeHost.Options(directory, listener, seeds, log);
+            options.Cluster.MaxFeatureLevel = maxLevel;
+            _nodes.Add(await DikeNode.StartAsync(options, Token));
         }
 
         return _nodes[0].Client;

@@ -19,6 +19,10 @@ public sealed class StoredShopsTests : IAsyncDisposable
     [InlineData("3a05a94-shops-disk-stopped.zip", true)]
     [InlineData("3a05a94-shops-disk-killed.zip", true)]
     [InlineData("3a05a94-shops-memory-killed.zip", false)]
+    [InlineData("61086c1-shops-disk-stopped.zip", true)]
+    [InlineData("61086c1-shops-disk-killed.zip", true)]
+    [InlineData("61086c1-shops-memory-killed.zip", false)]
+    [InlineData("61086c1-level5-shops-memory-killed.zip", false)]
     public async Task Start_DataOfARelease_OpensWholeAndDoesItsPendingWork(string archive, bool isOnDisk)
     {
         await ZipFile.ExtractToDirectoryAsync(PathOf(archive), _directory, Token);
@@ -40,11 +44,13 @@ public sealed class StoredShopsTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("ed5e1bf-shops-backup.dikebak")]
-    [InlineData("3a05a94-shops-backup.dikebak")]
-    public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file)
+    [InlineData("ed5e1bf-shops-backup.dikebak", 3)]
+    [InlineData("3a05a94-shops-backup.dikebak", 3)]
+    [InlineData("61086c1-shops-backup.dikebak", 5)]
+    public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file, byte format)
     {
-        Assert.Equal("DIKEBAK\x03"u8.ToArray(), (await File.ReadAllBytesAsync(PathOf(file), Token))[..8]);
+        byte[] header = [.. "DIKEBAK"u8, format];
+        Assert.Equal(header, (await File.ReadAllBytesAsync(PathOf(file), Token))[..8]);
         var outside = new Outside();
         DikeTestClusterOptions options = new DikeTestClusterOptions { Services = outside }
             .AddStateMachine<Account>().AddStateMachine<Shop>(ShopNodes.KeepEvents).AddStateMachine<Till>().AddStateMachine<Fare>()
@@ -64,6 +70,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
     [Theory]
     [InlineData("ed5e1bf-former-backup.dikebak")]
     [InlineData("3a05a94-former-backup.dikebak")]
+    [InlineData("61086c1-former-backup.dikebak")]
     public async Task Restore_BackupOfFormerMachines_MigratesAsTheReleaseDid(string file)
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartFromBackupAsync(
@@ -98,6 +105,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
 
         // Any node may answer an admin call, so all must know the rings.
         await Expect.EventuallyAsync(HaveOneDirectoryAsync, "the directory");
+        await Levels.ReachNewestAsync(_nodes[0].Client);
         return _nodes[0].Client;
     }
 

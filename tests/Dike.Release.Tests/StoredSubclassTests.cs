@@ -26,13 +26,15 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     [InlineData("ed5e1bf-subclass-killed.zip", BalanceIfStored)]
     [InlineData("3a05a94-subclass-stopped.zip", BalanceIfStored)]
     [InlineData("3a05a94-subclass-killed.zip", BalanceIfStored)]
+    [InlineData("61086c1-subclass-stopped.zip", BalanceIfStored)]
+    [InlineData("61086c1-subclass-killed.zip", BalanceIfStored)]
     public async Task Start_LogOfARelease_KeepsItsResultsAndTakesNewSubclasses(string archive, int balance)
     {
         await ExtractAsync(archive);
         for (int start = 0; start < 3; start++)
         {
             IDikeClient client = await AddNodeAsync();
-            await Expect.EventuallyAsync(async () => (await client.Admin.GetStatusAsync(Token))[0].FeatureLevel?.Active >= 4, "the level");
+            await Levels.ReachNewestAsync(client);
             Assert.Equal(BalanceIfStored, await PayAsync(client, $"new-{start}"));
             Assert.Equal(BalanceIfStored, await BalanceAsync(client, "new-0"));
             Assert.Equal(balance, await BalanceAsync(client, Round));
@@ -116,7 +118,7 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     {
         string directory = Path.Combine(_directory, ProcessCluster.NameOf(_nodes.Count));
         DikeNodeOptions options = NodeHost.Options(directory, DikeListener.Bind("127.0.0.1:0"), _nodes.Take(1).Select(node => node.Address), _log);
-        options.Cluster.MaxFeatureLevel = maxLevel;
+        options.Cluster.MaxFeatureLevel = maxLevel ?? Levels.Newest;
         options.StateMachines.OptionsOf(nameof(Wallet)).LoggedBy = loggedBy;
         _nodes.Add(await DikeNode.StartAsync(options, Token));
         await _nodes[^1].Ready.WaitAsync(Expect.Timeout, Token);

@@ -15,6 +15,9 @@ internal static class NodeHost
     /// <summary>Also a failed timer and a failed workflow.</summary>
     private static readonly int[] ClubEvents = [.. OutboxEvents, 2501, 2504];
 
+    /// <summary>Also an erasure that has dropped a dead letter.</summary>
+    private static readonly int[] FairEvents = [.. ClubEvents, 2515];
+
     /// <summary>The version of Dike in this process, and the one that compiled the machine library.</summary>
     public static string Versions =>
         $"Dike {typeof(DikeClient).Assembly.GetName().Version}, " +
@@ -25,7 +28,7 @@ internal static class NodeHost
     {
         var options = new DikeNodeOptions
         {
-            Node = { Name = Path.GetFileName(directory), DataDirectory = directory, Listener = listener },
+            Node = { Name = Path.GetFileName(directory), DataDirectory = Path.GetFullPath(directory), Listener = listener },
 
             // A coordinator aborts a transaction after half of this time.
             Client = { Timeout = 2 * Expect.Timeout },
@@ -52,6 +55,14 @@ internal static class NodeHost
             ClubNodes.Configure(options, setup);
         }
 #endif
+#if FAIRS
+        // Without the setting, an upgraded node keeps its level for a day.
+        options.Cluster.MaxFeatureLevel = Levels.Held ?? Levels.Newest;
+        if (setup.HasFlag(NodeSetup.Fairs))
+        {
+            FairNodes.Configure(options, setup);
+        }
+#endif
 
         return options;
     }
@@ -59,12 +70,24 @@ internal static class NodeHost
     public static void SetInternal(DikeNodeOptions options, string name, object value) =>
         typeof(DikeNodeOptions).GetProperty(name, BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public)!.SetValue(options, value);
 
-    public static ProblemLog LogOf(NodeSetup setup, Action<string> report) =>
-        new(report, setup.HasFlag(NodeSetup.Clubs) ? ClubEvents : setup.HasFlag(NodeSetup.Shops) ? OutboxEvents : []);
+    public static ProblemLog LogOf(NodeSetup setup, Action<string> report) => setup switch
+    {
+        _ when setup.HasFlag(NodeSetup.Fairs) => new(report, FairEvents),
+        _ when setup.HasFlag(NodeSetup.Clubs) => new(report, ClubEvents),
+        _ when setup.HasFlag(NodeSetup.Shops) => new(report, OutboxEvents),
+        _ => new(report),
+    };
 
     /// <summary>Runs until standard input closes, so that a node never outlives its parent. Problems go to standard error.</summary>
     public static async Task RunAsync(NodeSetup setup, string directory, string address, string[] seeds)
     {
+#if FAIRS
+        if (setup.HasFlag(NodeSetup.Fairs))
+        {
+            FairNodes.UseGermanCulture();
+        }
+#endif
+
         using ProblemLog log = LogOf(setup, Console.Error.WriteLine);
         await using DikeNode node = await DikeNode.StartAsync(Options(directory, DikeListener.Bind(address), seeds, log, setup));
         Console.WriteLine(Versions);

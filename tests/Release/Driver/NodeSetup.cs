@@ -19,4 +19,10 @@ internal enum NodeSetup
 
     /// <summary>Also runs Raffle with its consumer, Member, Pass, Trip, Visa and unique values. Needs release 0.4.</summary>
     Clubs = 16,
+
+    /// <summary>Also runs Stall, Lamp, Booth, Show and the tabs, in the German culture. Needs release 0.5.</summary>
+    Fairs = 32,
+
+    /// <summary>Keeps the log in LMDB. Only together with <see cref="Fairs"/>.</summary>
+    Lmdb = 64,
 }

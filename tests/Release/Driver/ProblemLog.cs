@@ -9,9 +9,9 @@ internal sealed class ProblemLog(Action<string> report, params int[] expectedEve
 
     /// <summary>
     /// What kills and a busy machine cause: clock skew, a seed that is still bootstrapping, a late snapshot, a slow handler,
-    /// a waiting transaction, a torn write. Also the exception of <see cref="Account.Fail"/>, a founder without seeds, and the notice of an upgrade.
+    /// a waiting transaction, a torn write. Also the exception of <see cref="Account.Fail"/>, and a founder without seeds.
     /// </summary>
-    private static readonly int[] HarmlessEvents = [2115, 2304, 2404, 2407, 2418, 2502, 2503, 2607, 2921, 3002];
+    private static readonly int[] HarmlessEvents = [2115, 2304, 2404, 2407, 2418, 2502, 2503, 2607, 3002];
 
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {

@@ -30,7 +30,11 @@ internal sealed class ProcessCluster(string directory) : IDisposable
             await StartAsync(node, build);
         }
 
-        return await ConnectAsync(Expect.Timeout);
+        DikeClient client = await ConnectAsync(Expect.Timeout);
+#if FAIRS
+        await Levels.ReachHeldAsync(client);
+#endif
+        return client;
     }
 
     public Task<DikeClient> ConnectAsync(TimeSpan timeout) => DikeClient.ConnectAsync(_seeds, new DikeClientOptions { Timeout = timeout });

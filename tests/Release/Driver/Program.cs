@@ -39,10 +39,21 @@ try
         ["upgrade-clubs", string directory, string first, .. { Length: > 0 } later] =>
             RollingUpgrade.RunAsync(directory, first, later, NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.RocksDb, ClubCaller.CreateAsync),
 #endif
+#if FAIRS
+        ["write", "fairs-memory-stopped" or "fairs-memory-killed", string directory, string archive] =>
+            FairData.WriteAsync(directory, archive, NodeSetup.None, kill: args[1] == "fairs-memory-killed"),
+        ["write", "fairs-disk-killed", string directory, string archive] => FairData.WriteAsync(directory, archive, NodeSetup.RocksDb, kill: true),
+        ["write", "fairs-lmdb-killed", string directory, string archive] => FairData.WriteAsync(directory, archive, NodeSetup.Lmdb, kill: true),
+        ["write", "fairs-backup", string directory, string file] => FairData.WriteBackupAsync(directory, file),
+        ["write", "fair-hashes", _, string file] => File.WriteAllTextAsync(file, FairTexts.CodeHashes),
+        ["write", "fair-schemas", _, string file] => File.WriteAllTextAsync(file, FairTexts.Schemas),
+        ["upgrade-fairs", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(
+            directory, first, later, NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.Fairs | NodeSetup.RocksDb, FairCaller.CreateAsync),
+#endif
         ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
         _ => throw new ArgumentException(
             "Usage: node SETUP DIR ADDRESS SEED... | write KIND DIR FILE, with a kind that write-data names"
-            + " | record-end DIR FILE | upgrade[-shops|-clubs] DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
+            + " | record-end DIR FILE | upgrade[-shops|-clubs|-fairs] DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
     });
     return 0;
 }

@@ -63,11 +63,11 @@ internal sealed class ClubCaller(IDikeClient client) : ICaller
         Console.WriteLine($"Clubs: {_rounds} rounds of drawings and {_drawnByTrip.Count} workflows have kept their values.");
     }
 
-    private static string KeyOf(int round) => $"round-{round}";
-
     /// <summary>A node that is stopping may refuse a call as overloaded, which guarantees that the call was not applied.</summary>
-    private static Task AcceptedAsync(Func<Task> call) =>
+    public static Task AcceptedAsync(Func<Task> call) =>
         Expect.EventuallyAsync(async () => await Expect.ErrorOfAsync<DikeOverloadedException>(call()) is null, "an accepted call");
+
+    private static string KeyOf(int round) => $"round-{round}";
 
     private async Task StartTripAsync(string key)
     {

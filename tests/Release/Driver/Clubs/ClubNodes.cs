@@ -10,14 +10,21 @@ internal static class ClubNodes
 
     public static void Configure(DikeNodeOptions options, NodeSetup setup)
     {
+        options.StateMachines.Add<Raffle>(Ring(partitions: 2)).AddConsumer<Raffle, Office.Press>(nameof(Office.Press))
+            .Add<Member>(Ring()).Add<Pass>(Ring()).Add<Trip>(Ring()).Add<Visa>(Ring());
+        ConfigureShared(options, setup);
+    }
+
+    /// <summary>What the fairs need too.</summary>
+    public static void ConfigureShared(DikeNodeOptions options, NodeSetup setup)
+    {
         if (setup.HasFlag(NodeSetup.KeepsLogTail))
         {
             NodeHost.SetInternal(options, nameof(NodeHost.SnapshotEverySlots), RareSnapshots);
         }
 
         options.Services = new Office(options.Services);
-        options.StateMachines.Add<Raffle>(Ring(partitions: 2)).AddConsumer<Raffle, Office.Press>(nameof(Office.Press))
-            .Add<Member>(Ring()).Add<Pass>(Ring()).Add<Trip>(Ring()).Add<Visa>(Ring()).AddUniqueValues(Ring());
+        options.StateMachines.AddUniqueValues(Ring());
     }
 
     /// <summary>The nodes create their rings after they have started.</summary>
@@ -30,7 +37,7 @@ internal static class ClubNodes
         },
         "the rings of the clubs");
 
-    private static Action<StateMachineOptions> Ring(int partitions = 1) => ring =>
+    public static Action<StateMachineOptions> Ring(int partitions = 1) => ring =>
     {
         ring.Partitions = partitions;
         ring.Replicas = ProcessCluster.Size;

@@ -39,7 +39,12 @@ internal sealed class StoredClubs : IAsyncDisposable
         if (IsBackup)
         {
             await using FileStream backup = File.OpenRead(_file);
-            await WatchAsync(DikeBackup.RestoreAsync(Client, backup));
+            var options = new RestoreOptions();
+#if FAIRS
+            // The passes have expired since the backup, as the report expects.
+            options.AcceptWarnings = true;
+#endif
+            await WatchAsync(DikeBackup.RestoreAsync(Client, backup, options));
         }
 
         await WatchAsync(FinishAsync());
@@ -93,6 +98,9 @@ internal sealed class StoredClubs : IAsyncDisposable
         // Any node may answer an admin call, so all must know the rings.
         await Task.WhenAll(_nodes.Select(node => node.Ready)).WaitAsync(Expect.Timeout);
         await Task.WhenAll(_nodes.Select(node => ClubNodes.RingsAsync(node.Client)));
+#if FAIRS
+        await Levels.ReachNewestAsync(Client);
+#endif
     }
 
     private async Task StopAsync()

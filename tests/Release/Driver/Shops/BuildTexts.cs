@@ -17,6 +17,6 @@ internal static class BuildTexts
     public static string HashesOf<T>()
         where T : class, IStateMachine<T> => $"# {typeof(T).Name}\n{T.CodeHashes.TrimEnd('\n')}\n";
 
-    private static string SchemasOf(StateMachineCollection machines) =>
+    public static string SchemasOf(StateMachineCollection machines) =>
         (string)typeof(StateMachineCollection).GetProperty(nameof(Schemas), BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(machines)!;
 }

@@ -1,0 +1,233 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Runtime.CompilerServices;
+using Dike.Node;
+using Dike.Storage.Lmdb.Tests;
+
+namespace Dike.Release.Tests;
+
+/// <summary>Opens what <see cref="FairData"/> wrote when a release ran it. The clock continues from then, so nothing has expired.</summary>
+public sealed class StoredFairsTests : IAsyncDisposable
+{
+    private readonly string _directory = Directory.CreateTempSubdirectory("dike-test-").FullName;
+    private readonly List<DikeNode> _nodes = [];
+    private readonly TaskCompletionSource _problem = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ProblemLog _log;
+    private NodeSetup _setup = NodeSetup.Fairs;
+    private TimeProvider _clock = TimeProvider.System;
+
+    public StoredFairsTests() => _log = NodeHost.LogOf(NodeSetup.Fairs, NoteProblem);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private IDikeClient Client => _nodes[0].Client;
+
+    [Theory]
+    [InlineData("61086c1-fairs-memory-stopped.zip", nameof(NodeSetup.None))]
+    [InlineData("61086c1-fairs-memory-killed.zip", nameof(NodeSetup.None))]
+    [InlineData("61086c1-fairs-disk-killed.zip", nameof(NodeSetup.RocksDb))]
+    [InlineData("61086c1-fairs-lmdb-killed.zip", nameof(NodeSetup.Lmdb))]
+    public async Task Start_DataOfARelease_KeepsItsResultsAndContinuesAtTheNewestLevel(string archive, string store)
+    {
+        _setup |= Enum.Parse<NodeSetup>(store);
+        if (_setup.HasFlag(NodeSetup.Lmdb))
+        {
+            LmdbLibrary.Require();
+        }
+
+        string[] report = await LoadReportAsync(archive);
+        await ZipFile.ExtractToDirectoryAsync(PathOf(archive), _directory, Token);
+        await WatchAsync(StartAsync(maxLevel: null));
+        await WatchAsync(AssertReportAsync(report));
+        await StopAsync();
+
+        // The second start reads the release's records followed by this build's.
+        await WatchAsync(StartAsync(Levels.Newest));
+        await WatchAsync(Levels.ReachNewestAsync(Client));
+        await WatchAsync(AssertReportAsync(report));
+        await WatchAsync(FairStage.ServeAsync(Client.Booth(FairStage.All[1].Later)));
+        await WatchAsync(FinishAsync());
+    }
+
+    [Theory]
+    [InlineData("61086c1-fairs-backup.dikebak")]
+    public async Task Restore_BackupOfARelease_KeepsItsResultsAndContinuesAtTheNewestLevel(string file)
+    {
+        byte[] backup = await File.ReadAllBytesAsync(PathOf(file), Token);
+        Assert.Equal("DIKEBAK\x05"u8.ToArray(), backup[..8]);
+        string[] report = await LoadReportAsync(file);
+        await WatchAsync(StartAsync(Levels.Newest));
+        await WatchAsync(Levels.ReachNewestAsync(Client));
+        await Client.Admin.Cluster.WaitAsync(cancellationToken: Token).WaitAsync(Expect.Timeout, Token);
+        await Client.Admin.Cluster.SplitRingAsync(nameof(Stall), FairData.StallPartitions, cancellationToken: Token);
+
+        await WatchAsync(DikeBackup.RestoreAsync(Client, new MemoryStream(backup), cancellationToken: Token));
+
+        await WatchAsync(AssertReportAsync(report));
+        await Expect.EventuallyAsync(async () => (await Client.Admin.ResumeEffectsAsync(null, Token)).Problems.IsEmpty, "the effects to resume");
+        await WatchAsync(FinishAsync());
+    }
+
+    [Fact]
+    public async Task Start_OverdueEarlySignalsOfARelease_OutlastLevel7AndReachTheirWorkflow()
+    {
+        const string Archive = "61086c1-fairs-memory-killed.zip";
+        await LoadReportAsync(Archive);
+        _clock = new ResumedClock(_clock.GetUtcNow().AddDays(2));
+        await ZipFile.ExtractToDirectoryAsync(PathOf(Archive), _directory, Token);
+        await StartAsync(maxLevel: 7);
+
+        // The leader adds its due timers to this command's batch.
+        await Client.KeptTab("fresh").StartRunAsync(Token);
+        Assert.Empty(await ReadDeadLettersAsync());
+        await StopAsync();
+
+        await StartAsync(Levels.Newest);
+        await Levels.ReachNewestAsync(Client);
+        await Expect.EventuallyAsync(async () => (await ReadDeadLettersAsync()).Length == 2 * FairStage.All.Length, "the dead letters of the coins");
+        foreach (FairStage stage in FairStage.All)
+        {
+            await Client.KeptTab(stage.Early).StartRunAsync(Token);
+            await Client.KeptTab(stage.Early).SignalAsync(new Cue(), Token);
+        }
+
+        await Client.Admin.RetryAllOutboxEntriesAsync(new OutboxFilter(OutboxParts.DeadLetters) { Ring = nameof(KeptTab) }, Token);
+        foreach (FairStage stage in FairStage.All)
+        {
+            Assert.Equal(100, await Client.KeptTab(stage.Early).WaitForRunAsync(Token).WaitAsync(Expect.Timeout, Token));
+        }
+
+        async Task<DikeOutboxEntry[]> ReadDeadLettersAsync() =>
+            [.. (await Client.Admin.GetOutboxAsync(new(OutboxParts.DeadLetters) { Ring = nameof(KeptTab) }, cancellationToken: Token)).Entries];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _log.Dispose();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    /// <summary>The nodes' threads take the culture of the process, so it is set before any test runs.</summary>
+    [ModuleInitializer]
+    internal static void UseCultureOfTheRelease() => FairNodes.UseGermanCulture();
+
+    private static string PathOf(string name) => Path.Combine(AppContext.BaseDirectory, "Data", name);
+
+    private async Task<string[]> LoadReportAsync(string name)
+    {
+        string[] lines = await File.ReadAllLinesAsync(ClubData.ReportOf(PathOf(name)), Token);
+        _clock = new ResumedClock(DateTimeOffset.Parse(lines[0], CultureInfo.InvariantCulture).AddMinutes(1));
+        return lines[1..];
+    }
+
+    private async Task AssertReportAsync(string[] report)
+    {
+        RoutingTable table = await Client.Admin.GetRoutingTableAsync(Token);
+        Assert.Equal(FairData.StallPartitions, table.Rings.Single(ring => ring.Name == nameof(Stall)).Partitions.Length);
+        await Task.WhenAll(table.Rings.Select(ring => Expect.EqualReplicasAsync(Client, ring)));
+        Reports.AssertSameLines(report, await FairReport.ReadAsync(Client));
+    }
+
+    private async Task FinishAsync()
+    {
+        await Client.Admin.CreateRingAsync(nameof(Tout), partitions: 1, replicas: 1, cancellationToken: Token);
+        foreach (FairStage stage in FairStage.All)
+        {
+            await FinishStallsAsync(stage);
+            await FinishWorkflowsAsync(stage);
+            await Client.Lamp(stage.Key).ConnectAsync(Token);
+        }
+
+        // Of 40 equal timers, the release has kept 32.
+        await Client.Admin.RetryAllOutboxEntriesAsync(new OutboxFilter(OutboxParts.DeadLetters) { Ring = nameof(Lamp) }, Token);
+        foreach (FairStage stage in FairStage.All)
+        {
+            await Expect.EventuallyAsync(async () => await Client.Lamp(stage.Key).FlashesAsync(Token) == 1_032, "the retried timers");
+        }
+
+        await Task.WhenAll((await Client.Admin.GetRoutingTableAsync(Token)).Rings.Select(ring => Expect.EqualReplicasAsync(Client, ring)));
+    }
+
+    private async Task FinishStallsAsync(FairStage stage)
+    {
+        IStall newcomer = Client.Stall($"{stage.Key}-newcomer");
+        var refusal = await Assert.ThrowsAsync<CommandRejectedException>(() => newcomer.OpenAsync(stage.Stalls[0].ToUpperInvariant(), [], Token));
+        Assert.Equal("Sign", refusal.UniqueName);
+        await newcomer.OpenAsync(stage.Erased, [], Token);
+        await newcomer.LabelAsync(1.5m, Token);
+        Assert.EndsWith(" for 5.50', '1.5 EUR'", await newcomer.ReadAsync(Token), StringComparison.Ordinal);
+
+        // The partition remembers the erased key.
+        await Client.Tout(stage.Erased).AdvertiseAsync(Token);
+        var letters = new OutboxFilter(OutboxParts.DeadLetters) { Ring = nameof(Stall) };
+        await Expect.EventuallyAsync(
+            async () => (await Client.Admin.GetOutboxAsync(letters, cancellationToken: Token)).Entries.Any(IsLateLabel), "the late message");
+
+        bool IsLateLabel(DikeOutboxEntry entry) => entry.Key == stage.Erased && entry.LastError!.Contains("was erased", StringComparison.Ordinal);
+    }
+
+    private async Task FinishWorkflowsAsync(FairStage stage)
+    {
+        IShow show = Client.Show(stage.Key);
+        await show.SignalAsync(new Cue(), Token);
+        Assert.Equal(5, await show.UpdateAsync(new Booking(3), Token));
+        Assert.Equal($"{(await show.StatusAsync(Token)).Progress} from plank 7 of release 0.5", await show.WaitForStageAsync(Token));
+
+        await Client.Tab(stage.Early).StartRunAsync(Token);
+        await Client.Tab(stage.Early).SignalAsync(new Cue(), Token);
+        Assert.Equal(100, (await Client.Tab(stage.Early).ResultAsync(Token)).Item2);
+        await Client.KeptTab(stage.Early).StartRunAsync(Token);
+        await Client.KeptTab(stage.Early).SignalAsync(new Cue(), Token);
+        Assert.Equal(100, (await Client.KeptTab(stage.Early).ResultAsync(Token)).Item2);
+    }
+
+    private void NoteProblem(string line)
+    {
+        bool isPauseOfRestore = line.StartsWith("Warning 2804:", StringComparison.Ordinal);
+        if (!isPauseOfRestore)
+        {
+            _problem.TrySetException(new InvalidDataException(line));
+        }
+    }
+
+    private async Task WatchAsync(Task work) => await await Task.WhenAny(_problem.Task, work);
+
+    private async Task StartAsync(int? maxLevel)
+    {
+        var office = new Office();
+        office.Open();
+        DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
+        string[] seeds = [.. listeners.Select(listener => listener.Address)];
+        foreach ((int node, DikeListener listener) in listeners.Index())
+        {
+            DikeNodeOptions options = NodeHost.Options(Path.Combine(_directory, ProcessCluster.NameOf(node)), listener, seeds, _log, _setup);
+            options.Cluster.MaxFeatureLevel = maxLevel;
+            options.Services = office;
+            options.StateMachines.Add<Tout>();
+
+            // A replay must take the release's rent from the log.
+            FairNodes.SetRent(options, "5.50");
+            Type platform = typeof(DikeNode).Assembly.GetType("Dike.Node.NodePlatform", throwOnError: true)!;
+            NodeHost.SetInternal(options, "Platform", Activator.CreateInstance(platform, _clock)!);
+            _nodes.Add(await DikeNode.StartAsync(options, Token));
+        }
+
+        // Any node may answer an admin call, so all must know the rings.
+        await Task.WhenAll(_nodes.Select(node => node.Ready)).WaitAsync(Expect.Timeout, Token);
+        await Task.WhenAll(_nodes.Select(node => FairNodes.RingsAsync(node.Client)));
+    }
+
+    private async Task StopAsync()
+    {
+        await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        _nodes.Clear();
+    }
+
+    private sealed class ResumedClock(DateTimeOffset start) : TimeProvider
+    {
+        private readonly TimeSpan _behind = System.GetUtcNow() - start;
+
+        public override DateTimeOffset GetUtcNow() => System.GetUtcNow() - _behind;
+    }
+}
