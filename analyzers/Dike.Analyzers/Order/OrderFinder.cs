@@ -55,7 +55,8 @@ internal sealed class OrderFinder(DeterminismEngine engine, AliasFinder aliases,
         if (operation.Parent.Symbol()?.Name == "UnorderedItems" && operation.Symbol()?.IsTransient() == true
             && engine.Catalogue.OfType(type) is { } heap)
         {
-            return OfCollection(operation, heap with { Advice = "a restore changes its layout; sort UnorderedItems first" }, Condition.ByHistory);
+            CatalogueRow rebuilt = heap with { Verdict = Verdict.Error, Advice = "a restore changes its layout; sort UnorderedItems first" };
+            return OfCollection(operation, rebuilt, Condition.ByHistory);
         }
 
         return MakerOf(operation)?.Definition() is { } helper && engine.Catalogue.Find(helper) is null ? OfResult(operation, helper) : [];

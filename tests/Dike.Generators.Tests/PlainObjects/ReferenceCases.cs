@@ -61,7 +61,7 @@ internal static class ReferenceCases
         Index("CopyOfPart", "IReadOnlyList<int>? i;", "i = v.Log.Take(0).ToList();", "x[0].Log.Add(i!.Count + 1);"),
         Index("UnrelatedObject", "ICounter? i;", "var spare = new Visits(); i = spare;", "i!.Add(); x[0].Add();"),
         Machine("BufferOfEntries", Map + "[Transient] readonly List<ICounter> i = [];", "i.Clear(); i.Add(x[n] = new()); i[0].Add();"),
-        Machine("CachedEntry", "readonly StateList<Visits> x = [new()]; [Transient] ICounter? i;", "(i ??= x[0]).Add();").Reports(Rule, Transient),
+        Machine("CachedEntry", "readonly StateList<Visits> x = [new()]; [Transient] ICounter? i;", "(i ??= x[0]).Add();").Refused(Rule, Transient),
         Machine("StoredIndex", "readonly StateList<Visits> x = [new()]; ICounter? i;", "i = x[0];").Fails("two places"),
         new("KeysViewFromConstructor", """
             readonly StateDictionary<int, int> x = [];
@@ -73,27 +73,27 @@ internal static class ReferenceCases
 
     private static Case[] Seeds =>
     [
-        Seeded("SeededAlias", Map + House, "x[0] = house;", "house.Add();").Reports(Rule, Twice),
-        Seeded("SeededFromEntry", Map + House, "x[0] = new(); house = x[0];", "house.Add();").Reports(Rule, Twice),
-        Seeded("SeededInChain", Map + House, "x[0] = house = new();", "house.Add();").Reports(Rule, Twice),
-        Seeded("SeededList", "readonly StateList<Visits> x;" + House, "x = [house];", "house.Add();").Reports(Rule, Twice),
-        Seeded("SeededPart", Map + House, "x.Add(0, new() { Log = house.Log });", "house.Add();").Reports(Rule, Twice),
+        Seeded("SeededAlias", Map + House, "x[0] = house;", "house.Add();").Refused(Rule, Twice),
+        Seeded("SeededFromEntry", Map + House, "x[0] = new(); house = x[0];", "house.Add();").Refused(Rule, Twice),
+        Seeded("SeededInChain", Map + House, "x[0] = house = new();", "house.Add();").Refused(Rule, Twice),
+        Seeded("SeededList", "readonly StateList<Visits> x;" + House, "x = [house];", "house.Add();").Refused(Rule, Twice),
+        Seeded("SeededPart", Map + House, "x.Add(0, new() { Log = house.Log });", "house.Add();").Refused(Rule, Twice),
         Seeded("SeededLocal", Map + "readonly StateQueue<Box> q = [];", "var v = new Visits(); x[0] = v; q.Enqueue(new(v));", "q.Peek().Inner.Add();")
-            .Reports(Rule, Twice),
-        Seeded("SeededInLoop", Map, "var v = new Visits(); for (int k = 0; k < 2; k++) x[k] = v;", "x[1].Add();").Reports(Rule, Twice),
-        Seeded("SeededByHelper", Map + House + "void Open(Visits v) => x[v.Id] = v;", "Open(house);", "house.Add();").Reports(Rule, Twice),
-        Machine("SeededByRepeat", "readonly StateList<Visits> x = [.. Enumerable.Repeat(new Visits(), 2)];", "x[1].Add();").Reports(Rule, Twice),
-        Seeded("SeededTransient", Map + "[Transient] readonly ICounter i = new Visits();", "x[0] = (Visits)i;", "i.Add();").Reports(Rule, Transient),
+            .Refused(Rule, Twice),
+        Seeded("SeededInLoop", Map, "var v = new Visits(); for (int k = 0; k < 2; k++) x[k] = v;", "x[1].Add();").Refused(Rule, Twice),
+        Seeded("SeededByHelper", Map + House + "void Open(Visits v) => x[v.Id] = v;", "Open(house);", "house.Add();").Refused(Rule, Twice),
+        Machine("SeededByRepeat", "readonly StateList<Visits> x = [.. Enumerable.Repeat(new Visits(), 2)];", "x[1].Add();").Refused(Rule, Twice),
+        Seeded("SeededTransient", Map + "[Transient] readonly ICounter i = new Visits();", "x[0] = (Visits)i;", "i.Add();").Refused(Rule, Transient),
         Seeded("SeededPlain", "readonly Dictionary<int, Visits> x = [];" + House, "x[0] = house;", "house.Add();").Fails("two places"),
         Machine("AliasOnRestore", Map + "Visits house = new(); partial void OnRestored() => house = x[0];", "x.TryAdd(0, new()); house.Add();")
-            .Reports("DIKE0062", "house"),
+            .Refused("DIKE0062", "house"),
         Seeded("SeededProperty", "StateDictionary<int, Visits> x { get; } Visits H { get; } = new();", "x = new() { [0] = H };", "H.Add();")
-            .Reports(Rule, Twice),
+            .Refused(Rule, Twice),
         Seeded("SeededIndexes", Map + "readonly StateList<Visits> y = []; void Open(Visits v) { x[0] = v; y.Add(v); }", "Open(new());", "y[0].Add();")
-            .Reports(Rule, Twice),
-        Seeded("SeededFromList", Map + "readonly List<Visits> y = [new()];", "foreach (var v in y) x[v.Id] = v;", "y[0].Add();").Reports(Rule, Twice),
+            .Refused(Rule, Twice),
+        Seeded("SeededFromList", Map + "readonly List<Visits> y = [new()];", "foreach (var v in y) x[v.Id] = v;", "y[0].Add();").Refused(Rule, Twice),
         Seeded("SeededSharedPart", Map, "List<int> log = []; x[0] = new() { Log = log }; x[1] = new() { Log = log };", "x[1].Add();")
-            .Reports(Rule, Twice),
+            .Refused(Rule, Twice),
         Seeded("SeededWriteBack", Map, "x[0] = new(); var v = x[0]; v.Add(); x[0] = v;", "x[0].Add();"),
         Seeded("SeededCopies", Map + House, "x[0] = new(house); x[1] = new() { Id = house.Id, Log = [.. house.Log] };", "house.Add();"),
         Seeded("SeededEach", Map + "void Open(Visits v) => x[v.Id] = v;",
@@ -114,5 +114,5 @@ internal static class ReferenceCases
         $"{Map} [Transient] {field} partial void OnRestored() {{ foreach (Visits v in x.Values) {{ {put} }} }}",
         $"if (n == 0) {{ var v = new Visits(); x[0] = v; {put} }} {use}");
 
-    private static Case Stale(string name, string field, string put, string use) => Index(name, field, put, use).Reports(Rule, Transient);
+    private static Case Stale(string name, string field, string put, string use) => Index(name, field, put, use).Refused(Rule, Transient);
 }
