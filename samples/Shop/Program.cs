@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Dike;
 using Microsoft.AspNetCore.Authentication;
 using Shop;
 
