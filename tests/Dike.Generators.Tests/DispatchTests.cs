@@ -78,6 +78,9 @@ public sealed class DispatchTests
         (MachineType type, object machine, byte[] arguments) = (probe.Type, probe.Create(), new byte[8]);
         using var scratch = new MachineCallScratch(probe.Contract.HasPackables);
         long[] allocated = new long[2];
+
+        // A node switches the culture once for a whole batch.
+        using var culture = CultureScope.Enter();
         foreach (ref long bytes in allocated.AsSpan())
         {
             long before = GC.GetAllocatedBytesForCurrentThread();

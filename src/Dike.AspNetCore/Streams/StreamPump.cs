@@ -38,6 +38,7 @@ internal sealed class StreamPump(HttpContext http)
         CancellationToken stopping = http.RequestServices.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default;
         using var expiry = new CancellationTokenSource(SignedInFor(), _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping, expiry.Token);
+        using var cutOff = new CancellationTokenSource();
         using ITimer keepAlive = _time.CreateTimer(_ => _frames.Writer.TryWrite(default), null, KeepAlive, KeepAlive);
         _open = sources.Count;
         Task reading = Task.WhenAll(sources.ConvertAll(source => ReadAsync(source, end.Token)));
@@ -46,7 +47,7 @@ internal sealed class StreamPump(HttpContext http)
             await foreach (StreamFrame frame in _frames.Reader.ReadAllAsync(end.Token).ConfigureAwait(false))
             {
                 Write(frame);
-                await http.Response.BodyWriter.FlushAsync(end.Token).ConfigureAwait(false);
+                await FlushAsync(cutOff, end.Token).ConfigureAwait(false);
             }
         }
         catch (Exception error) when (end.IsCancellationRequested && error is OperationCanceledException or DikeException)
@@ -66,6 +67,14 @@ internal sealed class StreamPump(HttpContext http)
         }
 
         Start();
+    }
+
+    /// <summary>The server resets the connection when a flush is cancelled. So the end cancels only a flush that waits for a slow caller.</summary>
+    private async ValueTask FlushAsync(CancellationTokenSource cutOff, CancellationToken end)
+    {
+        ValueTask<FlushResult> flush = http.Response.BodyWriter.FlushAsync(cutOff.Token);
+        using CancellationTokenRegistration waiting = flush.IsCompleted ? default : end.Register(cutOff.Cancel);
+        await flush.ConfigureAwait(false);
     }
 
     /// <summary>A policy runs once for a request, so the caller must come back when its cookie or token expires.</summary>

@@ -22,7 +22,7 @@ public sealed class DIKE0101Tests
                 await Helper(flow); // DIKE0002 use flow.Random
                 Console.WriteLine(); // DIKE0004 await flow.Start()
                 foreach (string one in all) await flow.Start().Mail(one); // DIKE0005
-                try { await flow.Start().Mail("a"); } catch (Exception) { } // DIKE0054 swallow a cancel
+                try { await flow.Start().Mail("a"); } catch (Exception) { } // DIKE0106 takes a cancel
                 _ = new[] { "a" }.Select(async one => await flow.Start().Mail(one)); // DIKE0101 give the lambda a return type
             }
 

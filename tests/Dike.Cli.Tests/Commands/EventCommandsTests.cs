@@ -147,7 +147,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         Assert.Matches("changed: 0", await OrderAsync("consumers accept-gap audit"));
         Assert.Matches("Entries: 0", await OrderAsync("outbox list --peer consumer:audit"));
         Assert.Matches("not handled: 1", await OrderAsync("consumers remove audit --yes"));
-        Assert.Matches("oldest retained events.*\n.*still held", await OrderAsync("consumers resume audit"));
+        Assert.Matches("held until .*accept-gap.*\n.*still held", await OrderAsync("consumers resume audit"));
 
         Task<string> OrderAsync(string line, int code = ExitCode.Done) => RunAsync(code, "ops", [.. line.Split(' '), "--ring", "stuck"]);
 

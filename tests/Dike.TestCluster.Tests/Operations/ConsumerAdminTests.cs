@@ -94,6 +94,10 @@ public sealed class ConsumerAdminTests : IDisposable
 
         await admin.ResumeConsumerAsync("books");
         await SettleAsync(cluster);
+        Assert.Empty(_books.Events);
+
+        await admin.AcceptConsumerGapAsync("books");
+        await SettleAsync(cluster);
         Assert.Equal(Enumerable.Range(23, 19), _books.Amounts);
     }
 
