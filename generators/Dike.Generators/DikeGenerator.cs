@@ -13,7 +13,8 @@ namespace Dike.Generators;
 
 /// <summary>
 /// Generates what stands between a state machine's class and the runtime: interface, client, accessor, codecs, dispatch and contract.
-/// It reports only its own failure: a faulty class gets a stub here and its one diagnostic from the analyzers, which compile the same rules (<c>Shapes</c>).
+/// It reports only its own failure: a faulty class gets a stub here and its one diagnostic from the analyzers, which compile the same rules
+/// (<c>Shapes</c>).
 /// </summary>
 [Generator(LanguageNames.CSharp)]
 public sealed class DikeGenerator : IIncrementalGenerator

@@ -22,7 +22,8 @@ public sealed class DescriptorTests
         DiagnosticDescriptor rule = Descriptors.Single(descriptor => descriptor.Id == id);
         string releases = string.Concat(
             Directory.GetFiles(Repository.PathOf("analyzers/Dike.Analyzers"), "AnalyzerReleases.*.md").Select(File.ReadAllText));
-        Assert.Matches($@"{id} \| {rule.Category} \| {rule.DefaultSeverity} \| (\S+ \| \w+ \| )?{Regex.Escape(rule.Title.ToString(null))}\n", releases);
+        Assert.Matches(
+            $@"{id} \| {rule.Category} \| {rule.DefaultSeverity} \| (\S+ \| \w+ \| )?{Regex.Escape(rule.Title.ToString(null))}\n", releases);
         Assert.True(rule.IsEnabledByDefault);
         Assert.NotEmpty(rule.Description.ToString(null));
 

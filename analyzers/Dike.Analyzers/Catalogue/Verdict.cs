@@ -12,7 +12,9 @@ internal enum Verdict
     /// <summary>It is worth knowing.</summary>
     Info,
 
-    /// <summary>It does in the host's culture. Nodes run replicated code in the invariant one, but not static initializers, nor converters in callers.</summary>
+    /// <summary>
+    /// It does in the host's culture. Nodes run replicated code in the invariant one, but not static initializers, nor converters in callers.
+    /// </summary>
     HostCulture,
 
     /// <summary>It does not, though its neighbours do.</summary>

@@ -145,12 +145,14 @@ internal sealed class RootCheck
         (EffectKind.Write, _) when reached.IsTransient => null,
         _ when reached.Visit.From is null && !_engine.Reads(_root) && _root.Name != KnownNames.OnRestored => null,
         (EffectKind.Write, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "change it in the handler, or send a command from the delegate"),
-        (EffectKind.Write, false) when _converted is not null => reached.As(Fault.SnapshotWrite, Verdict.Error, "what a converter is given may be a part of the state, so work on a copy"),
+        (EffectKind.Write, false) when _converted is not null =>
+            reached.As(Fault.SnapshotWrite, Verdict.Error, "what a converter is given may be a part of the state, so work on a copy"),
         (EffectKind.Write, false) when _isQuery => reached.As(Fault.QueryWrite, Verdict.Error, "make it a command, or work on a copy"),
         (EffectKind.Write, false) when _engine.Types.MustKeepState(_root, Maker) && !IsPutOff(reached) && !SubscribesAgain(reached.Effect) =>
             reached.As(Fault.SnapshotWrite, Verdict.Error, "change it in a command, or mark it [Transient] if it follows from the rest"),
         (EffectKind.Write or EffectKind.ContextUse, false) when IsOnlyInDebug(reached) =>
-            reached.As(Fault.Environment, Verdict.Error, "only a debug build makes this change; make it in a statement of its own, and assert its result"),
+            reached.As(
+                Fault.Environment, Verdict.Error, "only a debug build makes this change; make it in a statement of its own, and assert its result"),
         (EffectKind.ContextUse, true) => reached.As(Fault.ReplyWrite, Verdict.Error, "the context is frozen by then and throws; do it in the handler"),
         (EffectKind.Read, true) when Mutability.SeesChanges(reached.Effect.Operation) || CanChangeHere(reached.Effect.Operation!.Type) =>
             reached.As(Fault.ReplyRead, Verdict.Error, "capture the value, or a copy, in a local before the reply is made"),

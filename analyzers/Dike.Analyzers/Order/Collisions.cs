@@ -6,7 +6,8 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Order;
 
 /// <summary>
-/// Finds where several items of a loop may write one entry of a table, so that the first or the last of them wins: <c>inverse[pair.Value] = pair.Key</c>.
+/// Finds where several items of a loop may write one entry of a table, so that the first or the last of them wins: <c>inverse[pair.Value] =
+/// pair.Key</c>.
 /// Exact sums, maxima and values that follow from the entry's key are the same in any order. So is an <c>Add</c>, which throws for a second item.
 /// </summary>
 internal sealed class Collisions(OrderedLoop loop, Variables variables)
@@ -43,7 +44,8 @@ internal sealed class Collisions(OrderedLoop loop, Variables variables)
 
     /// <summary>A <c>TryAdd</c> or a guarded <c>Add</c> keeps the first item, unless a second one ends the loop.</summary>
     private bool SkipsLaterItems(IInvocationOperation add, Entry entry) => !loop.MayEndEarly && (add.TargetMethod.Name == "TryAdd"
-        || loop.Inside.Any(test => test.Symbol()?.Name is "ContainsKey" or "TryGetValue" && test.Receiver() is { } table && IsSameCode(table, entry.Table)));
+        || loop.Inside.Any(test => test.Symbol()?.Name is "ContainsKey" or "TryGetValue"
+            && test.Receiver() is { } table && IsSameCode(table, entry.Table)));
 
     /// <summary>Whether a value says more of the item than the entry's key does.</summary>
     private bool BringsItem(IOperation value, Entry entry, int locals = MostLocals)
@@ -53,7 +55,8 @@ internal sealed class Collisions(OrderedLoop loop, Variables variables)
             return false;
         }
 
-        if (value is ILocalReferenceOperation && locals > 0 && loop.DependsOnItem(value) && variables.OnlyValueOf(value) is var first && first != value)
+        if (value is ILocalReferenceOperation && locals > 0 && loop.DependsOnItem(value)
+            && variables.OnlyValueOf(value) is var first && first != value)
         {
             return BringsItem(first, entry, locals - 1);
         }
@@ -75,7 +78,9 @@ internal sealed class Collisions(OrderedLoop loop, Variables variables)
         && test.Syntax.SpanStart < put.Syntax.SpanStart && test.Descendants().Any(part => Reads(part, entry))
         && test.Descendants().Any(part => IsSameCode(part, put.Value) && (part.User() is not IMemberReferenceOperation rank || Ties.IsUnique(rank))));
 
-    /// <summary><c>if (!sum.TryAdd(key, amount)) sum[key] += amount</c>: the first item is treated like the others, which are judged by themselves.</summary>
+    /// <summary>
+    /// <c>if (!sum.TryAdd(key, amount)) sum[key] += amount</c>: the first item is treated like the others, which are judged by themselves.
+    /// </summary>
     private bool BeginsASum(IOperation first, IOperation value, Entry entry) => loop.Inside.Any(later => later != first && later switch
     {
         ICompoundAssignmentOperation or IIncrementOrDecrementOperation => Reads(later.ChildOperations.First(), entry),
@@ -99,7 +104,8 @@ internal sealed class Collisions(OrderedLoop loop, Variables variables)
     /// <summary>The entry that a value is, or is a part of.</summary>
     private Entry? EntryOf(IOperation? place, int locals) => place?.Unconverted() switch
     {
-        IPropertyReferenceOperation { Property.IsIndexer: true, Instance: { } table, Arguments.Length: 1 } item => new(table, item.Arguments[0].Value),
+        IPropertyReferenceOperation { Property.IsIndexer: true, Instance: { } table, Arguments.Length: 1 } item =>
+            new(table, item.Arguments[0].Value),
         IArrayElementReferenceOperation { Indices.Length: 1 } item => new(item.ArrayReference, item.Indices[0]),
         IInvocationOperation { TargetMethod.Name: "GetValueOrDefault", Arguments.Length: > 1 } item =>
             new(item.Arguments[0].Value.Unconverted(), item.Arguments[1].Value),
@@ -107,7 +113,8 @@ internal sealed class Collisions(OrderedLoop loop, Variables variables)
         ILocalReferenceOperation local when locals > 0 => variables.UsesOf(local.Local, local).Select(use => use switch
         {
             IVariableDeclaratorOperation { Initializer.Value: var first } => EntryOf(first, locals - 1),
-            _ when (use.Parent is IDeclarationExpressionOperation declared ? declared : use).Parent is IArgumentOperation { Parameter.Ordinal: 1 } found
+            _ when (use.Parent is IDeclarationExpressionOperation declared ? declared : use).Parent
+                is IArgumentOperation { Parameter.Ordinal: 1 } found
                 && found.Parent is IInvocationOperation { TargetMethod.Name: "TryGetValue", Instance: { } table } search =>
                 new Entry(table, search.Arguments[0].Value),
             _ => null,

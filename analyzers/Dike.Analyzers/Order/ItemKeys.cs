@@ -5,7 +5,9 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Order;
 
-/// <summary>Knows the values that no two items of a loop have in common: the item itself, its key, its id, and what is built around one of them.</summary>
+/// <summary>
+/// Knows the values that no two items of a loop have in common: the item itself, its key, its id, and what is built around one of them.
+/// </summary>
 /// <param name="loop">The loop.</param>
 /// <param name="scope">Its operation: a loop, a lambda, or the body of a helper.</param>
 /// <param name="variables">Finds the values of locals.</param>
@@ -21,7 +23,8 @@ internal sealed class ItemKeys(OrderedLoop loop, IOperation scope, Variables var
 
     /// <summary><c>Id</c>, or <c>OrderId</c> of an <c>Order</c> or a <c>RestingOrder</c>.</summary>
     private static bool IsIdOf(ITypeSymbol? item, string name) => IsNamedKey(name)
-        || (name.EndsWith("Id", StringComparison.Ordinal) && item?.Name.EndsWith(name.Substring(0, name.Length - 2), StringComparison.Ordinal) == true);
+        || (name.EndsWith("Id", StringComparison.Ordinal)
+            && item?.Name.EndsWith(name.Substring(0, name.Length - 2), StringComparison.Ordinal) == true);
 
     private bool IsOwn(IOperation key, int steps) => steps > 0 && variables.OnlyValueOf(key) switch
     {
@@ -37,7 +40,8 @@ internal sealed class ItemKeys(OrderedLoop loop, IOperation scope, Variables var
         IInvocationOperation { TargetMethod.Name: "ToString", Instance: { } shown } => IsOwn(shown, steps - 1),
         IBinaryOperation { OperatorKind: BinaryOperatorKind.Add or BinaryOperatorKind.Subtract } sum =>
             sum.Type?.SpecialType == SpecialType.System_String ? HasOwnPart(sum, steps) : IsShifted(sum, steps),
-        var value => value is ITupleOperation or IInterpolatedStringOperation or IInterpolationOperation or IObjectCreationOperation or IArgumentOperation
+        var value => value is ITupleOperation or IInterpolatedStringOperation or IInterpolationOperation or IObjectCreationOperation
+            or IArgumentOperation
             && HasOwnPart(value, steps),
     };
 

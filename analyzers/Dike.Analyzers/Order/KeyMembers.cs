@@ -5,7 +5,9 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Order;
 
-/// <summary>Knows a string member that repeats the key of its item, as <c>Name</c> does after <c>members[name] = new Member { Name = name }</c>.</summary>
+/// <summary>
+/// Knows a string member that repeats the key of its item, as <c>Name</c> does after <c>members[name] = new Member { Name = name }</c>.
+/// </summary>
 internal static class KeyMembers
 {
     /// <summary>Whether the class around the use stores items under that member, in a table whose items the use's method enumerates.</summary>
@@ -28,7 +30,8 @@ internal static class KeyMembers
             .Any(step => StoreOf(step) is var (table, key, value) && tables.Any(table.Symbol().IsSame) && IsStoredUnder(use.Member, key, value));
     }
 
-    private static bool IsKeyOfPair(IOperation value) => value is IPropertyReferenceOperation { Property: { Name: "Key", ContainingType.Name: "KeyValuePair" } };
+    private static bool IsKeyOfPair(IOperation value) =>
+        value is IPropertyReferenceOperation { Property: { Name: "Key", ContainingType.Name: "KeyValuePair" } };
 
     private static bool IsEnumerated(IOperation table) =>
         table is IMemberReferenceOperation && (table.Parent is IConversionOperation || table.Parent.Symbol()?.Name == "Values");

@@ -84,7 +84,8 @@ internal sealed class OrderedLoop(DeterminismEngine engine, OrderTrail trail, IO
     /// <summary>The same question of another loop over the same items.</summary>
     public bool ShowsOrderIn(ILoopOperation other) => new OrderedLoop(engine, trail, other).Find() is not null;
 
-    private static ShownOrder? InHelper(DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips,
+    private static ShownOrder? InHelper(
+        DeterminismEngine engine, OrderTrail trail, IMethodSymbol helper, Func<IParameterSymbol?, bool> isShared, Func<bool> skips,
         IParameterSymbol[]? ambiguous = null) =>
         !engine.Reads(helper) ? OrderFacts.InLoop((IMethodSymbol)helper.Definition(), isShared, engine)
         : engine.Catalogue.Find(helper) is null && trail.Enters(helper.Definition()) && engine.BodyOf(helper).LastOrDefault() is { } body

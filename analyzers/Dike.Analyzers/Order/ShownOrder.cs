@@ -20,7 +20,8 @@ internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, boo
     public ShownOrder InLayout() => this with
     {
         IsSearch = true,
-        Advice = "the layout of a PriorityQueue follows the order of insertion, even with unique priorities; OrderBy on the key first, or use a SortedSet",
+        Advice = "the layout of a PriorityQueue follows the order of insertion, even with unique priorities; "
+            + "OrderBy on the key first, or use a SortedSet",
     };
 
     public static ShownOrder At(IOperation site, bool isSearch = false, bool isInResult = false) => new([new Step(null, site.Syntax)], isSearch, isInResult);

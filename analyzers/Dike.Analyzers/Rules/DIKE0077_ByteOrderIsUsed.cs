@@ -34,7 +34,9 @@ internal static class DIKE0077_ByteOrderIsUsed
         let sorted = member.Field.Type.Name.Replace("State", "StateSorted")
         select Diagnostic.Create(Descriptor, use.Syntax.GetLocation(), severity, null, null, member.Name, sorted);
 
-    /// <summary>Code that takes the first or last entries expects an order. For code that searches, pages or handles all, any stable one may do.</summary>
+    /// <summary>
+    /// Code that takes the first or last entries expects an order. For code that searches, pages or handles all, any stable one may do.
+    /// </summary>
     private static bool TakesAnEnd(SyntaxNode? site) => site switch
     {
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } pick => call.Name.Identifier.ValueText switch

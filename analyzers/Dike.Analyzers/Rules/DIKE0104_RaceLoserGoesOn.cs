@@ -23,13 +23,15 @@ internal static class DIKE0104_RaceLoserGoesOn
     public static Diagnostic? Check(IInvocationOperation race)
     {
         if (!WorkflowShape.IsTask(race.TargetMethod.ContainingType) || race.Arguments.Length != 1
-            || race.Arguments[0].Value.Unconverted() is ICollectionExpressionOperation { Elements: { Length: 1 } only } && only[0] is not ISpreadOperation)
+            || race.Arguments[0].Value.Unconverted() is ICollectionExpressionOperation { Elements: { Length: 1 } only }
+                && only[0] is not ISpreadOperation)
         {
             return null;
         }
 
         var losers = new RaceLosers(race);
-        RacingWork? loser = RacingWork.In(race.Arguments[0].Value).Where(work => !work.Holders.Any(losers.Ends)).OrderBy(work => work.IsGuess).FirstOrDefault();
+        RacingWork? loser = RacingWork.In(race.Arguments[0].Value)
+            .Where(work => !work.Holders.Any(losers.Ends)).OrderBy(work => work.IsGuess).FirstOrDefault();
         if (loser is null)
         {
             return null;

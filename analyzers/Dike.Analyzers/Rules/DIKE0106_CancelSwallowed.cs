@@ -21,7 +21,8 @@ internal static class DIKE0106_CancelSwallowed
         RuleCategory.State,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A cancel arrives as a WorkflowCancelledException. Code that catches every exception takes it for a failure, and retries or continues.",
+        description: "A cancel arrives as a WorkflowCancelledException. "
+            + "Code that catches every exception takes it for a failure, and retries or continues.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     public static Diagnostic? Check(ICatchClauseOperation clause) =>

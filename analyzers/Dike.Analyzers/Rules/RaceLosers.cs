@@ -5,7 +5,9 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
 
-/// <summary>Says whether the code around a race sees to a task that has lost it: it cancels the task, awaits it, or races it again until it wins.</summary>
+/// <summary>
+/// Says whether the code around a race sees to a task that has lost it: it cancels the task, awaits it, or races it again until it wins.
+/// </summary>
 internal sealed class RaceLosers(IInvocationOperation race)
 {
     private IEnumerable<IOperation> Body => (race.Function() ?? race.Root()).Descendants();
@@ -91,5 +93,6 @@ internal sealed class RaceLosers(IInvocationOperation race)
     };
 
     private static bool Leaves(IOperation step, ILoopOperation loop) =>
-        step.Function() == loop.Function() && (step is IReturnOperation or IThrowOperation || (step as IBranchOperation)?.Target.IsSame(loop.ExitLabel) == true);
+        step.Function() == loop.Function()
+        && (step is IReturnOperation or IThrowOperation || (step as IBranchOperation)?.Target.IsSame(loop.ExitLabel) == true);
 }

@@ -95,7 +95,8 @@ internal sealed record RacingWork(IOperation Source, ImmutableArray<ISymbol> Hol
     {
         IVariableDeclaratorOperation { Parent: IForEachLoopOperation each } => [each.Collection],
         IVariableDeclaratorOperation declared => [declared.Initializer?.Value],
-        { Parent: IInvocationOperation { TargetMethod.Name: "Add" or "AddRange" or "Insert" or "Enqueue" or "Push" or "TryAdd" } add } => add.Arguments,
+        { Parent: IInvocationOperation { TargetMethod.Name: "Add" or "AddRange" or "Insert" or "Enqueue" or "Push" or "TryAdd" } add } =>
+            add.Arguments,
         { Parent: IArrayElementReferenceOperation or IPropertyReferenceOperation { Property.IsIndexer: true } } =>
             [(use.Parent.Assignment() as IAssignmentOperation)?.Value],
         { Parent: ITupleOperation targets } when targets.Ancestors().OfType<IDeconstructionAssignmentOperation>().FirstOrDefault() is { } several

@@ -37,7 +37,8 @@ internal static class Captures
                 bool isShared = creation.Ancestors().Any(outer => outer is ILoopOperation && outer.Contains(later));
                 Verdict verdict = isShared ? Verdict.Error : Verdict.Warning;
                 body.Summary.Findings.Add(new Finding(
-                    Fault.ChangedCapture, verdict, "copy it into a local that stays as it is", [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
+                    Fault.ChangedCapture, verdict, "copy it into a local that stays as it is",
+                    [new Step(captured.Key, captured.First().Syntax), new Step(null, later.Syntax)]));
             }
 
             IOperation[] uses = [.. captured.Where(use => !Mutability.IsPlain(use.Type) && !Mutability.IsOnlyAskedWhatStays(use))];

@@ -150,7 +150,8 @@ internal static class SameObjects
             && (ones.Concat(rest).Any(place => place.Root is not null) || !Mutability.CanChange(type)))
         {
             bool isState = body.Engine.Types.IsPartOfMachine(owner) || body.Engine.States.Contains(owner);
-            var finding = new Finding(Fault.SameObject, Verdict.Error, Advice, [new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}")]);
+            var finding = new Finding(
+                Fault.SameObject, Verdict.Error, Advice, [new Step(null, test.Syntax, $"{NameOf(ones[0])} and {NameOf(rest[0])}")]);
             body.Summary.Findings.Add(isState ? finding : finding with { Premise = new Premise(Premise.NameOf(owner)) });
         }
     }

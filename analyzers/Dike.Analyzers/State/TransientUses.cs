@@ -33,7 +33,8 @@ internal sealed class TransientUses(INamedTypeSymbol machine, Uses restore, Uses
                 && eachCommand.Any(one => one[member].Any(Matters) && !one[member].Any(MayRenew))
                 ? (DiagnosticSeverity.Error, "a command reads what only others assign to it" + Rebuild)
             : isRead && replies is not null && replies[member].Any(IsSet)
-                ? (DiagnosticSeverity.Error, "commands read what a reply delegate assigns to it, which runs on one replica alone; send a command from the delegate")
+                ? (DiagnosticSeverity.Error, "commands read what a reply delegate assigns to it, which runs on one replica alone; "
+                    + "send a command from the delegate")
             : isRead && queries is not null && queries[member].Except(commands[member]).Any(IsCounted) && !queries[member].Any(use => use.IsOverwritten())
                 ? (DiagnosticSeverity.Error, "commands read what a query counts in it, which runs on one replica alone; make that a command")
             : null;

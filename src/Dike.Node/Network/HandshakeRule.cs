@@ -57,8 +57,9 @@ internal static class HandshakeRule
             return null;
         }
 
-        return $"node '{local.Identity.Name}' has {Describe(local.Culture)} and node '{peer}' has {Describe(culture)}, so below feature level {Level} "
-            + $"their replicas could format values differently. Start both in one culture, or set Dike:Cluster:MaxFeatureLevel to {Level} on every node";
+        return $"node '{local.Identity.Name}' has {Describe(local.Culture)} and node '{peer}' has {Describe(culture)}, "
+            + $"so below feature level {Level} their replicas could format values differently. "
+            + $"Start both in one culture, or set Dike:Cluster:MaxFeatureLevel to {Level} on every node";
 
         static string Describe(string name) => name.Length == 0 ? "the invariant culture" : $"the culture {name}";
     }

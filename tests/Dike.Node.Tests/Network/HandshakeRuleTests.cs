@@ -117,7 +117,12 @@ public sealed class HandshakeRuleTests
     [InlineData("de-DE", true, null, false)]
     public void RefuseLevel_AnotherCulture_OnlyWithNewCodeBelowTheLevel(string? culture, bool hasNewCode, int? limit, bool isRefused)
     {
-        var local = new LocalNode(_local.Identity, "c", [], 1 << 20, () => Cluster) { Features = new(limit), Culture = "en-US", HasNewCode = hasNewCode };
+        var local = new LocalNode(_local.Identity, "c", [], 1 << 20, () => Cluster)
+        {
+            Features = new(limit),
+            Culture = "en-US",
+            HasNewCode = hasNewCode,
+        };
 
         string? refusal = HandshakeRule.RefuseLevel("b", HandshakeExtensions.OfThisBuild with { Culture = culture }, local);
 

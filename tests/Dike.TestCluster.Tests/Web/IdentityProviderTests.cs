@@ -45,7 +45,8 @@ public sealed class IdentityProviderTests
 
         void ByDefault(IServiceCollection services) => Bearers(services.AddAuthorizationBuilder().SetDefaultPolicy(both).Services);
 
-        static void Forwarding(IServiceCollection services) => Bearers(services.AddAuthentication("any").AddPolicyScheme("any", null, _ => { }).Services);
+        static void Forwarding(IServiceCollection services) =>
+            Bearers(services.AddAuthentication("any").AddPolicyScheme("any", null, _ => { }).Services);
 
         static AuthorizeAttribute Only(string scheme) => new() { AuthenticationSchemes = scheme };
     }
