@@ -151,6 +151,9 @@ public sealed class ConsumerStartTests : ConsumerScript
     [Fact]
     public Task Workload_WithALateStart_Passes() => new FeedWorkload(5).RunAsync();
 
+    [Fact]
+    public Task FirstCommandThatGetsNoSlot_LogsNoStartWithoutARevision() => new FeedWorkload(8).RunAsync();
+
     private async Task AddHeldAsync()
     {
         await FillAsync(100);

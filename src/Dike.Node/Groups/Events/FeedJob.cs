@@ -32,7 +32,7 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
     /// <summary>For a consumer with its own start. An unused group waits for its first command, because an entry ties it to a build.</summary>
     public bool OwesStart(string name) => Applier.Events.Find(name) is { } known
         ? Applier.Events.AwaitsStart(known) && Level >= FeatureLevels.LateStarts
-        : Applier.Version.Number > 0 || Proposer.HasHadCommands || !HasLevel();
+        : Applier.Version.Number > 0 || Proposer.IsRaisingVersion || !HasLevel();
 
     public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && HasLevel() && !Applier.IsClosed;
 

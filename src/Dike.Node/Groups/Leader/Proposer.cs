@@ -32,8 +32,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
     public GroupClock Clock { get; } = new(replica, applier);
 
-    /// <summary>Whether this replica has ever gathered a command as the leader.</summary>
-    public bool HasHadCommands { get; private set; }
+    /// <summary>Whether this leader has proposed a version that is not applied yet, as it does before a group's first command.</summary>
+    public bool IsRaisingVersion => versions.IsUnderWay(applier.Applied);
 
     /// <summary>Whether timers and received messages stay in their tables, because the group is draining for a split.</summary>
     public bool HoldsWork { get; set; }
@@ -90,7 +90,6 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
         PendingCommand[] gathered = commands.TakeGathered();
         if (replica.IsLeader)
         {
-            HasHadCommands |= gathered.Length > 0;
             Extend(gathered, isRestore: false, now, outputs);
             RaiseVersion(gathered.Length > 0, now, outputs);
             RaiseLevel(gathered.Length > 0 || (runsTimers && HasDueWork(now)), now, outputs);

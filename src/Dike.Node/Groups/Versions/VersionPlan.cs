@@ -37,7 +37,7 @@ internal sealed class VersionPlan(MachineContract contract)
 
     private int? FindNext(int active, Slot applied, bool hasCommands)
     {
-        if (_proposedAt > applied)
+        if (IsUnderWay(applied))
         {
             return null;
         }
@@ -49,6 +49,9 @@ internal sealed class VersionPlan(MachineContract contract)
 
         return Support is { AreAllKnown: true } support && support.LowestVersion > active && support.LowestVersion >= support.HighestMinVersion ? support.LowestVersion : null;
     }
+
+    /// <summary>Whether this epoch has proposed a version that is not applied yet.</summary>
+    public bool IsUnderWay(Slot applied) => _proposedAt > applied;
 
     /// <summary>An entry got this slot: until it is applied there is nothing more to propose.</summary>
     public void Proposed(Slot slot)
