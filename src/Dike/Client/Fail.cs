@@ -295,7 +295,9 @@ internal static class Fail
                 $"No answer within {Seconds(call)} from {DescribeMember(status.Node).TrimEnd('.')}. See whether that node runs.", call.RetryId);
         }
 
-        if (!links.HasReady && links.All.Any(link => LinkTable.IsDenied(link) || LinkTable.IsUntrusted(link)))
+        // A node that asks this client to wait has accepted it, so the fault is another node's.
+        bool isToldToWait = links.All.Any(link => link.Problem is { } problem && Refused.IsTransient(problem));
+        if (!links.HasReady && !isToldToWait && links.All.Any(link => LinkTable.IsDenied(link) || LinkTable.IsUntrusted(link)))
         {
             return Unauthenticated(call, links);
         }

@@ -200,7 +200,21 @@ internal sealed class JsonRenderer
             }
         }
 
+        if (HidesErrors && type.Type == StatusType)
+        {
+            DropHiddenNote(members);
+        }
+
         return members;
+    }
+
+    /// <summary>The error of a completed instance is a note for operators. Without its text, a caller would take it for a failure.</summary>
+    private static void DropHiddenNote(JsonObject status)
+    {
+        if (status[WebJson.NameOf(nameof(WorkflowStatus.Phase))]?.ToString() == nameof(WorkflowPhase.Completed))
+        {
+            status[WebJson.NameOf(nameof(WorkflowStatus.Error))] = null;
+        }
     }
 
     /// <summary>Shows what <see cref="EffectErrors"/> stores as the properties that C# sees. The web's schema has only the error.</summary>

@@ -148,6 +148,29 @@ public sealed class OutcomeTests
         AssertUnknown(error);
     }
 
+    [Fact]
+    public void OneSeedDeniesTheClient_WhileAnotherWaitsForIt_IsUnavailable()
+    {
+        var shell = new FakeShell("a", "b");
+        var reasons = new Dictionary<string, string> { ["a:1"] = "no cluster yet" + Refused.AskLater, ["b:1"] = Refused.Denied + "wrong token" };
+
+        long id = shell.Begin(FakeShell.Command());
+        while (!shell.Ended.ContainsKey(id))
+        {
+            foreach ((string address, string reason) in reasons.Where(one => shell.Connects.Remove(one.Key)))
+            {
+                shell.Core.OnConnected(shell.LinkOf(address), shell.Now);
+                shell.Core.OnFrame(shell.LinkOf(address), new Refused(reason), shell.Now);
+            }
+
+            shell.Advance(TimeSpan.FromMilliseconds(50));
+        }
+
+        DikeUnavailableException error = shell.Error<DikeUnavailableException>(id);
+        Assert.True(error.IsTransient);
+        Assert.Contains("wrong token", error.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(1, true)]
     [InlineData(2, false)]

@@ -11,7 +11,8 @@ internal sealed class UnreadSignals<T>(WorkflowEngine<T> engine, T machine, Comm
     where T : class, IStateMachine<T>
 {
     private const string Ended =
-        "signal-unread: The workflow ended without reading this signal. Retry this dead letter once the key has started again, or discard it.";
+        "signal-unread: The workflow ended without reading this signal. If the key can start again, start it and retry this dead letter. "
+        + "Otherwise act on the signal yourself, and discard the dead letter.";
 
     private const string Forgotten =
         "signal-unread: The key was forgotten before its workflow read this signal. "
