@@ -14,6 +14,8 @@ namespace Dike.Analyzers.Libraries;
 /// </summary>
 internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 {
+    private const string HashOrderDoubt = "it can enumerate a hash collection, whose order differs between replicas";
+
     private readonly ConcurrentDictionary<IAssemblySymbol, Lazy<Library>> _libraries = new(SymbolEqualityComparer.Default);
     private readonly Lazy<bool> _hasAnyFacts = new(() => compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly => !Symbols.IsFramework(assembly) && Facts.AreIn(assembly)));
 
@@ -33,9 +35,13 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
             summary.Edges.AddRange(HeirCalls.PossibleIn(member));
         }
 
-        if (facts is null && !IsMadeByCompiler(member) && (library.Doubt.Value ?? DoubtAboutArguments(member, library)) is { } doubt)
+        bool isUnseen = facts is null && !IsMadeByCompiler(member);
+        bool getsHashOrder = isUnseen && library.IsOfUser && HashInputs.Reach(member);
+        if (isUnseen && (getsHashOrder ? HashOrderDoubt : library.Doubt.Value ?? DoubtAboutArguments(member, library)) is { } doubt)
         {
-            var unknown = new Finding(Fault.Unknown, Verdict.Info, library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}", []);
+            Verdict verdict = getsHashOrder ? Verdict.Warning : Verdict.Info;
+            string advice = library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}";
+            var unknown = new Finding(Fault.Unknown, verdict, advice, []);
             summary.Findings.Add(IsLeftOut(member.ContainingAssembly)
                 ? unknown with { Verdict = Verdict.Warning, Advice = $"the sources of {member.ContainingAssembly.Name} do not fit the references of this project; set DikeFacts to true there, or {Vouch()}" }
                 : library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);

@@ -318,6 +318,32 @@ public sealed class LibraryTests
                 + "public static int Size(string text) => text.Length; }"),
             path: path));
 
+    [Theory]
+    [InlineData("bin/Release", "bids.Winner()", DiagnosticSeverity.Warning)]
+    [InlineData("bin/Release", "bids.Leader", DiagnosticSeverity.Warning)]
+    [InlineData("bin/Release", "Bids.First(bids.ByName)", DiagnosticSeverity.Warning)]
+    [InlineData("bin/Release", "Bids.FirstOfAll([bids])", DiagnosticSeverity.Warning)]
+    [InlineData("bin/Release", "new Bids(bids.ByName).ByName.ContainsKey(name) ? name : name", DiagnosticSeverity.Info)]
+    [InlineData("lib/net10.0", "Bids.First(bids.ByName)", DiagnosticSeverity.Info)]
+    public async Task ProjectWithoutFacts_ThatGetsAHashCollection_IsWarnedOf(string folder, string call, DiagnosticSeverity severity)
+    {
+        CSharpCompilation library = Library("""
+            public sealed record Bids(Dictionary<string, int> ByName)
+            {
+                public string Leader => Winner();
+                public string Winner() => ByName.MaxBy(bid => bid.Value).Key;
+                public static string First(IReadOnlyDictionary<string, int> all) => all.Keys.First();
+                public static string FirstOfAll(List<Bids> all) => all[0].Winner();
+            }
+            """);
+        CSharpCompilation project = AnalyzerRun.Compile(Shop.Source($"[Command] public string A(Bids bids) => {call};"))
+            .AddReferences(Compiled(library, path: $"{folder}/Library.dll"));
+
+        DiagnosticSeverity[] said = [.. (await AnalyzerRun.DiagnosticsAsync(project)).Where(one => one.Id == "DIKE0007").Select(one => one.Severity)];
+
+        Assert.Equal(severity, said.Append(DiagnosticSeverity.Info).Max());
+    }
+
     private static async Task ExpectInEachFormAsync(string expected, string members, CSharpCompilation library, bool isReference = false, string? byFacts = null)
     {
         await ExpectAsync(expected, members, library.ToMetadataReference());
