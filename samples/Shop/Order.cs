@@ -84,6 +84,11 @@ public sealed partial class Order
         {
             await saga.Compensate();
             flow.State = parcel is null ? (OrderStatus.Cancelled, reason) : (OrderStatus.Shipped, parcel);
+
+            // Only the first approval counts. A repeat, as from a double click, would otherwise stay as a dead letter.
+            while (await flow.Signal<Approval>(TimeSpan.Zero) is not null)
+            {
+            }
         }
     }
 

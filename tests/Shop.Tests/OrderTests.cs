@@ -1,3 +1,5 @@
+using Dike;
+
 namespace Shop.Tests;
 
 public sealed class OrderTests : ShopTest
@@ -24,6 +26,18 @@ public sealed class OrderTests : ShopTest
         await Cluster.LeaderOf<Order>("t:1").KillAsync();
         await First.SignalAsync(new Approval(true));
         await AssertAsync(OrderStatus.Shipped, inStock: 4, revenue: 60_000);
+    }
+
+    [Fact]
+    public async Task RepeatedApproval_LeavesNoDeadLetter()
+    {
+        await First.PlaceAsync("t", "desk", 6);
+        await AssertAsync(OrderStatus.AwaitingApproval, inStock: 4, revenue: 0);
+
+        await Task.WhenAll(First.SignalAsync(new Approval(true)), First.SignalAsync(new Approval(true)));
+
+        await AssertAsync(OrderStatus.Shipped, inStock: 4, revenue: 60_000);
+        Assert.Empty((await Client.Admin.GetOutboxAsync()).Entries);
     }
 
     [Theory]

@@ -32,7 +32,7 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
         .. from was in Edited
            where was.Outline is not null && !newer.Any(method => method.Continues(was.Pin))
                && StampsOf(was).All(stamp => FindSuccessor(was, stamp) is not null)
-           select $"a workflow is running on {Describe(was.Pin)}, because it has taken no step at feature level 7.",
+           select $"a workflow is running on {Describe(was.Pin)}, because it has taken no step since release 0.4.",
         .. from code in Inherited
            from method in newer.Where(one => one.Continues(code.Pin)).Take(1)
            where method.Pin != code.Method.Pin

@@ -8,6 +8,9 @@ internal static class GeneratedCommands
     /// <summary>The timer of a machine with <c>ExpireAfter</c>.</summary>
     public const string Expire = "DikeExpire";
 
+    /// <summary>The fields that store a workflow's signals and updates. The name of the signal or update follows.</summary>
+    public const string SignalField = "_signal_", UpdateField = "_update_";
+
     /// <summary>Every name below begins with this.</summary>
     public const string WorkflowPrefix = "Workflow";
 

@@ -28,7 +28,8 @@ internal sealed class BuildComparison(MachineSchema older, MachineSchema newer)
         where IsCallable(older, gone) && !newer.Drops(gone.Name)
         from added in newer.Sheet.Methods.ExceptBy(Shared, line => line.Name)
         where IsCallable(newer, added) && !older.Drops(added.Name) && SignatureOf(added) == SignatureOf(gone)
-        select $"{gone.Name} is gone, and {added.Name} has its signature. For a rename, keep the wire name with [{gone.Kind}(\"{gone.Name}\")]. "
+        let keep = SignalRename.AdviceFor(gone.Name) ?? $"For a rename, keep the wire name with [{gone.Kind}(\"{gone.Name}\")]. "
+        select $"{gone.Name} is gone, and {added.Name} has its signature. {keep}"
             + $"Otherwise add \"{SchemaNote.MethodPrefix}{gone.Name}\" to [StateMachine(Removed = [...])].";
 
     public static bool IsCallable(MachineSchema schema, ContractLine method) =>

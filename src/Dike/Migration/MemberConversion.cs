@@ -290,7 +290,8 @@ internal sealed class MemberConversion
         string[] full = [.. lost.Select(one => SchemaNote.MemberOf(_from.Label, one.Name))];
         string merge = added.Length == 0 || _to.Form == LayoutForm.Tuple ? ""
             : $"To compute the new members, add to the machine: {Site.ObjectMethodFor(_to, lost, Added)} ";
-        return $"This build lacks {string.Join(" and ", full)}, whose data would be lost. {rename}{merge}"
+        string keep = SignalRename.AdviceFor(lost[0].Name) ?? rename + merge;
+        return $"This build lacks {string.Join(" and ", full)}, whose data would be lost. {keep}"
             + $"To delete the data, add [StateMachine(Removed = [\"{string.Join("\", \"", full)}\"])], "
             + $"or for a rollback set Dike:StateMachines:{_machine}:DropMembers to \"{string.Join(",", full)}\" on every node.";
     }

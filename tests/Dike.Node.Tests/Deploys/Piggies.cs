@@ -49,3 +49,16 @@ internal sealed partial class DeafPiggy
         return owner;
     }
 }
+
+internal sealed record Tuppence(int Cents);
+
+/// <summary>Has renamed the signal's type.</summary>
+[StateMachine("Piggy"), Awaits<Tuppence>(Starts = true)]
+internal sealed partial class RenamedPiggy
+{
+    [Command]
+    public void Open(string other, CommandContext context) => context.Send<RenamedPiggy>(other).StartSave("by message");
+
+    [Workflow(Reuse = DikeWorkflowReuse.AfterEnd, KeepEarlySignalsFor = "20s")]
+    private static async WorkflowTask<string> Save(string owner, WorkflowContext flow) => owner + (await flow.Signal<Tuppence>()).Cents;
+}

@@ -70,6 +70,15 @@ public sealed class SignalDeployTests
         Assert.Contains("Piggy 'a' has an unread signal Penny, which this build would delete", refusal.Message, StringComparison.Ordinal);
     });
 
+    [Fact]
+    public Task Build_ThatRenamesASignal_IsToldToKeepItsName() => AtLevelAsync(8, async run =>
+    {
+        await run.Client.Piggy("a").SignalAsync(new Penny(1));
+        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => run.RollAsync(Build<RenamedPiggy>, run.Nodes));
+
+        Assert.Contains("set Name = \"Penny\" in that type's [Awaits]", refusal.Message, StringComparison.Ordinal);
+    });
+
     private static Task AtLevelAsync(int level, Func<DeployScript, Task> script) => DeployScript.RunAsync(
         1,
         async run =>

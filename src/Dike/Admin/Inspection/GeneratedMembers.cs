@@ -8,7 +8,7 @@ internal static class GeneratedMembers
 {
     public const string InputPrefix = "_input_", ResultField = "_result";
 
-    private const string SignalField = "_signal_", UpdateField = "_update_";
+    private const string SignalField = GeneratedCommands.SignalField, UpdateField = GeneratedCommands.UpdateField;
 
     public static bool HasWorkflow(ContractSheet? sheet) => sheet?.Find(LineKind.Command, GeneratedCommands.Timer) is not null;
 
