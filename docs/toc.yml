@@ -31,6 +31,7 @@
   - href: guides/queries.md
   - href: guides/watches.md
   - href: guides/events.md
+  - href: guides/workflow-cancels.md
   - href: guides/workflow-steps.md
   - href: guides/workflow-state.md
   - href: guides/workflow-starts.md
