@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Dike.Generators.Arguments;
 using Dike.Generators.Edits;
 using Dike.Generators.Expansion;
 using Dike.Generators.Models;
@@ -95,14 +96,20 @@ internal static class ParsedMachines
 
         return ExpandedProject.MayExpand(type)
             ? ParseExpanded(declaration, ExpandedProject.Of(compilation), cancellationToken)
-            : MachineParser.Parse(MachineShape.Of(type, attribute, compilation), compilation, cancellationToken);
+            : ModelOf(MachineShape.Of(type, attribute, compilation), compilation, cancellationToken);
+    }
+
+    private static MachineModel ModelOf(MachineShape shape, Compilation compilation, CancellationToken cancellationToken)
+    {
+        MachineModel model = MachineParser.Parse(shape, compilation, cancellationToken);
+        return model.IsValid ? model with { WebNotes = new(model.WebNotes.Concat(new CodeNotes(shape, compilation).Find())) } : model;
     }
 
     private static MachineModel ParseExpanded(TypeDeclarationSyntax declaration, ExpandedProject project, CancellationToken cancellationToken)
     {
         INamedTypeSymbol type = project.Compilation.GetSemanticModel(declaration.SyntaxTree).GetDeclaredSymbol(declaration, cancellationToken)!;
         var shape = MachineShape.Of(type, SymbolNames.FindAttribute(type, KnownNames.StateMachineAttribute)!, project.Compilation);
-        MachineModel model = MachineParser.Parse(shape, project.Compilation, cancellationToken);
+        MachineModel model = ModelOf(shape, project.Compilation, cancellationToken);
         return model with { AddedSource = project.SourceOf(type, model.Accessibility), Expires = new LifetimeShape(shape).Expires };
     }
 

@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>A machine whose C# callers can omit or shorten arguments.</summary>
@@ -32,6 +34,9 @@ internal sealed partial class Bookings
 
     [Command]
     public int Check(Unknowable? value, Prepared? prepared = null) => ++_calls;
+
+    [Command]
+    public int Discount([Range(1, 100)] int percent) => percent;
 
     internal readonly record struct GuestId(Guid Value);
 

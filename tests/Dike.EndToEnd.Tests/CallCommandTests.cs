@@ -139,9 +139,11 @@ public sealed class CallCommandTests(CallCommandTests.OneNode cluster) : IClassF
             M member {Item}.New | 2 | Byte = initial
             M type {Packed} | packable
             """).Sheets.Single();
-        var writer = new CallArguments(new(sheet));
+        var writer = new CallArguments(new(sheet)) { Waived = new(SkipsValidation: false, ["Item"]) };
         ContractLine put = sheet.Methods.Single();
 
+        var unproven = Assert.Throws<UsageException>(() => new CallArguments(new(sheet)).Encode(put, ["""{"old":7}"""]));
+        Assert.Contains("Item: the node does not say whether it has code", unproven.Message, StringComparison.Ordinal);
         Assert.Equal([1, 7], writer.Encode(put, ["""{"old":7}"""]));
         Assert.Equal([2, 7, 8], writer.Encode(put, ["""{"new":8,"old":7}"""]));
         Assert.Matches("generated client", Assert.Throws<UsageException>(() => writer.Encode(put, ["""{"old":7}""", "{}"])).Message);

@@ -47,7 +47,18 @@ public sealed class CallFormsTests(CallCommandTests.OneNode cluster) : IClassFix
     [InlineData("'E' is missing", "Check", """{"a":1,"b":1,"c":"","d":1}""")]
     [InlineData("'Size' is missing", "Check", "null", "{}")]
     public async Task ValueThatWouldBeAGuess_IsRefused(string message, params string[] arguments) =>
-        Assert.Contains(message, await CallAsync(2, arguments), StringComparison.Ordinal);
+        Assert.Contains(message, await CallAsync(2, [.. arguments, "--unchecked", "Unknowable"]), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Checks_AreAppliedOrRefused_UnlessTheyAreTurnedOff()
+    {
+        Assert.Matches("Nothing was sent.*Unknowable: its constructor has code.*--unchecked Unknowable", await CallAsync(2, ["Check", "null"]));
+        Assert.Matches("Nothing was sent. percent: .* between 1 and 100.*--no-validation", await CallAsync(2, ["Discount", "-500"]));
+
+        Assert.Equal("100", await CallAsync(0, ["Discount", "100"]));
+        Assert.Equal("-500", await CallAsync(0, ["Discount", "-500", "--no-validation"]));
+        await SameAsync(one => one.CheckAsync(null), "Check", "null", "--unchecked", "Unknowable");
+    }
 
     [Theory]
     [InlineData("read as UTC", "2026-03-04 19:30", "1h")]

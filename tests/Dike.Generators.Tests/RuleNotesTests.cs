@@ -30,6 +30,20 @@ public sealed class RuleNotesTests
         Assert.Equal(place, Assert.Single(Check(build, bad)).Place);
     }
 
+    [Theory]
+    [InlineData("[Command] public virtual void Put(int item) { }", "public override void Put([Range(1, 2)] int item) { }")]
+    [InlineData("[Command] public virtual void Put([Range(1, 2)] int item) { }", "[Command] public override void Put(int item) { }")]
+    [InlineData("public abstract void Put([Range(1, 2)] int n);", "[Command] public override void Put(int item) { }")]
+    [InlineData("[Command] public abstract void Put([Range(0, 1)] int item);", "public override void Put([Range(1, 2)] int item) { }")]
+    public void RuleOnEitherSideOfAnOverride_IsApplied(string inBase, string inMachine)
+    {
+        string source = $"{Using} public abstract class B {{ {inBase} }} [StateMachine] public partial class M : B {{ {inMachine} }}";
+        var build = MachineProbe.Of(Consumer.Of(source).Load(), "M");
+
+        Assert.Empty(Check(build, "2"));
+        Assert.Equal("The field item must be between 1 and 2.", Assert.Single(Check(build, "3")).Message);
+    }
+
     [Fact]
     public void RulesThatNeedCode_AreListed_UnlessTheyAreSkipped()
     {

@@ -6,7 +6,7 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Generators.Parsing;
 
 /// <summary>
-/// Notes the validation attributes of arguments as <see cref="SchemaNote.Rule"/>. Native AOT and <c>dike import</c> cannot read attributes.
+/// Notes the validation attributes of arguments as <see cref="SchemaNote.Rule"/>. The tools have no assembly to read them from.
 /// </summary>
 internal sealed class RuleNotes(MachineShape machine)
 {
@@ -21,7 +21,7 @@ internal sealed class RuleNotes(MachineShape machine)
         {
             foreach (IParameterSymbol parameter in handler.WireParameters)
             {
-                Add($"{handler.WireName}({parameter.Name})", parameter.Type, [parameter, .. WorkflowInputs(handler, parameter.Name)]);
+                Add($"{handler.WireName}({parameter.Name})", parameter.Type, [.. OverridesOf(parameter), .. WorkflowInputs(handler, parameter.Name)]);
             }
         }
 
@@ -92,6 +92,40 @@ internal sealed class RuleNotes(MachineShape machine)
     private static string Word(string text) =>
         "=" + string.Concat(text.Select(letter => letter is > ' ' and <= '~' and not '\\' ? letter.ToString() : $"\\u{(int)letter:X4}"));
 
+    private static IEnumerable<IMethodSymbol> ChainOf(IMethodSymbol? method)
+    {
+        for (; method is not null; method = method.OverriddenMethod)
+        {
+            yield return method;
+        }
+    }
+
+    /// <summary>As in reflection, the attribute of an override replaces one of the same class on what it overrides.</summary>
+    private static IEnumerable<AttributeData> AttributesOf(ISymbol[] declarations) =>
+        from declaration in declarations
+        let overrides = declarations.Where(other => Overrides(other, declaration)).SelectMany(other => other.GetAttributes())
+        from attribute in declaration.GetAttributes()
+        where !overrides.Any(other => SymbolEqualityComparer.Default.Equals(other.AttributeClass, attribute.AttributeClass))
+        select attribute;
+
+    private static bool Overrides(ISymbol one, ISymbol other) => (one, other) switch
+    {
+        (IParameterSymbol, IParameterSymbol) =>
+            ChainOf(one.ContainingSymbol as IMethodSymbol).Skip(1).Contains(other.ContainingSymbol, SymbolEqualityComparer.Default),
+        (IPropertySymbol { OverriddenProperty: { } overridden }, _) =>
+            SymbolEqualityComparer.Default.Equals(overridden, other) || Overrides(overridden, other),
+        _ => false,
+    };
+
+    /// <summary>The parameter in the method that runs, and in each method which that overrides. Any of them may carry the handler's mark.</summary>
+    private IEnumerable<ISymbol> OverridesOf(IParameterSymbol parameter)
+    {
+        var handler = (IMethodSymbol)parameter.ContainingSymbol;
+        IMethodSymbol? running = LevelsOf(machine.Type).SelectMany(level => level.GetMembers(handler.Name)).OfType<IMethodSymbol>()
+            .FirstOrDefault(method => ChainOf(method).Contains(handler, SymbolEqualityComparer.Default));
+        return ChainOf(running ?? handler).Select(method => method.Parameters[parameter.Ordinal]);
+    }
+
     /// <summary>The generated start of a workflow has the parameters of its method, without their attributes.</summary>
     private IEnumerable<ISymbol> WorkflowInputs(HandlerShape handler, string name) =>
         from method in WorkflowShape.MethodsOf(machine.Type)
@@ -110,7 +144,7 @@ internal sealed class RuleNotes(MachineShape machine)
             return;
         }
 
-        AttributeData[] attributes = [.. declarations.SelectMany(one => one.GetAttributes())];
+        AttributeData[] attributes = [.. AttributesOf(declarations)];
         string? displayName = attributes.Where(one => one.AttributeClass is { } mark && SymbolNames.Is(mark, Annotations + ".DisplayAttribute"))
             .Select(one => SymbolNames.NamedArgument<string?>(one, "Name", null)).FirstOrDefault();
         _notes.UnionWith(attributes.Where(IsRule).Select(rule => new SchemaNote(SchemaNote.Rule, place, Describe(rule, displayName))));
@@ -144,7 +178,7 @@ internal sealed class RuleNotes(MachineShape machine)
             Add($"{owner}.{member.Name}", member.Type, [.. declarations[member.Name.TrimStart('_')]]);
         }
 
-        // These rules need the object itself, which neither MapDike nor an import makes. They are noted to be reported.
+        // These rules need the object itself, which the tools do not make. They are noted to be refused.
         IEnumerable<ISymbol> unstored = declarations
             .Where(named => !members.Any(member => member.Name.TrimStart('_').Equals(named.Key, StringComparison.OrdinalIgnoreCase)))
             .SelectMany(named => named);

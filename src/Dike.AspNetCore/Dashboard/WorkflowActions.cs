@@ -128,13 +128,30 @@ internal sealed class WorkflowActions(IDikeClient client, ILogger logger)
             throw Invalid($"{schema.Sheet.Machine} awaits no such signal.");
         }
 
+        Layout arguments = new LayoutReader(schema, schema).Arguments(command);
+        var guard = new ArgumentGuard(schema, arguments, WaivedChecks.None);
+        if (guard.Refusal is { } refusal)
+        {
+            throw Invalid($"{refusal} Send the signal from your app, or with dike call and {guard.Waivers}.");
+        }
+
+        byte[] bytes = Write(arguments.Members[0], json, schema);
+        if (guard.Check(bytes) is [_, ..] faults)
+        {
+            throw Invalid(string.Join(' ', faults.Select(fault => $"{fault.Place}: {fault.Message}")));
+        }
+
+        return (command, bytes);
+    }
+
+    private static byte[] Write(LayoutMember parameter, string json, MachineSchema schema)
+    {
         try
         {
-            LayoutMember parameter = new LayoutReader(schema, schema).Arguments(command).Members[0];
-            return (command, ArgumentWriter.At(parameter.Name, () =>
+            return ArgumentWriter.At(parameter.Name, () =>
                 JsonElement.Parse(json, new() { AllowDuplicateProperties = false }) is { ValueKind: not JsonValueKind.Null } value
                     ? new ArgumentWriter(schema).Encode(parameter.Layout, value, parameter.Name)
-                    : throw new FormatException("a signal cannot be null.")));
+                    : throw new FormatException("a signal cannot be null."));
         }
         catch (InvalidArgumentException error)
         {

@@ -12,13 +12,33 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
 
     private readonly ArgumentWriter _writer = new(schema, warnings);
 
-    /// <exception cref="UsageException">The values do not fit the parameters.</exception>
+    public WaivedChecks Waived { get; init; } = WaivedChecks.None;
+
+    /// <inheritdoc cref="Encode(ContractLine, CallWords)"/>
     public byte[] Encode(ContractLine method, string[] values) => Encode(method, new CallWords(values, AllowsNames: false));
 
-    /// <exception cref="UsageException">The values do not fit the parameters.</exception>
+    /// <exception cref="UsageException">The values do not fit the parameters, or these have checks that the tool cannot run.</exception>
     public byte[] Encode(ContractLine method, CallWords words)
     {
         Layout arguments = new LayoutReader(schema, schema).Arguments(method);
+        var guard = new ArgumentGuard(schema, arguments, Waived);
+        if (guard.Refusal is { } refusal)
+        {
+            throw new UsageException($"Nothing was sent. {refusal} {guard.WaysOut}.");
+        }
+
+        byte[] bytes = Write(method, arguments, words);
+        if (guard.Check(bytes) is [_, ..] faults)
+        {
+            string broken = string.Join(' ', faults.Select(fault => $"{fault.Place}: {fault.Message}"));
+            throw new UsageException($"Nothing was sent. {broken} To send the values anyway, give --no-validation.");
+        }
+
+        return bytes;
+    }
+
+    private byte[] Write(ContractLine method, Layout arguments, CallWords words)
+    {
         string?[] values = words.InOrderOf(arguments.Members, warnings);
         string signature = $"{schema.Sheet.Machine}.{method.Name}{method.Fields[1]}";
         bool hasParams = schema.Notes(SchemaNote.Params).Contains(method.Name);
@@ -27,7 +47,7 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
             throw new UsageException($"{signature} takes one value per parameter, but got {values.Length}. {UseQuotes}");
         }
 
-        if (warnings is not null && words.Words.Except(values).FirstOrDefault() is { } named && FitsByPosition(method, words))
+        if (warnings is not null && words.Words.Except(values).FirstOrDefault() is { } named && FitsByPosition(method, arguments, words))
         {
             warnings.WriteLine($"Note: '{named}' is read as a name and a value. {CallWords.AsText}");
         }
@@ -48,11 +68,11 @@ internal sealed class CallArguments(MachineSchema schema, TextWriter? warnings =
     }
 
     /// <summary>Whether a script may have meant each word as a whole value.</summary>
-    private bool FitsByPosition(ContractLine method, CallWords words)
+    private bool FitsByPosition(ContractLine method, Layout arguments, CallWords words)
     {
         try
         {
-            new CallArguments(schema).Encode(method, words with { AllowsNames = false });
+            new CallArguments(schema).Write(method, arguments, words with { AllowsNames = false });
             return true;
         }
         catch (UsageException)

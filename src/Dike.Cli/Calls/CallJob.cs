@@ -15,7 +15,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
     private static readonly JsonSerializerOptions Layout = new(ReportJson.Readable.Options) { MaxDepth = WireType.MaxDepth };
 
     /// <returns>An <see cref="ExitCode"/>.</returns>
-    public async Task<int> RunAsync(string key, string? name, CallWords values, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(string key, string? name, CallWords values, WaivedChecks waived, CancellationToken cancellationToken)
     {
         PublishedMachine machine = await PublishedMachine.FindAsync(client, options, cancellationToken);
         string[] signatures = [.. machine.Methods.Select(PublishedMachine.SignatureOf)];
@@ -26,7 +26,7 @@ internal sealed class CallJob(Terminal terminal, IDikeClient client, DikeCallOpt
         }
 
         ContractLine line = machine.Find(name);
-        byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(line, values);
+        byte[] arguments = new CallArguments(machine.Schema, terminal.Error) { Waived = waived }.Encode(line, values);
         MethodContract method = PublishedMachine.ContractOf(line);
         try
         {

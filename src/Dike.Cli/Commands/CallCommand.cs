@@ -24,6 +24,8 @@ internal sealed class CallCommand : ICliVerb
         {
             ring, key, method, values, stale, once, json,
         };
+        var checks = new CheckOptions();
+        checks.AddTo(Command);
         Command.Connected(terminal, TimeoutSeconds, RunAsync, DevNodes);
 
         Task<int> RunAsync(ParseResult parsed, IDikeClient client, CancellationToken cancellationToken)
@@ -36,7 +38,7 @@ internal sealed class CallCommand : ICliVerb
                 Consistency = parsed.GetValue(stale) ? Consistency.Stale : Consistency.Linearizable,
             };
             return new CallJob(terminal, client, options, parsed.GetValue(json))
-                .RunAsync(parsed.GetRequiredValue(key), parsed.GetValue(method), CallWords.Of(parsed, values), cancellationToken);
+                .RunAsync(parsed.GetRequiredValue(key), parsed.GetValue(method), CallWords.Of(parsed, values), checks.Of(parsed), cancellationToken);
         }
     }
 

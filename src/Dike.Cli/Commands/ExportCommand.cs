@@ -19,6 +19,7 @@ internal sealed class ExportCommand : ICliVerb
     private readonly Option<string> _decimal = new("--decimal") { Description = "With comma, CSV has decimal commas, and semicolons between cells." };
     private readonly Option<string> _backup = new("--backup") { HelpName = "LOCATION", Description = "Reads the states from a backup." };
     private readonly Option<bool> _skip = new("--skip-rejected") { Description = "Leaves out the keys for which the query rejects." };
+    private readonly CheckOptions _checks = new();
 
     public ExportCommand(Terminal terminal)
     {
@@ -28,6 +29,7 @@ internal sealed class ExportCommand : ICliVerb
         {
             _ring, _query, _output, _format, _key, _columns, _decimal, _backup, _skip,
         };
+        _checks.AddTo(Command);
         var connected = (AsynchronousCommandLineAction)Command
             .Connected(terminal, ImportCommand.TimeoutSeconds, FromClusterAsync, CallCommand.DevNodes).Action!;
         Command.SetAction((parsed, token) => parsed.GetValue(_backup) is { } backup
@@ -65,7 +67,7 @@ internal sealed class ExportCommand : ICliVerb
             throw new UsageException($"--output '{path}' must be a new file in a directory that exists.");
         }
 
-        return new ExportJob(terminal, parsed.GetRequiredValue(_ring), path, CsvOf(parsed, path), token);
+        return new ExportJob(terminal, parsed.GetRequiredValue(_ring), path, CsvOf(parsed, path), token) { Waived = _checks.Of(parsed) };
     }
 
     /// <summary>Takes the header of a file that COPY has written, in either of its formats.</summary>

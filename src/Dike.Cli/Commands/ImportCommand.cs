@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text;
 using Dike.Cli.Calls;
+using Dike.Json;
 
 namespace Dike.Cli.Commands;
 
@@ -18,7 +19,7 @@ internal sealed class ImportCommand : ICliVerb
     private readonly Option<string> _format = new("--format") { Description = "What wrote the file. Default: CSV or JSON lines, as detected." };
     private readonly Option<int?> _header = new("--header-line") { HelpName = "N", Description = "Skips all lines above this one." };
     private readonly Option<bool> _all = new("--all-rows") { Description = "Imports rows that look like totals, a footer or a header." };
-    private readonly Option<bool> _unchecked = new("--no-validation") { Description = "Imports rows that break validation attributes." };
+    private readonly CheckOptions _checks = new();
     private readonly Option<string> _null = new("--null") { HelpName = "TEXT", Description = "The cell that means null, such as NULL." };
     private readonly Option<string> _encoding = new("--encoding") { HelpName = "NAME", Description = "Such as windows-1252. Default: Unicode." };
     private readonly Option<string> _decimal = new("--decimal") { Description = "The decimal separator, which settles 1,234." };
@@ -41,9 +42,10 @@ internal sealed class ImportCommand : ICliVerb
         _dates.AcceptOnlyFromAmong("dmy", "mdy");
         Command = new Command("import", "Calls a command for each row of a file. Run it again to continue after an interruption.")
         {
-            _ring, _command, _file, _key, _columns, _ignored, _format, _header, _all, _unchecked, _null, _encoding, _decimal, _dates, _zone,
+            _ring, _command, _file, _key, _columns, _ignored, _format, _header, _all, _null, _encoding, _decimal, _dates, _zone,
             _check, _id, _unknown, _journal, _new,
         };
+        _checks.AddTo(Command);
         Command.Connected(terminal, TimeoutSeconds, RunAsync, CallCommand.DevNodes);
 
         Task<int> RunAsync(ParseResult parsed, IDikeClient client, CancellationToken token)
@@ -83,6 +85,7 @@ internal sealed class ImportCommand : ICliVerb
 
     private DikeImportOptions OptionsOf(ParseResult parsed, string journal)
     {
+        WaivedChecks waived = _checks.Of(parsed);
         var options = new DikeImportOptions
         {
             Ring = parsed.GetRequiredValue(_ring),
@@ -93,7 +96,8 @@ internal sealed class ImportCommand : ICliVerb
             Format = FormatOf(parsed.GetValue(_format)),
             HeaderLine = parsed.GetValue(_header) is < 1 ? throw new UsageException("--header-line counts from 1.") : parsed.GetValue(_header),
             AllRows = parsed.GetValue(_all),
-            SkipValidation = parsed.GetValue(_unchecked),
+            SkipValidation = waived.SkipsValidation,
+            Unchecked = waived.Unchecked,
             Null = parsed.GetValue(_null),
             Encoding = parsed.GetValue(_encoding) is { } encoding ? EncodingOf(encoding) : null,
             DecimalSeparator = parsed.GetValue(_decimal) switch { "point" => '.', "comma" => ',', _ => null },

@@ -3,6 +3,7 @@ using Dike.Cli.Calls;
 using Dike.Client;
 using Dike.Compatibility;
 using Dike.Import;
+using Dike.Json;
 using Dike.Migration;
 
 namespace Dike.Cli.Export;
@@ -10,6 +11,9 @@ namespace Dike.Cli.Export;
 /// <summary>Exports a ring to a new file, or to standard output. Each method returns an <see cref="ExitCode"/>.</summary>
 internal sealed class ExportJob(Terminal terminal, string ring, string? path, ICsvFormat? csv, CancellationToken cancellationToken)
 {
+    /// <summary>For the values of a query.</summary>
+    public WaivedChecks Waived { get; init; } = WaivedChecks.None;
+
     public Task<int> FromBackupAsync(Stream backup) => WriteAsync(rows => BackupStates.WriteAsync(backup, ring, rows, cancellationToken));
 
     /// <summary>A backup splits no transaction. In a file, it can start over after a failover, and a slow reader costs the nodes no memory.</summary>
@@ -35,7 +39,7 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, IC
         }
 
         ContractLine query = machine.Find(name, mustBeQuery: true);
-        byte[] arguments = new CallArguments(machine.Schema, terminal.Error).Encode(query, new CallWords(values, allowsNames));
+        byte[] arguments = new CallArguments(machine.Schema, terminal.Error) { Waived = Waived }.Encode(query, new CallWords(values, allowsNames));
         Layout layout = new LayoutReader(machine.Schema, machine.Schema).Result(query);
         return await WriteAsync(async rows =>
         {

@@ -49,7 +49,7 @@ internal sealed class NodeParts
             Limits = RingLimits.Announce(options),
             Machines = options.StateMachines,
             Contracts = options.StateMachines.ForPeers(options.Limits.MaxFrameBytes) + options.StateMachines.Revisions,
-            Schemas = string.Concat(options.StateMachines.Names.Select(name => options.StateMachines.Find(name)!.Contract.Published)),
+            Schemas = string.Concat(options.StateMachines.Names.Select(name => PublishedSchemas.Of(options.StateMachines.Find(name)!))),
             Platform = options.Platform,
         };
         Local.Roster = files.Membership is { } known ? Read(Roster.DocumentName, () => new Roster(files.Directory, known, files.Identity)) : null;

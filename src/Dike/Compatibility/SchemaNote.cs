@@ -122,6 +122,12 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>The <see cref="Rule"/> of a place that <c>[SkipValidation]</c> exempts.</summary>
     public const string SkipRules = "skip";
 
+    /// <summary>Why a type in a call's arguments may check or change its values, as a phrase for a message. Only clients get it.</summary>
+    public const string Code = "code";
+
+    /// <summary>Says that the build has looked for such code, so that a type without a <see cref="Code"/> note has none.</summary>
+    public static SchemaNote CodeIsNoted { get; } = new("code-noted", "", "true");
+
     /// <summary>Contracts list an event as a command whose name has a prefix.</summary>
     public static bool IsEvent(string method) => method.StartsWith("event:", StringComparison.Ordinal);
 

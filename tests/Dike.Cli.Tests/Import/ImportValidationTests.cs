@@ -21,13 +21,29 @@ public sealed class ImportValidationTests : ImportTest
     }
 
     [Fact]
-    public async Task MembersOfTheOnlyParameter_AreChecked_AndOtherRulesAreNamed()
+    public async Task RuleThatNeedsCode_IsRefusedByName_AndTheOthersStillApplyWithoutIt()
     {
-        List<string> warnings = [];
-        DikeImportOptions cards = Gifts with { Command = "Register", OnWarning = warnings.Add };
+        DikeImportOptions cards = Gifts with { Command = "Register" };
+        const string Rows = "key,email\nann,x";
 
-        await RefusesAsync("(?s)Line 2: card.city: The City field is required.*Line 2, column 2 .email.: The Email", "key,email\nann,x", cards);
+        await RefusesAsync("Nothing was sent.*DonorCard.Again: it has the validation Compare.*--unchecked Compare", Rows, cards);
+        await RefusesAsync(
+            "(?s)Line 2: card.city: The City field is required.*Line 2, column 2 .email.: The Email", Rows, cards with { Unchecked = ["Compare"] });
+        Assert.Equal(1, (await ImportAsync(Rows, cards with { SkipValidation = true })).Applied);
+    }
 
-        Assert.Equal(["The validation Compare of DonorCard.Again is not applied to the rows."], warnings);
+    [Fact]
+    public async Task TypeWithCode_IsRefusedByName_AndBothWaysOutWork()
+    {
+        DikeImportOptions pledges = Gifts with { Command = "Promise" };
+        const string Refusal = "Nothing was sent.*Pledge: its constructor has code.*--unchecked Pledge";
+
+        await RefusesAsync(Refusal, "key,cents\nann,-500", pledges);
+        await RefusesAsync(Refusal, "key,cents\nann,-500", pledges with { SkipValidation = true, Unchecked = ["Other"] });
+        DikeImportResult byHandler = await ImportAsync("key,cents\nann,-500\nann,5", pledges with { Command = "PromiseCents" });
+        await ImportAsync("key,cents\nann,7", pledges with { Unchecked = ["Pledge"] });
+
+        Assert.Equal((1, 1), (byHandler.Applied, byHandler.Rejected));
+        Assert.Equal(12, await Cluster.Client.Donor("ann").TotalAsync(Token));
     }
 }

@@ -3,6 +3,7 @@ extern alias Analysis;
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.Loader;
+using System.Text.RegularExpressions;
 using Basic.Reference.Assemblies;
 using MemoryPack;
 using Microsoft.CodeAnalysis;
@@ -104,6 +105,8 @@ internal sealed class Consumer
         return output;
     }
 
+    public static Consumer Referencing(MetadataReference library, string source) => Run(Driver(), Compile(source).AddReferences(library));
+
     private static Consumer Run(GeneratorDriver driver, CSharpCompilation project)
     {
         driver = driver.RunGeneratorsAndUpdateCompilation(project, out Compilation output, out ImmutableArray<Diagnostic> reported, TestContext.Current.CancellationToken);
@@ -153,8 +156,12 @@ internal sealed class Consumer
         CSharpCompilation other = Compile(library).WithAssemblyName("Library");
         using MemoryStream reference = Emit(WithFacts(library));
         Consumer built = Run(Driver(), Compile(source).AddReferences(MetadataReference.CreateFromStream(reference)));
-        Assert.Equal(built.SingleFile(), Run(Driver(), Compile(source).AddReferences(other.ToMetadataReference())).SingleFile());
+        Assert.Equal(TextOf(built), TextOf(Run(Driver(), Compile(source).AddReferences(other.ToMetadataReference()))));
         return Load(other, built._output);
+
+        // The library has no file, so the build cannot read the IL of its constructors, and has more notes of code.
+        static string TextOf(Consumer project) => Regex.Replace(project.SingleFile(), @"\s*CallNotes = (?s:.*?)\\n"",", notes =>
+            string.Concat(Regex.Matches(notes.Value, "\"#.*\"").Where(note => !note.Value.Contains(" code {", StringComparison.Ordinal))));
     }
 
     /// <summary>A project that has a library under these aliases.</summary>

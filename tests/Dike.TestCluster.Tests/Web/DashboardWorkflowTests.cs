@@ -109,6 +109,7 @@ public sealed class DashboardWorkflowTests
             (Signal("Verdict", "null"), "cannot be null"),
             (Signal("Verdict", "{"), "expected JSON"),
             (Signal("Verdict", """{"IsGranted":3,"Cents":1}"""), "IsGranted"),
+            (Signal("Verdict", """{"IsGranted":true,"Cents":-500}"""), "Cents must be between 0 and"),
         ];
         foreach ((object body, string error) in wrong)
         {

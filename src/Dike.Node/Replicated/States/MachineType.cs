@@ -26,6 +26,9 @@ internal abstract class MachineType
 
     public abstract MachineContract Contract { get; }
 
+    /// <summary>The assembly that declares the machine.</summary>
+    public virtual System.Reflection.Assembly Assembly => GetType().Assembly;
+
     /// <summary>Tells its code from that of other builds, as far as it stands in the machine's assembly or that was compiled against it.</summary>
     public virtual string Build => "";
 
@@ -235,6 +238,8 @@ internal sealed class MachineType<T> : MachineType
     }
 
     public override MachineContract Contract { get; } = T.Contract;
+
+    public override System.Reflection.Assembly Assembly => typeof(T).Assembly;
 
     public override string Build { get; } = $"{typeof(T).Module.ModuleVersionId} {typeof(T)}";
 

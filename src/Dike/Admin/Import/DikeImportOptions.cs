@@ -59,6 +59,12 @@ public sealed record DikeImportOptions
     /// <summary>Whether to take rows that break the command's validation attributes. Default: they are faults.</summary>
     public bool SkipValidation { get; init; }
 
+    /// <summary>
+    /// The names of the types and validation attributes whose code need not run, such as <c>Price</c>. Their values are sent as given.
+    /// Default: none, so the import refuses a command whose arguments have such code.
+    /// </summary>
+    public IReadOnlyList<string> Unchecked { get; init; } = [];
+
     /// <summary>Whether to look for faults only, and send nothing.</summary>
     public bool CheckOnly { get; init; }
 
@@ -74,7 +80,7 @@ public sealed record DikeImportOptions
     /// <summary>Gets a sentence for each title and each run of empty lines that is skipped, before anything is sent.</summary>
     public Action<string>? OnSkip { get; init; }
 
-    /// <summary>Gets a sentence for each validation attribute that an import cannot apply, before any row is read.</summary>
+    /// <summary>Gets a sentence if the cluster may have lost rows that an earlier run applied.</summary>
     public Action<string>? OnWarning { get; init; }
 
     /// <summary>Told the numbers so far, after each batch of rows.</summary>

@@ -9,9 +9,15 @@ internal sealed class ImportSource
     private readonly SkippedLines _skipped;
     private readonly RowEncoder _encoder;
 
-    /// <exception cref="InvalidDataException">The header has faults, or a row is too large.</exception>
+    /// <exception cref="InvalidDataException">The arguments have code, the header has faults, or a row is too large.</exception>
     public ImportSource(Stream stream, ImportTarget target, DikeImportOptions options, RowLimits limits)
     {
+        var guard = new ArgumentGuard(target.Schema, target.Arguments, new(options.SkipValidation, options.Unchecked));
+        if (guard.Refusal is { } refusal)
+        {
+            throw ImportFaults.Refuse($"{refusal} {guard.WaysOut} (Unchecked).");
+        }
+
         if (options.Format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText && IsCutOff(stream))
         {
             throw ImportFaults.Refuse($"The file ends within a line, unlike PostgreSQL's. It may be cut off, so copy the table again.");
@@ -24,13 +30,7 @@ internal sealed class ImportSource
         Format = text.IsJson && options.Format == DikeImportFormat.Detect
             ? new JsonRows(text, matcher, _faults, _skipped)
             : new CsvRows(text, matcher, options, _faults, _skipped);
-        ArgumentRules? rules = options.SkipValidation ? null : new(target.Json, target.Arguments);
-        foreach ((string rule, string place) in rules?.Unsupported ?? [])
-        {
-            options.OnWarning?.Invoke($"The validation {rule} of {place} is not applied to the rows.");
-        }
-
-        _encoder = new RowEncoder(target, new CellText(options, (Format as CsvRows)?.Separator), limits, _faults) { Rules = rules };
+        _encoder = new RowEncoder(target, new CellText(options, (Format as CsvRows)?.Separator), limits, _faults) { Guard = guard };
     }
 
     public IRowSource Format { get; }

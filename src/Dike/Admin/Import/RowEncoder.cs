@@ -10,8 +10,7 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
     private readonly WebArgumentWriter _writer = new(target.Schema, target.Json);
     private readonly List<byte> _bytes = [];
 
-    /// <summary>Null to apply no validation attributes.</summary>
-    public ArgumentRules? Rules { get; init; }
+    public required ArgumentGuard Guard { get; init; }
 
     /// <summary>The result is incomplete after a fault.</summary>
     public ImportRow Encode(SourceRow row)
@@ -70,7 +69,7 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
     private void Validate(SourceRow row, byte[] arguments)
     {
         ColumnMap map = row.Columns;
-        foreach ((string place, string message) in Rules?.Check(arguments) ?? [])
+        foreach ((string place, string message) in Guard.Check(arguments))
         {
             // Where the columns are the members of the only parameter, a place begins with that parameter.
             string name = place.Split('.', '[').ElementAtOrDefault(map.Owner == target.Arguments ? 0 : 1) ?? "";
