@@ -12,11 +12,11 @@ internal sealed class ImportCommand : ICliVerb
 
     private readonly Argument<string> _ring = new("RING") { Description = "The ring, which by default has its machine's name." };
     private readonly Argument<string> _command = new("COMMAND") { Description = "The command. Columns are its parameters." };
-    private readonly Argument<string> _file = new("FILE") { Description = "CSV with a header, or JSON lines." };
+    private readonly Argument<string> _file = new("FILE") { Description = "CSV with a header, JSON lines or a JSON array." };
     private readonly Option<string> _key = new("--key") { HelpName = "COLUMN", Description = "The column with the keys. Default: key." };
     private readonly Option<string[]> _columns = new("--column") { HelpName = "COLUMN=PARAMETER", Description = "Renames a column. Repeatable." };
     private readonly Option<string[]> _ignored = new("--ignore") { HelpName = "COLUMN", Description = "Leaves out a column. Repeatable." };
-    private readonly Option<string> _format = new("--format") { Description = "What wrote the file. Default: CSV or JSON lines, as detected." };
+    private readonly Option<string> _format = new("--format") { Description = "What wrote the file. Default: CSV or JSON, as detected." };
     private readonly Option<int?> _header = new("--header-line") { HelpName = "N", Description = "Skips all lines above this one." };
     private readonly Option<bool> _all = new("--all-rows") { Description = "Imports rows that look like totals, a footer or a header." };
     private readonly CheckOptions _checks = new();

@@ -19,8 +19,8 @@ internal sealed class CsvCells(bool hasDecimalComma) : ICsvFormat
     public string Row(string key, ExportedCell[] cells)
     {
         // An import refuses a last row that could be totals.
-        string first = FalseRows.IsFooter(key) ? SpreadsheetText.QuoteIfNeeded("'" + key) : OfText(key);
-        return Line(first, cells.Select(cell => Of(cell.Type, cell.Value)));
+        string first = RowLabels.IsFooter(key) ? SpreadsheetText.QuoteIfNeeded("'" + key) : OfText(key);
+        return Line(first, cells.Select(cell => cell.IsJsonNull ? "null" : Of(cell.Type, cell.Value)));
     }
 
     private string Line(string key, IEnumerable<string> cells) => string.Join(Separator, cells.Prepend(key)) + "\r\n";

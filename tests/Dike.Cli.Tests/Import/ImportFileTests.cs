@@ -72,7 +72,9 @@ public sealed class ImportFileTests : ImportTest
     [InlineData("key,name,number\na,x,1\nTotal,,1", "Line 3: .* totals")]
     [InlineData("key,note\na,x", "'name' is missing")]
     [InlineData("{\"key\":\"a\",\"name\":\"x\"}\n{\"key\":\"b\",\"name\":null}\n{\"key\":", "(?s)Line 2, column 2.*null.*Line 3, byte")]
-    [InlineData("[\n{\"key\":\"a\"}]", "JSON array")]
+    [InlineData("[{\"key\":\"a\",\"name\":\"x\"},{\"key\":\"b\",\"note\":\"\"}]", "Line 1, object 2: the column 'name' is missing")]
+    [InlineData("[\n{\"key\":\"a\",\"name\":\"x\"},\n", "Line 3: .* cut off")]
+    [InlineData("[{\"key\":\"a\",\"name\":\"x\"},7]", "expected a JSON object for each row")]
     public async Task Fault_IsNamed_AndNothingIsSent(string text, string pattern)
     {
         await RefusesAsync(pattern, text, Cards);

@@ -19,6 +19,7 @@ public sealed class ImportFuzzTests : ImportTest
         "2025-01-31 09:30:00+00", "0001-01-01 00:00:00+00:53:28", "9999-12-31 23:59", "-1 days +02:30:00.5", "free_trial", @"\x6869", "aGk=", @"\N",
         "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11", "{red,\"dark \\\"blue\",NULL}", "{{1.5,2},{3,4}}", "{t,f}", "[1,null]", "{\"value\":[{}]}", "null",
         "{\"{}\"}", "$escaped:a\\r\\x01", "x00000000(ë)", "23:59:59", "total",
+        "1,250", "01/02/2025 9:30 UTC+1", "20250131", "(15)", "Page 1 of 2", "Exported:",
     ];
 
     private static readonly string[] Pieces =
@@ -70,6 +71,8 @@ public sealed class ImportFuzzTests : ImportTest
     [InlineData("key,code", ",x", "\na,b")]
     [InlineData("key,visits\n", "a,x\n\n", "")]
     [InlineData("", "title\n", "key\na")]
+    [InlineData("key;born;credit\n", "a;01/02/2025;1,250\n", "b;31/01/2025;1,5")]
+    [InlineData("[", "{\"key\":\"a\"},", "]")]
     [InlineData("{\"key\":\"a\",\"counts\":[", "0,", "0]}")]
     [InlineData("{\"key\":\"a\"", ",\"x\":0", "}")]
     [InlineData("", "{\"key\":\"a\"}\n{\"code\":\"\",\"key\":\"a\"}\n", "")]
@@ -92,6 +95,7 @@ public sealed class ImportFuzzTests : ImportTest
     [InlineData("key,code\r\na,b\r\nc,", "x", "Line 3: the row has more than 50,000 characters")]
     [InlineData("Title\nkey,code\na,\"b\nc\"\nd,\"", "x\n", "Line 5: the row has more than 50,000 characters.* quote")]
     [InlineData("{\"key\":\"a\"}\n{\"code\":\"", "x", "Line 2: the row has more than 50,000 characters")]
+    [InlineData("[{\"key\":\"a\"},\n{\"code\":\"", "x", "Line 2: the row has more than 50,000 characters")]
     public void RowPastTheLimit_IsRefusedUnread(string start, string part, string pattern)
     {
         byte[] file = Encoding.UTF8.GetBytes(start + string.Concat(Enumerable.Repeat(part, 2 * FixedBytes)));
@@ -129,7 +133,8 @@ public sealed class ImportFuzzTests : ImportTest
 
         if (format == DikeImportFormat.Detect && random.Next(2) == 0)
         {
-            return string.Join('\n', rows.Select(row => $"{{{string.Join(',', names.Zip(row, Member))}}}"));
+            IEnumerable<string> objects = rows.Select(row => $"{{{string.Join(',', names.Zip(row, Member))}}}");
+            return random.Next(3) == 0 ? $"[{string.Join(',', objects)}]" : string.Join('\n', objects);
         }
 
         char separator = Any(random, [.. CsvSyntax.Separators]);
@@ -178,6 +183,6 @@ public sealed class ImportFuzzTests : ImportTest
     private int Read(byte[] file, DikeImportOptions options, RowLimits limits)
     {
         var source = new ImportSource(new MemoryStream(file), _target, options, limits);
-        return source.Read(Token).Count(one => (source.Format.RejectsHeader + source.Format.Rejected(one.Row.Text, "line 1", "no")).Length > 0);
+        return source.Read(Token).Count(one => (source.RejectsHeader + source.Rejected(one.Row.Text, "line 1", "no")).Length > 0);
     }
 }

@@ -51,6 +51,21 @@ public sealed class PostgresFormatTests : ImportTest
     }
 
     [Fact]
+    public async Task CsvExport_TellsTheJsonValueNull_FromNoValue()
+    {
+        using var output = new StringWriter();
+        var terminal = new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false);
+        await ImportAsync("key,settings\nann,null\nbob,\n", Copy);
+        await new ExportJob(terminal, "Subscriber", null, new CsvCells(hasDecimalComma: false), Token).QueryAsync(Cluster.Client, "Row", [], false);
+        await ImportAsync("key,settings\nann,1\nbob,1\n", Copy);
+
+        await ImportAsync($"{output}", Rows with { Id = "back" });
+
+        Assert.Equal(System.Text.Json.JsonValueKind.Null, (await RowAsync("ann"))!.Settings?.ValueKind);
+        Assert.Null((await RowAsync("bob"))!.Settings);
+    }
+
+    [Fact]
     public Task File_ThatEndsWithinALine_IsRefused() => RefusesAsync("may be cut off", "key,full_name\nann,Ann Lee\nbob,Bo", Copy);
 
     [Fact]
@@ -89,6 +104,8 @@ public sealed class PostgresFormatTests : ImportTest
     [InlineData("key,credit\na,NaN", "expected Decimal")]
     [InlineData("key,visits\na,\"1,500\"", "expected Int32")]
     [InlineData("key,photo\na,\\x6", "hexadecimal")]
+    [InlineData("key,photo\na,abcd", "bytea_output")]
+    [InlineData("key,keys\na,{abcd}", "bytea_output")]
     [InlineData("key,flags\na,{NULL}", "must not be null")]
     [InlineData("key,counts\na,\"[0:1]={1,2}\"", "JSON")]
     [InlineData("key,code\na,x\n,\nb,y", "Line 3, column 1 .* empty")]

@@ -11,7 +11,7 @@ public sealed class SkippedLinesTests : ImportTest
     [InlineData("ann;x\nkey,name,note\ncy,z,x", "Line 1: it looks like a row")]
     [InlineData("key\nann\nkey,name\ncy,z", "Line 1: it looks like a row or a header")]
     [InlineData("ann,,\nkey,name,note\ncy,z,x", "Line 1: it looks like a row")]
-    [InlineData("key,name,note\ncy,z,x\nkey,name\nann,x", "Line 3, column 3")]
+    [InlineData("key,name,note\ncy,z,x\nkey,name\nann,x", "Line 3: it repeats the header")]
     [InlineData("key,name\ncy,z\n\"Name\",\"Key\"\nx,ann", "Line 3: it repeats the header")]
     [InlineData("key,name\ncy,z\nKEY,city\nann,Rome", "Line 3: it repeats the header")]
     [InlineData("key,name\ncy,z\n\ufeffann,x", "Line 3, column 1 .* byte-order mark")]
@@ -21,7 +21,6 @@ public sealed class SkippedLinesTests : ImportTest
     [InlineData("\"key\",\"name\"\n\"cy\",\"z\"\n\"Total (1 item)\",\"3\"", "Line 3: .* totals")]
     [InlineData("name,key\nz,1\nSUM:,1", "Line 3: .* totals")]
     [InlineData("key,name\ncy,z\n(2 rows),", "Line 3: .* footer")]
-    [InlineData("key,name\ncy,z\n(2 rows)", "Line 3, column 2")]
     [InlineData("key,name\ncy,z\n,\nPrinted on Monday,", "Line 4: .* footer")]
     public async Task LineThatCouldBeEither_IsRefused(string text, string pattern)
     {

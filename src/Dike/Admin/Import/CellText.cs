@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using Dike.Json;
 using Dike.Migration;
 
@@ -8,25 +7,56 @@ namespace Dike.Import;
 /// <summary>Rewrites numbers, dates and booleans as people type them for the <see cref="ScalarWriter"/>, unless they have two meanings.</summary>
 /// <param name="options">What settles an ambiguity.</param>
 /// <param name="separator">The separator of cells, or null for JSON.</param>
-internal sealed partial class CellText(DikeImportOptions options, char? separator)
+/// <param name="settle">Chooses between two readings of a text by the rest of its column, or returns null.</param>
+internal sealed class CellText(DikeImportOptions options, char? separator, Func<string, Reading, Reading, Reading?> settle)
 {
     /// <summary>Bounds the work on a cell that is no string. It has room for all flags of an enum.</summary>
     private const int LongestValue = 10_000;
 
-    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
-    private static readonly string[] Times = ["H:mm", "H:mm:ss.FFFFFFF", "h:mm tt", "h:mm:ss tt"];
-    private static readonly string[] ClearDates =
-        WithTimes("yyyy-M-d", "yyyy/M/d", "yyyy.M.d", "d MMM yyyy", "d-MMM-yyyy", "d MMMM yyyy", "MMM d, yyyy", "MMMM d, yyyy");
-
-    private static readonly string[] DayFirst = WithTimes("d/M/yyyy", "d.M.yyyy", "d-M-yyyy");
-    private static readonly string[] MonthFirst = WithTimes("M/d/yyyy", "M.d.yyyy", "M-d-yyyy");
-
-    public static bool IsRounded(string text) => Scientific().IsMatch(text);
-
     public bool IsPostgres => options.Format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText;
 
     /// <summary>For the items of a PostgreSQL array, whose numbers have one form in any file.</summary>
-    public CellText InArray => field ??= new(options with { Format = DikeImportFormat.Postgres, DecimalSeparator = null }, ',');
+    public CellText InArray => field ??= new(options with { Format = DikeImportFormat.Postgres, DecimalSeparator = null }, ',', (_, _, _) => null);
+
+    public static bool IsDate(string scalar) => scalar is "DateOnly" or "DateTime" or "DateTimeOffset";
+
+    /// <summary>The scalar that a cell of this type holds, also as a nullable value or a typed id.</summary>
+    public static string ScalarOf(Layout type) => type switch
+    {
+        { Form: LayoutForm.Nullable } => ScalarOf(type.Item),
+        { IsWrapper: true } => type.Members[0].Layout.Kind,
+        { Form: LayoutForm.Scalar } => type.Kind,
+        _ => "",
+    };
+
+    /// <summary>What a cell says about how its column writes numbers or dates.</summary>
+    public static Clue? ClueOf(Layout type, string text, char? separator)
+    {
+        string scalar = ScalarOf(type);
+        if (text.Length > LongestValue)
+        {
+            return null;
+        }
+
+        if (IsDate(scalar))
+        {
+            return DateText.ClueOf(text.Trim());
+        }
+
+        return WebJson.IsNumber(scalar) ? NumberText.Of(text.Trim()).ClueFor(scalar, separator) : null;
+    }
+
+    /// <summary>As <see cref="Normalize"/>, for a JSON number, which has one form.</summary>
+    public string NormalizeJsonNumber(string scalar, string text)
+    {
+        if (!WebJson.IsNumber(scalar))
+        {
+            return Normalize(scalar, text);
+        }
+
+        // Data frames write whole numbers as 12.0. A longer one may have been rounded as a double.
+        return scalar != "Decimal" && text is [.., '.', '0'] and { Length: <= 17 } ? text[..^2] : ExactNumber.Require(scalar, Short(text));
+    }
 
     /// <exception cref="FormatException">The text is ambiguous, or the type would change its value.</exception>
     public string Normalize(string scalar, string text)
@@ -39,15 +69,13 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
         text = Short(text);
         return scalar switch
         {
-            "Boolean" => text.ToUpperInvariant() switch { "1" or "YES" or "T" => "true", "0" or "NO" or "F" => "false", _ => text },
-            "DateOnly" or "DateTime" => Date(text),
+            "Boolean" => Boolean(text),
+            "DateOnly" => DateText.WithoutMidnight(Date(text)),
+            "DateTime" => Date(text),
             "DateTimeOffset" => WithOffset(Date(text)),
             "TimeSpan" => PostgresText.Interval(text),
-            _ when WebJson.IsNumber(scalar) && separator is not null => ExactNumber.Require(scalar, Number(scalar, text.Replace('\u2212', '-'))),
-
-            // Data frames write whole numbers as 12.0. A longer one may have been rounded as a double.
-            _ when WebJson.IsNumber(scalar) && scalar != "Decimal" && text is [.., '.', '0'] and { Length: <= 17 } => text[..^2],
-            _ => ExactNumber.Require(scalar, text),
+            _ when WebJson.IsNumber(scalar) => ExactNumber.Require(scalar, Number(scalar, text)),
+            _ => text,
         };
     }
 
@@ -57,7 +85,7 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
     {
         { Form: LayoutForm.Enum } => EnumNames(type, Short(text)),
         { IsSimple: true } => Normalize(type.Kind, text),
-        { IsBytes: true } => PostgresText.Bytes(text.Trim()),
+        { IsBytes: true } => PostgresText.Bytes(text.Trim(), mustBeHex: IsPostgres && text.Length > 0),
         { IsWrapper: true } when text is not ['{', ..] => Normalize(type.Members[0].Layout.Kind, text),
         _ => null,
     };
@@ -66,34 +94,19 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
         ? trimmed
         : throw new FormatException($"'{ErrorText.ShortKey(text)}' is too long for this type.");
 
+    /// <summary>Spreadsheets write true and false in the language of their user.</summary>
+    private static string Boolean(string text) => text.ToUpperInvariant() switch
+    {
+        "1" or "1.0" or "T" or "Y" or "YES" or "ON" or "WAHR" or "JA" or "VRAI" or "OUI" or "VERDADERO" or "SÍ" or "VERO" or "WAAR" => "true",
+        "0" or "0.0" or "F" or "N" or "NO" or "OFF" or "FALSCH" or "NEIN" or "FAUX" or "NON" or "FALSO" or "ONWAAR" or "NEE" => "false",
+        _ => text,
+    };
+
     /// <summary>Finds <c>FreeTrial</c> by <c>free_trial</c> or <c>Free trial</c>.</summary>
     private static string EnumNames(Layout type, string text) => string.Join(',',
         from name in type.IsFlags ? text.Split(',', StringSplitOptions.TrimEntries) : [text]
         let isOld = Array.Exists(type.Members, one => one.OldNames.Contains(name))
         select isOld ? name : Names.FindIdentifier(type.Members, one => one.Name, name.Replace(' ', '_'))?.Name ?? name);
-
-    private static string[] WithTimes(params string[] dates) => [.. dates, .. from date in dates from time in Times select $"{date} {time}"];
-
-    private static DateTime? ParseDate(string text, string[] formats) =>
-        DateTime.TryParseExact(text, formats, Invariant, DateTimeStyles.None, out DateTime date) ? date : null;
-
-    [GeneratedRegex(@"^-?[0-9]([.,][0-9]+)?E\+[1-9][0-9]$")]
-    private static partial Regex Scientific();
-
-    [GeneratedRegex(@"^[+-]?([0-9]*|[1-9][0-9]{0,2}([,'\u2019 \u00a0\u202f])[0-9]{3}(\2[0-9]{3})*)(\.[0-9]+)?([eE][+-]?[0-9]+)?$")]
-    private static partial Regex Grouped();
-
-    [GeneratedRegex(@"^([0-9]{1,2}([-/. ])([0-9]{1,2}|\p{L}{3,9})\2|\p{L}{3,9} [0-9]{1,2}, )[0-9]{2}( |$)")]
-    private static partial Regex ShortYear();
-
-    /// <summary>The number without its grouping, or null if it cannot have a decimal point.</summary>
-    private static string? Ungroup(string text) =>
-        Grouped().IsMatch(text) ? string.Concat(text.Where(one => char.IsAsciiLetterOrDigit(one) || one is '.' or '-' or '+')) : null;
-
-    private static bool IsWhole(string scalar) => !WebJson.IsReal(scalar) && scalar != "Decimal";
-
-    private static string WithoutZeroFraction(string scalar, string number) =>
-        IsWhole(scalar) && number.Split('.') is [string whole, string fraction] && fraction.All(digit => digit == '0') ? whole : number;
 
     private string Number(string scalar, string text)
     {
@@ -102,61 +115,72 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
             return text;
         }
 
-        if (!WebJson.IsReal(scalar) && IsRounded(text))
+        if (!WebJson.IsReal(scalar) && NumberText.IsRounded(text))
         {
             throw new FormatException($"'{text}' looks like a number that a spreadsheet has rounded. Write all its digits.");
         }
 
-        if (IsPostgres && options.DecimalSeparator is null)
-        {
-            return WithoutZeroFraction(scalar, PostgresText.Money(text));
-        }
-
-        bool isWhole = IsWhole(scalar);
-        string? byPoint = Ungroup(text);
-        string? byComma = Ungroup(string.Concat(text.Select(one => one switch { '.' => ',', ',' => '.', _ => one })));
-        string? number = options.DecimalSeparator switch
-        {
-            '.' => byPoint,
-            ',' => byComma,
-            _ when byPoint == byComma || byComma is null => byPoint,
-
-            // Between commas, 1.234 has a decimal point. That is safe because such a file gets no decimal comma without the option.
-            _ when separator == ',' && byPoint is not null && !isWhole && !text.Contains(',') => byPoint,
-            _ when separator != ',' && byPoint is null => byComma,
-            _ => throw new FormatException($"'{text}' is ambiguous. Give --decimal point or --decimal comma (DecimalSeparator)."),
-        };
+        string? number = IsPostgres && options.DecimalSeparator is null ? PostgresText.Money(text) : Choose(scalar, text);
         if (number is null)
         {
             string form = options.DecimalSeparator is { } mark ? $" with '{mark}' as decimal separator" : "";
-            throw new FormatException($"expected a number{form}, but got '{ErrorText.ShortKey(text)}'.");
+            string advice = text.Any(one => one == '%' || char.GetUnicodeCategory(one) == UnicodeCategory.CurrencySymbol) ? " Remove its unit." : "";
+            throw new FormatException($"expected a number{form}, but got '{ErrorText.ShortKey(text)}'.{advice}");
         }
 
-        return WithoutZeroFraction(scalar, number);
+        return NumberText.IsWhole(scalar) ? NumberText.AsWhole(number) : number;
+    }
+
+    private string? Choose(string scalar, string text)
+    {
+        (string? byPoint, string? byComma) = NumberText.Of(text);
+        if (options.DecimalSeparator is { } mark)
+        {
+            return mark == '.' ? byPoint : byComma;
+        }
+
+        // Between commas and in JSON, a point is the rule. A decimal comma counts there only if its whole column agrees.
+        bool expectsPoint = separator is ',' or null;
+        if (byPoint == byComma || byComma is null || (byPoint is null && !expectsPoint))
+        {
+            return byPoint ?? byComma;
+        }
+
+        return settle(text, Reading.Point, Reading.Comma) switch
+        {
+            Reading.Point => byPoint,
+            Reading.Comma => byComma,
+            _ when expectsPoint && !NumberText.IsWhole(scalar) && !text.Contains(',', StringComparison.Ordinal) => byPoint,
+            _ => throw new FormatException(
+                $"'{text}' is ambiguous, and no other cell of its column settles it. Give --decimal point or --decimal comma (DecimalSeparator)."),
+        };
     }
 
     private string Date(string text)
     {
-        if (ShortYear().IsMatch(text))
+        if (DateText.HasShortYear(text))
         {
             throw new FormatException($"the year of '{text}' has two digits, so its century is unknown. Write the year with four digits.");
         }
 
-        text = PostgresText.Timestamp(text);
-        if (text is [_, _, _, _, '-', _, _, '-', _, _] or [_, _, _, _, '-', _, _, '-', _, _, 'T', ..])
+        (string? byDay, string? byMonth) = DateText.Of(text);
+        if (options.DayFirst is { } isDayFirst)
         {
-            return text;
+            return (isDayFirst ? byDay : byMonth) ?? text;
         }
 
-        DateTime? byDay = options.DayFirst == false ? null : ParseDate(text, DayFirst);
-        DateTime? byMonth = options.DayFirst == true ? null : ParseDate(text, MonthFirst);
-        if (byDay is not null && byMonth is not null && byDay != byMonth)
+        if (byDay is null || byMonth is null || byDay == byMonth)
         {
-            throw new FormatException($"'{text}' is ambiguous. Give --dates dmy or --dates mdy (DayFirst).");
+            return byDay ?? byMonth ?? text;
         }
 
-        DateTime? date = byDay ?? byMonth ?? ParseDate(text, ClearDates);
-        return date?.ToString(date.Value.TimeOfDay == TimeSpan.Zero ? "yyyy-MM-dd" : "O", Invariant) ?? text;
+        return settle(text, Reading.Dmy, Reading.Mdy) switch
+        {
+            Reading.Dmy => byDay,
+            Reading.Mdy => byMonth,
+            _ => throw new FormatException(
+                $"'{text}' is ambiguous, and no other cell of its column settles it. Give --dates dmy or --dates mdy (DayFirst)."),
+        };
     }
 
     private string WithOffset(string text)
@@ -167,9 +191,7 @@ internal sealed partial class CellText(DikeImportOptions options, char? separato
         }
 
         TimeZoneInfo zone = options.TimeZone ?? throw new FormatException($"'{text}' has no offset. Give --time-zone (TimeZone), such as UTC.");
-        var time = DateTime.Parse(text, Invariant);
-        return zone.IsAmbiguousTime(time) || zone.IsInvalidTime(time)
-            ? throw new FormatException($"the clocks of {zone.Id} repeat or skip '{text}'. Add its offset, such as +02:00.")
-            : new DateTimeOffset(time, zone.GetUtcOffset(time)).ToString("O");
+        return DateText.InZone(DateTime.Parse(text, CultureInfo.InvariantCulture), zone)?.ToString("O")
+            ?? throw new FormatException($"the clocks of {zone.Id} repeat or skip '{text}'. Add its offset, such as +02:00.");
     }
 }

@@ -120,7 +120,7 @@ internal sealed class CsvCellReader
             throw new FormatException("the key begins or ends with a space or a byte-order mark. Remove it, or put the key in quotes.");
         }
 
-        if (CellText.IsRounded(text))
+        if (NumberText.IsRounded(text))
         {
             throw new FormatException(
                 $"the key '{text}' looks like a number that a spreadsheet has rounded. Restore its digits, or put it in quotes.");

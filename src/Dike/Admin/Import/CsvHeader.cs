@@ -55,13 +55,36 @@ internal sealed class CsvHeader
     /// <param name="isSetApart">Whether an empty line lies between it and the header, which no sort leaves there.</param>
     /// <param name="matcher">Knows the command.</param>
     /// <param name="columns">This header's.</param>
-    public bool IsTitle(string line, bool isSetApart, ColumnMatcher matcher, ColumnMap columns)
+    /// <param name="isValid">Whether cells would be a valid row.</param>
+    public bool IsTitle(string line, bool isSetApart, ColumnMatcher matcher, ColumnMap columns, Func<string[], bool> isValid) =>
+        line is ['s', 'e', 'p', '=', _] || IsOneCell(line, isSetApart, matcher, columns) || IsPreamble(line, isSetApart, matcher, isValid);
+
+    /// <summary>A line of several cells needs two of three signs: it is set apart, it reads like a title, and it is no valid row.</summary>
+    private bool IsPreamble(string line, bool isSetApart, ColumnMatcher matcher, Func<string[], bool> isValid)
     {
-        if (line is ['s', 'e', 'p', '=', _])
+        CsvSyntax[] syntaxes = [.. CsvSyntax.Separators.Select(separator => new CsvSyntax(separator))];
+        if (line.AsSpan().Count('"') % 2 != 0 || Array.Exists(syntaxes, syntax => HasTooManyCells(line, syntax)))
         {
-            return true;
+            return false;
         }
 
+        // A joined file can have another separator, and fewer or more columns.
+        string[][] splits = Array.ConvertAll(syntaxes, syntax => syntax.Split(line));
+        if (Array.Exists(splits, cells => matcher.KeyOf(Array.ConvertAll(cells, NameOf)) >= 0))
+        {
+            return false;
+        }
+
+        string first = NameOf(Syntax.Split(line).FirstOrDefault(""));
+        bool isProse = line.Contains($"{Syntax.Separator} ", StringComparison.Ordinal) && !Array.Exists(Cells, cell => cell.StartsWith(' '));
+        bool isLabelled = isProse || (first.Length <= RowLabels.Longest && RowLabels.Note().IsMatch(first));
+        bool isRow = splits.Where(cells => cells.Length > 1 || !line.AsSpan().ContainsAny(CsvSyntax.Separators))
+            .Any(cells => isValid([.. cells.Concat(Enumerable.Repeat("", Cells.Length)).Take(Cells.Length)]));
+        return isRow ? isSetApart && isLabelled : isSetApart || isLabelled;
+    }
+
+    private bool IsOneCell(string line, bool isSetApart, ColumnMatcher matcher, ColumnMap columns)
+    {
         // The second line of a quoted value would look like one cell.
         bool hasQuotes = line.AsSpan().Count('"') % 2 == 0;
         foreach (CsvSyntax syntax in CsvSyntax.Separators.Select(separator => new CsvSyntax(separator, hasQuotes)))

@@ -18,14 +18,12 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
 
     private char Separator => header.Syntax.Separator;
 
-    public string Header
+    public string Header(string readings)
     {
-        get
-        {
-            IEnumerable<string> own = Own(header.Names.Select((name, index) => index == columns.Key ? KeyMark + name : name));
-            string[] added = [ColumnMatcher.Origin, ColumnMatcher.Error, ColumnMatcher.Check];
-            return "\ufeff" + Line(added.Concat(own.Select(name => name.Length == 0 ? "" : Write(name))));
-        }
+        IEnumerable<string> own = Own(header.Names.Select((name, index) => index == columns.Key ? KeyMark + name : name));
+        string[] added = [ColumnMatcher.Origin, ColumnMatcher.Error, ColumnMatcher.Check];
+        string[] read = readings.Length == 0 ? [] : [ColumnMatcher.Read];
+        return "\ufeff" + Line([.. added, .. read, .. own.Select(name => name.Length == 0 ? "" : Write(name))]);
     }
 
     public static string NameOf(string cell)
@@ -59,13 +57,14 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
         return isCut ? "a cell has the length at which a spreadsheet cuts it. Fix this row in a text editor, and delete this column." : null;
     }
 
-    public string Row(string text, string origin, string error)
+    public string Row(string text, string origin, string error, string readings)
     {
         IEnumerable<Cell> cells = Own(header.Syntax.Split(text).Take(header.Names.Length).Select(reader.Read));
         string[] written = [.. cells.Select(cell => cell.Text is null ? "" : Write(cell.Text))];
         IEnumerable<Rune> others = written.SelectMany(cell => cell.EnumerateRunes()).Where(one => !one.IsAscii && !Rune.IsControl(one));
         string characters = string.Concat(others.Distinct().Take(MostCheckedCharacters));
-        return Line([Write(origin), Write(error), characters.Length == 0 ? "" : CheckOf(characters), .. written]);
+        string[] read = readings.Length == 0 ? [] : [Write(readings)];
+        return Line([Write(origin), Write(error), characters.Length == 0 ? "" : CheckOf(characters), .. read, .. written]);
     }
 
     /// <summary>The characters of a row outside ASCII, with their hash. An edit of the row leaves it whole, and a lossy encoding does not.</summary>

@@ -12,11 +12,16 @@ internal sealed class CsvRows : IRowSource
     private readonly ColumnMap _columns;
     private readonly CsvCellReader _cells;
     private readonly CsvRejects _rejects;
-    private readonly FalseRows? _falseRows;
+    private readonly FalseRows _falseRows;
+    private readonly ImportFaults _ignored = ImportFaults.Silent();
+    private readonly Func<SourceRow, bool> _fits;
     private readonly int _leastCells;
 
-    public CsvRows(SourceText source, ColumnMatcher matcher, DikeImportOptions options, ImportFaults faults, SkippedLines skipped)
+    /// <summary>Reads the header. The last argument says whether a row's values fit the command, in any reading.</summary>
+    public CsvRows(
+        SourceText source, ColumnMatcher matcher, DikeImportOptions options, ImportFaults faults, SkippedLines skipped, Func<SourceRow, bool> fits)
     {
+        _fits = fits;
         _source = source;
         _faults = faults;
         _skipped = skipped;
@@ -35,17 +40,35 @@ internal sealed class CsvRows : IRowSource
         _leastCells = 1 + Array.FindLastIndex(_columns.Names, name => name.Length > 0);
         _cells = new CsvCellReader(_header, _columns, format, options.Null);
         _rejects = new CsvRejects(_header, _columns, _cells, options.Null);
-        _falseRows = options.AllRows ? null : new FalseRows(_header, _columns, _cells, matcher, faults);
+        _falseRows = new FalseRows(_header, _columns, _cells, matcher, IsValid)
+        {
+            Faults = faults,
+            Skipped = skipped,
+            TakesAllRows = options.AllRows,
+        };
         SkipTitle(matcher, isHeaderGiven: headerLine is not null);
     }
 
     public char Separator => _header.Syntax.Separator;
 
-    public string RejectsHeader => _rejects.Header;
+    public string RejectsHeader(string readings) => _rejects.Header(readings);
 
-    public string Rejected(string text, string origin, string error) => _rejects.Row(text, origin, error);
+    public string Rejected(string text, string origin, string error, string readings) => _rejects.Row(text, origin, error, readings);
 
     public IEnumerable<SourceRow> Read()
+    {
+        foreach ((long line, string[] raw, _) in _falseRows.Sift(Lines()))
+        {
+            if (Parse(line, raw, _faults) is { } cells)
+            {
+                yield return new SourceRow(line, _columns, cells, string.Join(Separator, raw));
+            }
+        }
+    }
+
+    private bool IsValid(string[] raw) => Parse(line: 0, raw, _ignored) is { } cells && _fits(new SourceRow(0, _columns, cells, ""));
+
+    private IEnumerable<CsvLine> Lines()
     {
         using StreamReader text = OpenAtHeader();
         using SepReader? reader = Start(text);
@@ -61,19 +84,12 @@ internal sealed class CsvRows : IRowSource
                 _skipped.AddEmpty(line);
                 followsGap = true;
             }
-            else if (Parse(line, raw) is { } cells)
+            else
             {
-                long before = _faults.Count;
-                _falseRows?.Add(line, raw, followsGap);
+                yield return new CsvLine(line, raw, followsGap);
                 followsGap = false;
-                if (_faults.Count == before)
-                {
-                    yield return new SourceRow(line, _columns, cells, string.Join(Separator, raw));
-                }
             }
         }
-
-        _falseRows?.End();
     }
 
     private StreamReader OpenAtHeader()
@@ -97,9 +113,9 @@ internal sealed class CsvRows : IRowSource
             {
                 _skipped.AddEmpty(index + 1);
             }
-            else if (isHeaderGiven || _header.IsTitle(line, isSetApart: index < lastEmpty, matcher, _columns))
+            else if (isHeaderGiven || _header.IsTitle(line, isSetApart: index < lastEmpty, matcher, _columns, IsValid))
             {
-                _skipped.AddTitle(index + 1, line);
+                _skipped.Add(index + 1, "above the header", line);
             }
             else
             {
@@ -138,17 +154,34 @@ internal sealed class CsvRows : IRowSource
         }
     }
 
-    private Cell[]? Parse(long line, string[] raw)
+    /// <summary>Names a column without a header, such as the index of a data frame, unless its value may have slipped out of another cell.</summary>
+    private bool LeavesOut(int column)
     {
-        long before = _faults.Count;
+        if (column < _columns.Names.Length && _columns.IgnoresUnnamed)
+        {
+            return true;
+        }
+
+        if (column >= _leastCells || !_columns.IsComplete)
+        {
+            return false;
+        }
+
+        _skipped.AddColumn($"column {column + 1} without a header");
+        return true;
+    }
+
+    private Cell[]? Parse(long line, string[] raw, ImportFaults faults)
+    {
+        long before = faults.Count;
         string[] names = _columns.Names;
         var cells = new Cell[raw.Length];
         for (int index = 0; index < raw.Length; index++)
         {
             string name = index < names.Length ? names[index] : "";
-            if (name.Length == 0 && !CsvSyntax.IsBlank(raw[index]) && !(index < names.Length && _columns.IgnoresUnnamed))
+            if (name.Length == 0 && !CsvSyntax.IsBlank(raw[index]) && !LeavesOut(index))
             {
-                _faults.Add(line, $"column {index + 1}", $"it has no header. Name it, or put a value with '{Separator}' in quotes.");
+                faults.Add(line, $"column {index + 1}", $"it has no header. Name it, or put a value with '{Separator}' in quotes.");
                 continue;
             }
 
@@ -158,20 +191,20 @@ internal sealed class CsvRows : IRowSource
             }
             catch (FormatException error)
             {
-                _faults.Add(line, ImportFaults.Column(index, name), error.Message);
+                faults.Add(line, ImportFaults.Column(index, name), error.Message);
             }
         }
 
-        if (_faults.Count == before && raw.Length < _leastCells)
+        if (faults.Count == before && raw.Length < _leastCells)
         {
-            _faults.Add(line, ImportFaults.Column(raw.Length, names[raw.Length]), "the row ends before it. Complete the row, or delete it.");
+            faults.Add(line, ImportFaults.Column(raw.Length, names[raw.Length]), "the row ends before it. Complete the row, or delete it.");
         }
 
-        if (_faults.Count == before && _columns.Check >= 0 && CsvRejects.FindDamage(cells[_columns.Check].Text ?? "", cells) is { } damage)
+        if (faults.Count == before && _columns.Check >= 0 && CsvRejects.FindDamage(cells[_columns.Check].Text ?? "", cells) is { } damage)
         {
-            _faults.Add(line, ImportFaults.Column(_columns.Check, ColumnMatcher.Check), damage);
+            faults.Add(line, ImportFaults.Column(_columns.Check, ColumnMatcher.Check), damage);
         }
 
-        return _faults.Count == before ? cells : null;
+        return faults.Count == before ? cells : null;
     }
 }

@@ -29,13 +29,13 @@ public sealed record DikeImportOptions
     /// <summary>The parameter of each column that has another name, or null to ignore the column.</summary>
     public IDictionary<string, string?> Columns { get; } = new Dictionary<string, string?>();
 
-    /// <summary>How the source was written. Default: CSV or JSON lines, by its first characters.</summary>
+    /// <summary>How the source was written. Default: CSV, JSON lines or a JSON array, by its first characters.</summary>
     public DikeImportFormat Format { get; init; }
 
     /// <summary>The line of a CSV header, from 1. All lines above it are skipped. Default: it is detected, and only titles are skipped.</summary>
     public int? HeaderLine { get; init; }
 
-    /// <summary>Whether rows that look like totals, a footer or a header are data. Default: they are faults.</summary>
+    /// <summary>Whether valid rows that look like totals, a footer or a header are data. Default: they are faults.</summary>
     public bool AllRows { get; init; }
 
     /// <summary>
@@ -47,10 +47,10 @@ public sealed record DikeImportOptions
     /// <summary>The encoding of a source without a byte-order mark. Default: UTF-8 or UTF-16.</summary>
     public Encoding? Encoding { get; init; }
 
-    /// <summary>A point or a comma, for CSV. Default: none, so an ambiguous number is a fault.</summary>
+    /// <summary>A point or a comma. Default: each column decides, and a number that stays ambiguous is a fault.</summary>
     public char? DecimalSeparator { get; init; }
 
-    /// <summary>Whether 01/02/2025 is in February. Default: not set, so such a date is a fault.</summary>
+    /// <summary>Whether 01/02/2025 is in February. Default: each column decides, and a date that stays ambiguous is a fault.</summary>
     public bool? DayFirst { get; init; }
 
     /// <summary>The zone of a <see cref="DateTimeOffset"/> without an offset. Default: none, so that is a fault.</summary>
@@ -77,7 +77,7 @@ public sealed record DikeImportOptions
     /// <summary>Gets each fault, with its line and column. Default: none, so the exception lists the first 100.</summary>
     public Action<string>? OnFault { get; init; }
 
-    /// <summary>Gets a sentence for each title and each run of empty lines that is skipped, before anything is sent.</summary>
+    /// <summary>Gets a sentence for each skipped line or column, and for each reading that a column has settled, before anything is sent.</summary>
     public Action<string>? OnSkip { get; init; }
 
     /// <summary>Gets a sentence if the cluster may have lost rows that an earlier run applied.</summary>

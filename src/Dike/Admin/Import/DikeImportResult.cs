@@ -18,7 +18,7 @@ public sealed record DikeImportResult
     /// <summary>How many of the applied rows are in partitions that may have lost acknowledged commands since the import began.</summary>
     public long MayBeLost { get; init; }
 
-    /// <summary>The titles and empty lines of the source. <see cref="DikeImportOptions.OnSkip"/> names them.</summary>
+    /// <summary>The titles, footers and empty lines of the source. <see cref="DikeImportOptions.OnSkip"/> names them.</summary>
     public long SkippedLines { get; init; }
 
     /// <summary>Names the import in its cluster, and is the same in all its runs.</summary>

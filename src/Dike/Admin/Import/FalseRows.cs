@@ -1,84 +1,206 @@
-using System.Text.RegularExpressions;
-
 namespace Dike.Import;
 
-/// <summary>Reports lines below the header that would pass for rows: another header, a rule, totals or a footer. It never skips one.</summary>
-internal sealed partial class FalseRows(CsvHeader header, ColumnMap columns, CsvCellReader cells, ColumnMatcher matcher, ImportFaults faults)
+/// <summary>A line of a CSV file that is not empty, with its cells as they are in the file.</summary>
+internal readonly record struct CsvLine(long Number, string[] Cells, bool FollowsGap);
+
+/// <summary>
+/// Finds the lines below the header that are no data: another header, a rule, totals or a footer. One that is no valid row is skipped and named.
+/// One that is a valid row is never skipped: it is a fault.
+/// </summary>
+internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellReader cells, ColumnMatcher matcher, Func<string[], bool> isValid)
 {
     private const string Advice = "Delete it. If it is data, give --all-rows (AllRows).";
-    private const int LongestLabel = 100;
+    private const string Totals = "a row of totals";
+    private const string Footer = "a row of totals, or a footer";
+    private const int MostFooterLines = 20;
+    private const int LongestFooter = 10_000;
+    private const int WordsOfASentence = 3;
 
     private readonly bool _quotesOrProtectsAll = cells.QuotesAll || header.IsProtected;
-    private (long Line, string[] Cells, bool FollowsGap)? _last;
+    private readonly TotalsFinder _totals = new(matcher.NumericColumnsOf(columns));
+    private bool _hasValues;
+    private bool _isInFooter;
 
-    /// <summary>Whether a last row with this key is refused.</summary>
-    public static bool IsFooter(string key) => key.Length <= LongestLabel && Footer().IsMatch(key.Trim());
+    public required ImportFaults Faults { get; init; }
 
-    public void Add(long line, string[] raw, bool followsGap)
+    public required SkippedLines Skipped { get; init; }
+
+    /// <summary>Whether the user has said that every valid row is data.</summary>
+    public required bool TakesAllRows { get; init; }
+
+    /// <summary>The lines that are data. It reads a few lines ahead, because a footer is known by its place.</summary>
+    public IEnumerable<CsvLine> Sift(IEnumerable<CsvLine> lines)
     {
-        bool isFirst = _last is null;
-        _last = (line, raw, followsGap);
-        if (WasRejected(raw))
+        Queue<CsvLine> ahead = [];
+        foreach (CsvLine line in lines)
         {
-            return;
+            while (ahead.Count >= MostFooterLines || (ahead.Count > 0 && LengthOf(line) + LengthOf(ahead.Peek()) > LongestFooter))
+            {
+                if (ahead.Dequeue() is var earlier && IsData(earlier, isAtEnd: false))
+                {
+                    yield return earlier;
+                }
+            }
+
+            ahead.Enqueue(line);
+        }
+
+        CsvLine[] rest = [.. ahead];
+        int lastRow = Array.FindLastIndex(rest, line => !MayBeFooter(line.Cells));
+        foreach (CsvLine line in rest.Where((line, index) => IsData(line, isAtEnd: index >= lastRow)))
+        {
+            yield return line;
+        }
+
+        if (!TakesAllRows && !header.IsProtected && _totals.TotalsOnTop is { } top)
+        {
+            Faults.Add(top, null, $"it looks like {Totals}, because it has the sum of the rows below it. {Advice}");
+        }
+    }
+
+    private static ReadOnlySpan<char> Bare(string cell) => cell.AsSpan().Trim("\ufeff\" ");
+
+    private static int LengthOf(CsvLine line) => line.Cells.Sum(static cell => cell.Length + 1);
+
+    private static int FilledOf(string[] raw) => raw.Count(static cell => !CsvSyntax.IsBlank(cell));
+
+    private bool IsData(CsvLine line, bool isAtEnd)
+    {
+        string[] raw = line.Cells;
+        if (columns.Origin >= 0 && columns.Origin < raw.Length && Bare(raw[columns.Origin]).StartsWith("line ", StringComparison.Ordinal))
+        {
+            return true;
         }
 
         if (IsHeader(raw))
         {
-            faults.Add(line, null, "it repeats the header, or is that of another file. " + Advice);
-        }
-        else if (!cells.IsFromDatabase && isFirst && Rule().IsMatch(Label(raw[columns.Key])))
-        {
-            faults.Add(line, null, "it looks like a line below the header. " + Advice);
-        }
-        else if (!cells.IsFromDatabase && !_quotesOrProtectsAll && Total().IsMatch(Label(raw[columns.Key])))
-        {
-            faults.Add(line, null, "it looks like a row of totals. " + Advice);
-        }
-        else
-        {
-            return;
+            bool isSame = !cells.IsFromDatabase && raw.Select(CsvHeader.NameOf).Select(name => name.TrimStart('\ufeff')).SequenceEqual(header.Names);
+            return Decide(line, new("the header again", MayBeSkipped: isSame, "it repeats the header, or is that of another file."));
         }
 
-        // The line has its fault, also if it is the last.
-        _last = (line, [], false);
+        if (cells.IsFromDatabase)
+        {
+            return true;
+        }
+
+        string label = LabelOf(raw);
+        double[] numbers = _totals.NumbersOf(raw);
+        if ((FindLabel(line, label, isAtEnd) ?? FindSum(raw, label, numbers, isAtEnd) ?? FindNote(line, label, isAtEnd)) is { } suspicion)
+        {
+            _totals.EndGroup();
+            _isInFooter = isAtEnd;
+            return Decide(line, suspicion);
+        }
+
+        _totals.Add(line.Number, label, numbers);
+        _hasValues = _hasValues || FilledOf(raw) > 1;
+        return true;
     }
 
-    public void End()
+    /// <returns>Whether the line goes on as a row. An invalid one then gets the faults of its cells.</returns>
+    private bool Decide(CsvLine line, Suspicion suspicion)
     {
-        if (cells.IsFromDatabase || _last is not (long line, [_, ..] raw, bool followsGap) || WasRejected(raw))
+        bool isRow = isValid(line.Cells);
+        if (!isRow && suspicion.MayBeSkipped)
         {
-            return;
+            Skipped.Add(line.Number, $"which is no valid row and looks like {suspicion.Kind}", string.Join(header.Syntax.Separator, line.Cells));
+            return false;
         }
 
-        bool isNote = followsGap && raw.Length > 1 && raw.Count(cell => !CsvSyntax.IsBlank(cell)) == 1;
-        if (isNote || IsFooter(Label(raw[columns.Key])) || IsFooter(Label(raw[0])))
+        if (TakesAllRows || (!isRow && suspicion.Problem is null))
         {
-            faults.Add(line, null, "it looks like a row of totals, or a footer. " + Advice);
+            return true;
         }
+
+        Faults.Add(line.Number, null, $"{suspicion.Problem ?? $"it looks like {suspicion.Kind}."} {Advice}");
+        return false;
     }
 
-    /// <summary>What no list of keys is likely to have, so it counts in any row.</summary>
-    [GeneratedRegex(@"^(Totals?|TOTALS?|(?i:(grand |sub-? ?)totals?|zwischensumme|gesamtergebnis)):?$", RegexOptions.CultureInvariant)]
-    private static partial Regex Total();
+    private Suspicion? FindLabel(CsvLine line, string label, bool isAtEnd)
+    {
+        string[] raw = line.Cells;
+        if (RowLabels.Rule().IsMatch(label) && (_totals.Rows == 0 || isAtEnd) && !header.IsProtected)
+        {
+            return new(_totals.Rows == 0 ? "a line below the header" : "a line below the table", MayBeSkipped: true);
+        }
 
-    [GeneratedRegex(
-        @"^((grand |sub-? ?)?totals?([ :].*)?|.+ total:?"
-            + @"|(sum|summe|gesamt(summe|ergebnis)?|total[et]|totaal|summa|suma|soma|somme|razem|average|итого|всего|合計|合计|总计|総計|합계) ?:?"
-            + @"|\([0-9]+ \p{L}[\p{L} ()]*\)|[0-9]+ (row|record)s?\b.*|end of (file|report)|\\\.)$",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Footer();
+        if (!_quotesOrProtectsAll && RowLabels.Total().IsMatch(label))
+        {
+            return new(Totals, MayBeSkipped: true);
+        }
 
-    [GeneratedRegex("^[-=+:]{2,}$")]
-    private static partial Regex Rule();
+        if (label.Contains(' ', StringComparison.Ordinal) && !label.StartsWith('\'') && RowLabels.Page().IsMatch(label))
+        {
+            return new("a page footer", MayBeSkipped: true);
+        }
 
-    private static ReadOnlySpan<char> Bare(string cell) => cell.AsSpan().Trim("\ufeff\" ");
+        // A row with all its cells may be one with a typing error.
+        bool hasGaps = isAtEnd && FilledOf(raw) < header.Names.Count(name => name.Length > 0);
+        return isAtEnd && HasFooterLabel(raw) ? new(Footer, MayBeSkipped: hasGaps) : null;
+    }
 
-    private bool WasRejected(string[] raw) => columns.Origin >= 0 && Bare(raw[columns.Origin]).StartsWith("line ", StringComparison.Ordinal);
+    /// <summary>An export must import as it is, so there only a word for totals counts.</summary>
+    private Suspicion? FindSum(string[] raw, string label, double[] numbers, bool isAtEnd)
+    {
+        bool isQuoted = label.Length == 0 && HasKey(raw);
+        if (isQuoted || (header.IsProtected && !RowLabels.Whole().IsMatch(label)))
+        {
+            return null;
+        }
 
-    /// <summary>Quotes mark a cell as data, unless all cells have them.</summary>
-    private string Label(string cell) =>
-        cell.Length > LongestLabel || (cell.Contains('"', StringComparison.Ordinal) && !cells.QuotesAll) ? "" : CsvHeader.NameOf(cell);
+        const string Kind = Totals + ", because it has the sum of the rows above it";
+        if (_totals.IsLabelledSum(HasKey(raw) ? label : "", raw, numbers))
+        {
+            return new(Kind, MayBeSkipped: isAtEnd && (!HasKey(raw) || RowLabels.Whole().IsMatch(label) || _totals.IsUnusualPhrase(label)));
+        }
+
+        return isAtEnd && _totals.IsOnlySums(label, numbers, FilledOf(raw) - 1) ? new(Kind, MayBeSkipped: false) : null;
+    }
+
+    /// <summary>A note has one cell, or is a name and a value such as <c>Exported:,2025-03-31</c>.</summary>
+    private Suspicion? FindNote(CsvLine line, string label, bool isAtEnd)
+    {
+        bool isPhrase = label.Contains(' ', StringComparison.Ordinal);
+        if (!isAtEnd && !isPhrase)
+        {
+            return null;
+        }
+
+        bool isSetApart = isAtEnd && (line.FollowsGap || _isInFooter);
+        bool isAlone = FilledOf(line.Cells) == 1 && header.Cells.Length > 1;
+        bool isUnusual = isAtEnd && !header.IsProtected && _totals.IsUnusualPhrase(label);
+        bool mayBeNote = isAlone || isUnusual || (isAtEnd && label.EndsWith(':'));
+        if (mayBeNote && !header.IsProtected && RowLabels.Note().IsMatch(label))
+        {
+            return new("a footer", MayBeSkipped: true);
+        }
+
+        bool isSentence = label.AsSpan().Count(' ') >= WordsOfASentence - 1;
+        return isAlone && (isSetApart || (isUnusual && _hasValues))
+            ? new("a footer", MayBeSkipped: isSentence && (isSetApart || HasKey(line.Cells)))
+            : null;
+    }
+
+    private bool MayBeFooter(string[] raw) => !HasKey(raw) || (header.Cells.Length > 1 && FilledOf(raw) == 1) || HasFooterLabel(raw)
+        || RowLabels.Note().IsMatch(LabelOf(raw)) || RowLabels.Rule().IsMatch(LabelOf(raw));
+
+    private bool HasFooterLabel(string[] raw) => IsFooter(LabelOf(raw)) || IsFooter(Label(raw[0]));
+
+    /// <summary>An export protects a key that looks like one.</summary>
+    private bool IsFooter(string label) => !(header.IsProtected && label.StartsWith('\'')) && RowLabels.IsFooter(label);
+
+    private bool HasKey(string[] raw) => columns.Key < raw.Length && !CsvSyntax.IsBlank(raw[columns.Key]);
+
+    /// <summary>The key, or else the first cell that has something.</summary>
+    private string LabelOf(string[] raw) => Label(HasKey(raw) ? raw[columns.Key] : Array.Find(raw, cell => !CsvSyntax.IsBlank(cell)) ?? "");
+
+    /// <summary>Quotes mark a cell as data, unless all cells have them or the cell needs them.</summary>
+    private string Label(string cell)
+    {
+        bool isMarked = !cells.QuotesAll && cell.Contains('"', StringComparison.Ordinal)
+            && !cell.Contains(header.Syntax.Separator, StringComparison.Ordinal);
+        return cell.Length > RowLabels.Longest || isMarked ? "" : CsvHeader.NameOf(cell);
+    }
 
     private bool IsHeader(string[] raw)
     {
@@ -89,7 +211,8 @@ internal sealed partial class FalseRows(CsvHeader header, ColumnMap columns, Csv
 
         // The header of a joined file can have other columns, and another order, case or quoting.
         string keyName = columns.Names[columns.Key];
-        if (!cells.IsFromDatabase && !header.IsProtected && Label(raw[columns.Key]).Equals(keyName, StringComparison.OrdinalIgnoreCase))
+        bool isPlain = !cells.IsFromDatabase && !header.IsProtected;
+        if (isPlain && HasKey(raw) && Label(raw[columns.Key]).Equals(keyName, StringComparison.OrdinalIgnoreCase))
         {
             return true;
         }
@@ -97,4 +220,9 @@ internal sealed partial class FalseRows(CsvHeader header, ColumnMap columns, Csv
         int key = Array.FindIndex(raw, cell => Bare(cell).Equals(keyName, StringComparison.OrdinalIgnoreCase));
         return key >= 0 && raw.Where((_, index) => index != key).Any(cell => matcher.IsKnown(columns.Owner, Bare(cell).ToString()));
     }
+
+    /// <param name="Kind">What the line looks like.</param>
+    /// <param name="MayBeSkipped">Whether that is so clear that the line is no broken row of data.</param>
+    /// <param name="Problem">Its fault even if it is invalid. Null if it then has those of its cells.</param>
+    private readonly record struct Suspicion(string Kind, bool MayBeSkipped, string? Problem = null);
 }

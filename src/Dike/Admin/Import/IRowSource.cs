@@ -6,12 +6,13 @@ namespace Dike.Import;
 internal interface IRowSource
 {
     /// <summary>What a file of rejected rows begins with.</summary>
-    string RejectsHeader { get; }
+    /// <param name="readings">See <see cref="ColumnReadings.Taken"/>.</param>
+    string RejectsHeader(string readings);
 
     IEnumerable<SourceRow> Read();
 
     /// <summary>A row's <see cref="SourceRow.Text"/> as a line of that file.</summary>
-    string Rejected(string text, string origin, string error);
+    string Rejected(string text, string origin, string error, string readings);
 }
 
 /// <summary>A row. Its text is as in the source.</summary>

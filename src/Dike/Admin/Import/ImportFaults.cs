@@ -12,6 +12,12 @@ internal sealed class ImportFaults(Action<string>? report)
 
     public long Count { get; private set; }
 
+    /// <summary>The number of the current object in a JSON array, which may be one line. Otherwise 0.</summary>
+    public long Item { get; set; }
+
+    /// <summary>For a look at the source that reports nothing.</summary>
+    public static ImportFaults Silent() => new(_ => { });
+
     public static InvalidDataException Refuse(FormattableString reason) => new($"Nothing was sent. {Invariant(reason)}");
 
     public static string Column(int index, string name) => Invariant($"column {index + 1} ({ErrorText.ShortKey(name)})");
@@ -24,7 +30,8 @@ internal sealed class ImportFaults(Action<string>? report)
             problem = $"{problem[..(LongestProblem / 2)]}…{problem[^(LongestProblem / 2)..]}";
         }
 
-        string fault = PlainText.Escape(Invariant($"Line {line}{(column is null ? "" : ", ")}{column}: {problem}"));
+        string item = Item > 0 ? Invariant($", object {Item}") : "";
+        string fault = PlainText.Escape(Invariant($"Line {line}{item}{(column is null ? "" : ", ")}{column}: {problem}"));
         report?.Invoke(fault);
         if (++Count <= MostListed && report is null)
         {

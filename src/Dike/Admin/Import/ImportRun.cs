@@ -55,7 +55,7 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         DikeImportResult result = await SendAsync(journal).ConfigureAwait(false);
         if (result.Rejected > 0 && options.Rejects is { } rejects)
         {
-            await WriteRejectsAsync(rejects, read.Format, journal).ConfigureAwait(false);
+            await WriteRejectsAsync(rejects, read, journal).ConfigureAwait(false);
         }
 
         return result with { SkippedLines = read.Skipped };
@@ -114,15 +114,15 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         return (read, new ImportIdentity(place, values.GetCurrentHashAsUInt128(), bytes.GetCurrentHashAsUInt128()));
     }
 
-    private async Task WriteRejectsAsync(Stream rejects, IRowSource format, ImportJournal journal)
+    private async Task WriteRejectsAsync(Stream rejects, ImportSource read, ImportJournal journal)
     {
         string name = journal.Identity.Name;
         IEnumerable<string> lines =
             from pair in rows.Read().Zip(journal.Marks)
             where pair.Second.Status == RowStatus.Rejected
             let origin = pair.First.Origin.Length > 0 ? pair.First.Origin : $"line {pair.First.Line} of {name}"
-            select format.Rejected(pair.First.Text, origin, $"import {name}: {pair.Second.Error}");
-        foreach (string line in lines.Prepend(format.RejectsHeader))
+            select read.Rejected(pair.First.Text, origin, $"import {name}: {pair.Second.Error}");
+        foreach (string line in lines.Prepend(read.RejectsHeader))
         {
             await rejects.WriteAsync(Encoding.UTF8.GetBytes(line), cancellationToken).ConfigureAwait(false);
         }

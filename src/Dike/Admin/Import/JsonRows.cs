@@ -3,18 +3,20 @@ using System.Text.Json;
 
 namespace Dike.Import;
 
-/// <summary>Reads one JSON object per line.</summary>
+/// <summary>Reads one JSON object per line, or the objects of an array.</summary>
 internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportFaults faults, SkippedLines skipped) : IRowSource
 {
     private ColumnMap? _columns;
 
-    public string RejectsHeader => "";
+    public string RejectsHeader(string readings) => "";
 
     public IEnumerable<SourceRow> Read()
     {
         using StreamReader reader = source.Open();
-        for (long line = 1; reader.ReadLine() is { } text; line++)
+        long items = 0;
+        foreach ((long line, string text) in source.HasJsonItems ? new JsonItems(reader, source.Limits, faults).Read() : LinesOf(reader))
         {
+            faults.Item = source.HasJsonItems ? ++items : 0;
             if (text.Contains(SourceText.Undecodable, StringComparison.Ordinal))
             {
                 faults.Add(line, $"character {text.IndexOf(SourceText.Undecodable, StringComparison.Ordinal) + 1}", SourceText.EncodingAdvice);
@@ -23,21 +25,44 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
             {
                 skipped.AddEmpty(line);
             }
+            else if (IsComment(text))
+            {
+                skipped.Add(line, "which is a comment", text);
+            }
             else if (Parse(line, text) is { } row)
             {
                 yield return row;
             }
+
+            faults.Item = 0;
         }
     }
 
-    public string Rejected(string text, string origin, string error)
+    public string Rejected(string text, string origin, string error, string readings)
     {
-        var rest = JsonElement.Parse(text).EnumerateObject().Where(one => one.Name is not (ColumnMatcher.Origin or ColumnMatcher.Error));
-        return $"{{{string.Join(',', rest)},{Pair(ColumnMatcher.Origin, origin)},{Pair(ColumnMatcher.Error, error)}}}\n";
+        // JSON has line ends only between its tokens.
+        IEnumerable<string> rest =
+            from member in JsonElement.Parse(text).EnumerateObject()
+            where member.Name is not (ColumnMatcher.Origin or ColumnMatcher.Error or ColumnMatcher.Read)
+            select member.ToString().Replace('\r', ' ').Replace('\n', ' ');
+        string[] read = readings.Length == 0 ? [] : [Pair(ColumnMatcher.Read, readings)];
+        string[] members = [.. rest, Pair(ColumnMatcher.Origin, origin), Pair(ColumnMatcher.Error, error), .. read];
+        return $"{{{string.Join(',', members)}}}\n";
 
         static string Pair(string name, string value) =>
             $"\"{name}\":\"{JsonEncodedText.Encode(value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
     }
+
+    private static IEnumerable<(long Line, string Text)> LinesOf(StreamReader reader)
+    {
+        for (long line = 1; reader.ReadLine() is { } text; line++)
+        {
+            yield return (line, text);
+        }
+    }
+
+    /// <summary>Markdown's fence counts as one.</summary>
+    private static bool IsComment(string line) => line is ['#', ..] or ['/', '/', ..] or ['`', '`', '`', ..];
 
     private SourceRow? Parse(long line, string text)
     {
@@ -65,7 +90,9 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
-            faults.Add(line, $"byte {((error as JsonException)?.BytePositionInLine ?? 0) + 1}", "expected one valid JSON object on each line.");
+            var syntax = error as JsonException;
+            string problem = source.HasJsonItems ? "expected a valid JSON object." : "expected one valid JSON object on each line.";
+            faults.Add(line + (syntax?.LineNumber ?? 0), $"byte {(syntax?.BytePositionInLine ?? 0) + 1}", problem);
             return null;
         }
     }

@@ -85,10 +85,17 @@ internal static partial class PostgresText
     }
 
     /// <summary>Turns <c>\x6869</c> into Base64.</summary>
-    public static string Bytes(string text)
+    /// <param name="text">The cell.</param>
+    /// <param name="mustBeHex">Whether PostgreSQL wrote it, whose other form of bytes could pass for Base64.</param>
+    public static string Bytes(string text, bool mustBeHex)
     {
         if (!text.StartsWith(@"\x", StringComparison.Ordinal))
         {
+            if (mustBeHex)
+            {
+                throw new FormatException(@"expected bytes that begin with \x. Run SET bytea_output = 'hex', and copy the table again.");
+            }
+
             return text;
         }
 

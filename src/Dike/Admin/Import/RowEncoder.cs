@@ -5,12 +5,26 @@ using Dike.Migration;
 namespace Dike.Import;
 
 /// <summary>Turns the cells of a row into a key and arguments, and reports each cell that does not fit.</summary>
-internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits limits, ImportFaults faults)
+/// <param name="target">The command.</param>
+/// <param name="textsOf">Makes the reader of a member's cells, by its name.</param>
+/// <param name="limits">Bound a cell.</param>
+/// <param name="faults">Gets the faults.</param>
+internal sealed class RowEncoder(ImportTarget target, Func<string, CellText> textsOf, RowLimits limits, ImportFaults faults)
 {
     private readonly WebArgumentWriter _writer = new(target.Schema, target.Json);
     private readonly List<byte> _bytes = [];
+    private readonly Dictionary<string, CellText> _texts = [];
 
-    public required ArgumentGuard Guard { get; init; }
+    /// <summary>Null to apply no validation attributes.</summary>
+    public ArgumentGuard? Guard { get; init; }
+
+    /// <summary>Whether a row has no fault.</summary>
+    public bool Fits(SourceRow row)
+    {
+        long before = faults.Count;
+        Encode(row);
+        return faults.Count == before;
+    }
 
     /// <summary>The result is incomplete after a fault.</summary>
     public ImportRow Encode(SourceRow row)
@@ -69,7 +83,7 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
     private void Validate(SourceRow row, byte[] arguments)
     {
         ColumnMap map = row.Columns;
-        foreach ((string place, string message) in Guard.Check(arguments))
+        foreach ((string place, string message) in Guard?.Check(arguments) ?? [])
         {
             // Where the columns are the members of the only parameter, a place begins with that parameter.
             string name = place.Split('.', '[').ElementAtOrDefault(map.Owner == target.Arguments ? 0 : 1) ?? "";
@@ -117,22 +131,30 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
     {
         Layout type = member.Layout.Form == LayoutForm.Nullable ? member.Layout.Item : member.Layout;
 
-        // SQLite has no booleans, and writes 0 and 1.
-        bool takesNumber = WebJson.IsNumber(type.Kind) || type.Kind == "Boolean";
-        string? text = cell.Json.ValueKind == JsonValueKind.Number && !takesNumber ? null : cell.AsString();
+        // SQLite has no booleans, and writes 0 and 1. A date can be 20250131.
+        bool isJsonNumber = cell.Json.ValueKind == JsonValueKind.Number;
+        bool takesNumber = WebJson.IsNumber(type.Kind) || type.Kind == "Boolean" || CellText.IsDate(type.Kind);
+        string? text = isJsonNumber && !takesNumber ? null : cell.AsString();
         if (!cell.IsJson && (text is null || (string.IsNullOrWhiteSpace(text) && type.Kind is not ("String" or "Char" or "Uri") && !type.IsBytes)))
         {
             return Empty(member);
         }
 
+        if (!_texts.TryGetValue(member.Name, out CellText? texts))
+        {
+            texts = textsOf(member.Name);
+            _texts.Add(member.Name, texts);
+        }
+
         if (text is not null && type is { Form: LayoutForm.Scalar, IsSimple: true })
         {
-            byte[] scalar = ScalarWriter.Encode(type.Kind, WebArgumentWriter.CheckScalar(type.Kind, texts.Normalize(type.Kind, text)));
+            string normal = isJsonNumber ? texts.NormalizeJsonNumber(type.Kind, text) : texts.Normalize(type.Kind, text);
+            byte[] scalar = ScalarWriter.Encode(type.Kind, WebArgumentWriter.CheckScalar(type.Kind, normal));
             return type == member.Layout ? scalar : [1, .. scalar];
         }
 
-        JsonElement value = JsonOf(type, cell, text);
-        if (value.ValueKind == JsonValueKind.Null && type.Kind == "JsonElement" && texts.IsPostgres)
+        JsonElement value = JsonOf(type, cell, text, texts);
+        if (value.ValueKind == JsonValueKind.Null && type.Kind == "JsonElement" && (texts.IsPostgres || !cell.IsJson))
         {
             return NullOfJsonColumn(member, cell);
         }
@@ -142,7 +164,7 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
             : _writer.Encode(member.Layout, value, member.Name);
     }
 
-    private JsonElement JsonOf(Layout type, Cell cell, string? text)
+    private JsonElement JsonOf(Layout type, Cell cell, string? text, CellText texts)
     {
         if (cell.IsJson && !(cell.Json.ValueKind == JsonValueKind.String && (type.Form == LayoutForm.Enum || type.IsBytes)))
         {
@@ -159,7 +181,7 @@ internal sealed class RowEncoder(ImportTarget target, CellText texts, RowLimits 
             : limits.Parse(text!);
     }
 
-    /// <summary>A column of PostgreSQL tells NULL from the JSON value null, and so does <c>JsonElement?</c>.</summary>
+    /// <summary>A CSV cell tells no value from the JSON value null, and so does <c>JsonElement?</c>.</summary>
     private byte[] NullOfJsonColumn(WebMember member, Cell cell)
     {
         bool isNullable = member.Layout.Form == LayoutForm.Nullable;

@@ -36,9 +36,12 @@ internal sealed class SourceText
         char[] first = new char[1024];
         string text = string.Concat(first[..reader.ReadBlock(first)].Where(one => !char.IsWhiteSpace(one)));
         IsJson = text is [] or ['{', ..] || (text is ['/' or '#' or '`', ..] && text.Contains("}{\"", StringComparison.Ordinal));
-        if (text is ['[', '{', ..])
+        HasJsonItems = text is ['[', '{', ..] or "[]" || first.AsSpan().TrimStart() is ['{', '\r' or '\n', ..];
+        if (HasJsonItems)
         {
-            throw ImportFaults.Refuse($"The file is a JSON array. Write one object per line, as jq -c '.[]' does.");
+            // Its lines may have any length, so JsonItems checks each object.
+            IsJson = true;
+            return;
         }
 
         using StreamReader all = Open();
@@ -53,6 +56,9 @@ internal sealed class SourceText
     }
 
     public bool IsJson { get; }
+
+    /// <summary>Whether it is a JSON array, or has objects of several lines.</summary>
+    public bool HasJsonItems { get; }
 
     public bool IsRejects { get; }
 

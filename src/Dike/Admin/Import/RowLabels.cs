@@ -1,0 +1,46 @@
+using System.Text.RegularExpressions;
+
+namespace Dike.Import;
+
+/// <summary>The words by which reports mark a line that is no row.</summary>
+internal static partial class RowLabels
+{
+    /// <summary>No longer cell is looked at.</summary>
+    public const int Longest = 300;
+
+    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
+
+    /// <summary>Whether a last row with this key is refused, even in an export.</summary>
+    public static bool IsFooter(string key) => key.Length <= Longest && (Footer().IsMatch(key.Trim()) || Page().IsMatch(key));
+
+    /// <summary>What no list of keys is likely to have, so it counts in any row.</summary>
+    [GeneratedRegex(@"^(Totals?|TOTALS?|(?i:(grand |sub-? ?)totals?|zwischensumme|gesamtergebnis)):?$", RegexOptions.CultureInvariant)]
+    public static partial Regex Total();
+
+    /// <inheritdoc cref="Total"/>
+    [GeneratedRegex(@"\b(page|seite|p[aá]gina|side|sida|strona) [0-9]+ ?(of|von|sur|de|di|van|af|av|z|/) ?[0-9]+\b", AnyCase)]
+    public static partial Regex Page();
+
+    [GeneratedRegex("^[-=+:_*]{2,}$")]
+    public static partial Regex Rule();
+
+    /// <summary>What reports say about themselves, above or below the table.</summary>
+    [GeneratedRegex(
+        @"^(#\s|//|©|[-*=]{2,}\s)|:$|^(page|seite|p[aá]gina) [0-9]+$|^confidential\b|^(source|notes?|quelle|stand):|^end of \p{L}+$"
+            + @"|(^|\s)(generated|printed|exported|downloaded|erstellt|gedruckt|copyright|(created|prepared|run) (on|at|by)|as of)[\s:]",
+        AnyCase)]
+    public static partial Regex Note();
+
+    /// <summary>A word that could name totals. It counts only together with a sum.</summary>
+    [GeneratedRegex(
+        @"(^|\s)(all|alle|tous|todos|tutti|every\p{L}*|overall|combined|altogether|(sub|grand)?totals?|sum|(ins)?gesamt\p{L}*|σ|∑)(:|\s|$)",
+        AnyCase)]
+    public static partial Regex Whole();
+
+    [GeneratedRegex(
+        @"^((grand |sub-? ?)?totals?([ :,].*)?|.+ total:?"
+            + @"|(sum|summe|gesamt(summe|ergebnis)?|total[et]|totaal|summa|suma|soma|somme|razem|average|итого|всего|合計|合计|总计|総計|합계) ?:?"
+            + @"|\([0-9]+ \p{L}[\p{L} ()]*\)|[0-9]+ (row|record)s?\b.*|end of (file|report)|\\\.)$",
+        AnyCase)]
+    private static partial Regex Footer();
+}

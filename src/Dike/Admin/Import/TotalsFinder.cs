@@ -1,0 +1,124 @@
+namespace Dike.Import;
+
+/// <summary>
+/// Recognizes a row of totals by its numbers, whatever its label. Small sums also occur by chance, so the key must stand out from the others,
+/// or else the row must be the last and have nothing but sums.
+/// </summary>
+/// <param name="numeric">The columns with numbers, without the key's.</param>
+internal sealed class TotalsFinder(int[] numeric)
+{
+    private const int RememberedKeys = 1000;
+
+    private readonly ColumnSums _all = new(numeric.Length);
+    private readonly ColumnSums _group = new(numeric.Length);
+    private readonly ColumnSums _afterFirst = new(numeric.Length);
+    private readonly HashSet<string> _keys = [];
+    private readonly long[] _shapes = new long[(int)Shape.All + 1];
+    private (long Line, string Key, double[] Numbers)? _first;
+
+    /// <summary>The kinds of characters in a key.</summary>
+    [Flags]
+    private enum Shape
+    {
+        None = 0,
+        Space = 1,
+        Digit = 2,
+        Sign = 4,
+        CapitalFirst = 8,
+        LowerCase = 16,
+        All = 31,
+    }
+
+    public long Rows { get; private set; }
+
+    /// <summary>The line of the first row if it has the totals of the later ones, as after a sort.</summary>
+    public long? TotalsOnTop => _first is (long line, string { Length: > 0 } key, double[] numbers)
+        && (IsWhole(key) || (!IsId(key) && _shapes[(int)ShapeOf(key)] == 1)) && _afterFirst.Matches(numbers, leastAddends: 2) > 0
+            ? line
+            : null;
+
+    /// <summary>Whether a key has words, and no earlier key has looked like it.</summary>
+    public bool IsUnusualPhrase(string key) => Rows > 0 && ShapeOf(key) is var shape && shape.HasFlag(Shape.Space) && _shapes[(int)shape] == 0;
+
+    public double[] NumbersOf(string[] cells) => ColumnSums.NumbersOf(cells, numeric);
+
+    public void Add(long line, string key, double[] numbers)
+    {
+        if (Rows++ == 0)
+        {
+            _first = (line, key, numbers);
+        }
+        else
+        {
+            _afterFirst.Add(numbers);
+        }
+
+        _all.Add(numbers);
+        _group.Add(numbers);
+        _shapes[(int)ShapeOf(key)]++;
+        if (_keys.Count < RememberedKeys)
+        {
+            _keys.Add(key);
+        }
+    }
+
+    /// <summary>After a subtotal.</summary>
+    public void EndGroup() => _group.Clear();
+
+    /// <summary>Whether a row has the sums of the rows above it, and a label in place of a key.</summary>
+    public bool IsLabelledSum(string label, string[] cells, double[] numbers)
+    {
+        if (Matches(numbers, leastAddends: 1) == 0 || _keys.Contains(label))
+        {
+            return false;
+        }
+
+        if (Matches(numbers, leastAddends: 2) == 0)
+        {
+            return IsWhole(label);
+        }
+
+        // A row of data usually has more to say than its key, such as a name or a date.
+        string[] texts = [.. cells.Select(CsvHeader.NameOf).Where(IsText)];
+        return Array.Exists(texts, IsWhole) || (texts.Length <= 1 && !IsId(label) && _shapes[(int)ShapeOf(label)] == 0);
+    }
+
+    /// <summary>Whether a last row has a new key, and a sum in each of its other <paramref name="values"/>.</summary>
+    public bool IsOnlySums(string key, double[] numbers, int values)
+    {
+        if (values == 0 || _all.Matches(numbers, leastAddends: 2) < values || _keys.Contains(key) || IsId(key))
+        {
+            return false;
+        }
+
+        // 10, 20, 30 is how people count in examples, and 5, 5, 10 how they round.
+        return Rows > 2 || !numbers.Zip(_first!.Value.Numbers).All(pair => IsMultiple(pair.First, pair.Second));
+
+        static bool IsMultiple(double sum, double first) => ColumnSums.AreEqual(sum, 3 * first) || ColumnSums.AreEqual(sum, 2 * first);
+    }
+
+    private static bool IsWhole(string label) => label.Length <= RowLabels.Longest && RowLabels.Whole().IsMatch(label);
+
+    private static bool IsText(string cell) => cell.Length > RowLabels.Longest || NumberText.Of(cell) is (null, null);
+
+    private static bool IsId(string key) => (ShapeOf(key) & (Shape.Digit | Shape.Space)) == Shape.Digit;
+
+    private static Shape ShapeOf(string key)
+    {
+        Shape shape = key.Length > 0 && char.IsUpper(key[0]) ? Shape.CapitalFirst : Shape.None;
+        foreach (char next in key)
+        {
+            shape |= next switch
+            {
+                ' ' => Shape.Space,
+                _ when char.IsDigit(next) => Shape.Digit,
+                _ when char.IsLower(next) => Shape.LowerCase,
+                _ => char.IsLetter(next) ? Shape.None : Shape.Sign,
+            };
+        }
+
+        return shape;
+    }
+
+    private int Matches(double[] numbers, int leastAddends) => Math.Max(_all.Matches(numbers, leastAddends), _group.Matches(numbers, leastAddends));
+}

@@ -1,0 +1,161 @@
+using System.Text;
+using Dike.Testing;
+using Dike.Testing.Tests.Import;
+
+namespace Dike.Cli.Tests.Import;
+
+/// <summary>A file with one sensible reading needs no option. In the files, " / " is a line end, and the command precedes the colon.</summary>
+public sealed class SensibleReadingTests : ImportTest
+{
+    private readonly List<string> _said = [];
+
+    public override async ValueTask InitializeAsync() => Cluster = await DikeTestCluster.StartAsync<Payee>(nodes: 1);
+
+    [Theory]
+    [InlineData("Book: key,day / ann,03/02/2025 / bob,31/01/2025", "2025-02-03|2025-01-31", "Read 'day' with the day first, because line 3")]
+    [InlineData("Book: key;day / ann;31.01.2025 / bob;03.02.2025", "2025-01-31|2025-02-03", "the day first")]
+    [InlineData("Book: key,day / ann,1/31/2025 / bob,3/2/2025", "2025-01-31|2025-03-02", "the month first")]
+    [InlineData("Book: {'key':'ann','day':'03/02/2025'} / {'key':'bob','day':'31/01/2025'}", "2025-02-03|2025-01-31", "the day first")]
+    [InlineData("Book: key,day / ann,20250131 / bob,2025-02-03T00:00:00.000Z", "2025-01-31|2025-02-03", "^$")]
+    [InlineData("Book: {'key':'ann','day':20250131} / {'key':'bob','day':'Monday, February 3, 2025'}", "2025-01-31|2025-02-03", "^$")]
+    [InlineData("Meet: key,time / ann,2025-01-31 09:30:00 UTC / bob,2025-01-31T00:00 GMT+1", "2025-01-31 09:30 +00:00|2025-01-31 00:00 +01:00", "^$")]
+    [InlineData("Meet: key;time / ann;1/2/2025 0:00 UTC / bob;13/2/2025 9:30 PM -0530", "2025-02-01 00:00 +00:00|2025-02-13 21:30 -05:30", "day")]
+    [InlineData("Meet: key;time / ann;Fri, 31 Jan 2025 09:30:00 GMT / bob;20250131T103000Z", "2025-01-31 09:30 +00:00|2025-01-31 10:30 +00:00", "^$")]
+    [InlineData("Tip: key,money / ann,'1,250' / bob,'2,100.50'", "1250|2100.50", "Read 'money' with a decimal point.* line 3 has '2,100.50'")]
+    [InlineData("Tip: key,money / ann,1.250 / bob,'2.100,50'", "1250|2100.50", "a decimal comma")]
+    [InlineData("Tip: key;money / ann;1,250 / bob;0,5", "1.250|0.5", "a decimal comma")]
+    [InlineData("Tip: {'key':'ann','money':'1.250'} / {'key':'bob','money':'2,5'} / {'key':'cy','money':1.125}", "1250|2.5|1.125", "comma")]
+    [InlineData("Tip: key,money / ann,1.250 / bob,7", "1.250|7", "^$")]
+    [InlineData("Tip: key,money / ann,(1.5) / bob,2.5- / cy,'12,34,567'", "-1.5|-2.5|1234567", "^$")]
+    [InlineData("Pay: key,amount / ann,'1,500' / bob,'1,200,000'", "1500|1200000", "a decimal point")]
+    [InlineData("Pay: key,amount / ann,'2,000' / bob,'1,500'", "2000|1500", "line 3 has '1,500'")]
+    [InlineData("Flag: key,flag / ann,Y / bob,n / cy,WAHR", "yes|no|yes", "^$")]
+    [InlineData("Pay: Deposits, March 2025 /  / key,amount / ann,15", "15", "Skipped line 1, above the header: Deposits, March")]
+    [InlineData("Pay: Exported:,2025-03-31 /  / key,amount / ann,15", "15", "Skipped line 1, above")]
+    [InlineData("Pay: # Exported: today, by Eve / Branch,North /  / key,amount / ann,15", "15", "(?s)line 1, above.*line 2, above")]
+    [InlineData("Bill: key,day,money / ann,2025-01-31,3.5 / Total,,3.5", "2025-01-31 3.5", "Skipped line 3, which is no valid row .* totals")]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / ,35", "15|20", "Skipped line 4, .* sum")]
+    [InlineData("Pay: key,amount / ann,15 / Page 1 of 2, / key,amount / bob,20 / Page 2 of 2", "15|20", "(?s)line 3.*line 4.*line 6")]
+    [InlineData("Pay: key,amount / ---,--- / ann,15 / (1 row) /  / Exported:,2025-03-31 / All figures in euros", "15", "(?s)line 4.*line 6.*line 7")]
+    [InlineData("Pay: key,amount,Remarks / ann,15,checked", "15", "^Left out the column 'Remarks'")]
+    [InlineData("Pay: ,key,amount / 0,ann,15 / 1,bob,20", "15|20", "^Left out column 1 without a header[^\n]*$")]
+    [InlineData("Pay: [{'key':'ann','amount':15,'remarks':'}\\''}, / { /  'key':'bob', /  'amount':20 / }]", "15|20", "Left out the column")]
+    [InlineData("Pay: { /  'key':'ann','amount':15 / } / { /  'key':'bob','amount':20 / }", "15|20", "^$")]
+    [InlineData("Pay: key,amount / ann,10 / bob,20 / cy,30", "10|20|30", "^$")]
+    [InlineData("Pay: key,amount / ann,1 / bob,4 / ann,5", "15|4", "^$")]
+    public async Task OneReading_IsImported_AndNamed(string file, string values, string said)
+    {
+        (string text, DikeImportOptions options) = Parse(file);
+
+        DikeImportResult result = await ImportAsync(text, options);
+
+        Assert.Equal(values, await SeenAsync());
+        Assert.Matches(said, string.Join('\n', _said));
+        Assert.Equal(result.Rows, (await ImportAsync(text, options)).DoneEarlier);
+        Assert.Equal(values.Split('|').Length, await Cluster.Client.PayeePartitions().CountAsync(Token));
+    }
+
+    [Theory]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / All customers,35", "Line 4: .* totals, because it has the sum of the rows above")]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / company,35 /  / Page 1 of 1", "Line 4: .* sum")]
+    [InlineData("Pay: key,amount / ann,10 / bob,20 / everyone,30", "Line 4: .* sum")]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / North,35 / cy,1 / di,3 / South,4 / ed,9", "(?s)2 faults.*Line 4: .* sum.*Line 7: .* sum")]
+    [InlineData("Pay: key,amount / Overall,35 / bob,20 / ann,15", "Line 2: .* sum of the rows below")]
+    [InlineData("Tip: key;money / ann;1.000,10 / bob;0,2 / Beide;1.000,30", "Line 4: .* sum")]
+    [InlineData("Tip: key,money / ann,1.5 / Page 1 of 1,", "Line 3: it looks like a page footer")]
+    [InlineData("Tip: key,money / ann,1.5 / 'Printed Mar 31, 2025', / bob,2", "Line 3: it looks like a footer")]
+    [InlineData("Tip: key,money / ann,1.5 / Acme Trading Ltd,", "Line 3: it looks like a footer")]
+    [InlineData("Tip: key,money / ann,1.5 / Total,'1,250'", "Line 3: it looks like a row of totals")]
+    [InlineData("Pay: key,amount / ann,15 / Bob Lee,", "Line 3, column 2 .* empty")]
+    [InlineData("Pay: key,amount / ann,15 / Suma,2O", "Line 3, column 2")]
+    [InlineData("Pay: bob,2O / key,amount / ann,15", "Line 1: it looks like a row")]
+    [InlineData("Pay: bob;20 /  / key,amount / ann,15", "Line 1: it looks like a row")]
+    [InlineData("Book: key,day / ann,01/02/2025 / bob,03/02/2025", "no other cell of its column settles it. Give --dates")]
+    [InlineData("Book: key,day / ann,31/01/2025 / bob,01/31/2025 / cy,03/02/2025", "Line 4.* line 2 has '31/01/2025' and line 3 has '01/31/2025'")]
+    [InlineData("Tip: key,money / ann,1.5 / bob,'2,5'", "Line 3.* line 2 has '1.5' and line 3 has '2,5'")]
+    [InlineData("Pay: key,amount / ann,1.500", "--decimal")]
+    [InlineData("Pay: key,amount,Amount (EUR) / ann,15,14", "column 3 .* resembles 'amount'")]
+    [InlineData("Pay: key,amount,amuont / ann,15,14", "column 3 .* resembles 'amount'")]
+    [InlineData("Tip: key,Remarks / ann,15", "column 2 .* may be meant for 'money'")]
+    public async Task TwoReadings_NameTheCause(string file, string pattern)
+    {
+        (string text, DikeImportOptions options) = Parse(file);
+
+        await RefusesAsync(pattern, text, options);
+
+        Assert.Equal("", await SeenAsync());
+    }
+
+    [Theory]
+    [InlineData("2025-10-26 01:30", null)]
+    [InlineData("2025-03-30 01:30", null)]
+    [InlineData("2025-10-26 00:30", "2025-10-26 00:30 +01:00")]
+    [InlineData("2025-10-26 02:30", "2025-10-26 02:30 +00:00")]
+    [InlineData("2025-03-30 02:30", "2025-03-30 02:30 +01:00")]
+    public async Task TimeInDublin_GetsItsOffset_UnlessTheClocksRepeatOrSkipIt(string time, string? expected)
+    {
+        (string text, DikeImportOptions options) = Parse($"Meet: key,time / ann,{time}");
+        options = options with { TimeZone = TimeZoneInfo.FindSystemTimeZoneById("Europe/Dublin") };
+
+        await (expected is null ? RefusesAsync("repeat or skip", text, options) : ImportAsync(text, options));
+
+        Assert.Equal(expected ?? "", await SeenAsync());
+    }
+
+    [Theory]
+    [InlineData("Bill: key,day,money / ann,03/02/2025,1.250 / bob,31/01/2025,'2.100,50'")]
+    [InlineData("Bill: [{'key':'ann','day': / '03/02/2025','money':'1.250'},{'key':'bob','day':'31/01/2025','money':'2.100,50'}]")]
+    public async Task RejectedRow_KeepsTheReadingThatOtherRowsSettled(string file)
+    {
+        (string text, DikeImportOptions options) = Parse(file);
+        await Cluster.Client.Payee("ann").BlockAsync(true, Token);
+        for (int round = 0; round < 2; round++)
+        {
+            using var rejects = new MemoryStream();
+            Assert.Equal(1, (await ImportAsync(text, options with { Rejects = rejects })).Rejected);
+            text = Encoding.UTF8.GetString(rejects.ToArray());
+        }
+
+        await Cluster.Client.Payee("ann").BlockAsync(false, Token);
+        await ImportAsync(text, options);
+
+        Assert.Equal("2025-02-03 1250|2025-01-31 2100.50", await SeenAsync());
+    }
+
+    [Fact]
+    public async Task ClueAtTheEndOfALongFile_SettlesEveryRow_AndARerunWithTheOptionFindsItsJournal()
+    {
+        const int Rows = 1500;
+        string rows = string.Concat(Enumerable.Range(0, Rows).Select(index => $"k{index},03/02/2025 / "));
+        (string text, DikeImportOptions options) = Parse($"Book: key,day / {rows}ann,31/01/2025 / Page 1 of 1");
+        using var interrupt = new CancellationTokenSource();
+        DikeImportOptions interrupted = options with { Progress = new Interrupter(interrupt) };
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => DikeImport.RunAsync(Cluster.Client, new MemoryStream(Encoding.UTF8.GetBytes(text)), interrupted, interrupt.Token));
+        DikeImportResult result = await ImportAsync(text, options with { DayFirst = true });
+
+        Assert.Equal((Rows + 1, 1), (result.Applied, result.SkippedLines));
+        Assert.InRange(result.DoneEarlier, 1, Rows - 1);
+        Assert.Equal("2025-02-03", await Cluster.Client.Payee("k0").SeenAsync(Token));
+        Assert.Equal("2025-02-03", await Cluster.Client.Payee($"k{Rows - 1}").SeenAsync(Token));
+    }
+
+    private (string Text, DikeImportOptions Options) Parse(string file)
+    {
+        string[] parts = file.Split(": ", 2);
+        string text = parts[1].Replace(" / ", "\n", StringComparison.Ordinal).Replace('\'', '"');
+        return (text, Visits with { Ring = "Payee", Command = parts[0], OnSkip = _said.Add });
+    }
+
+    private async Task<string> SeenAsync()
+    {
+        string[] keys = ["ann", "bob", "cy"];
+        return string.Join('|', await Task.WhenAll(keys.Select(key => Cluster.Client.Payee(key).SeenAsync(Token)))).TrimEnd('|');
+    }
+
+    private sealed class Interrupter(CancellationTokenSource source) : IProgress<DikeImportResult>
+    {
+        public void Report(DikeImportResult value) => source.Cancel();
+    }
+}
