@@ -43,10 +43,13 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
 
     public int Lag => _lag;
 
-    public static bool IsTraced(Call call) => call.Extras is { } extras && extras.Trace != default && Instrumentation.Source.HasListeners();
+    public static bool IsTraced(Call call) => call.Extras?.TraceOrNull is not null;
 
     public void Publish(bool leads, bool hasQuorum, long lag) =>
         (_leads, _hasQuorum, _lag, _hasStarted) = (leads, hasQuorum, int.CreateSaturating(lag), true);
+
+    /// <summary>The caller's trace of a recent command, or null.</summary>
+    public ActivityContext? TraceOf(CommandId command) => node.TraceOf(group, command);
 
     /// <summary>A command waits for its slot.</summary>
     public void Gathered(CommandId command)
@@ -61,6 +64,13 @@ internal sealed class GroupTelemetry(NodeTelemetry node, int group, string ring,
     public void Gathered(Call call, string operation, CommandId origin)
     {
         ActivityContext parent = call.Extras!.Trace;
+        if (!Instrumentation.Source.HasListeners())
+        {
+            Gathered(call.CommandId);
+            node.Remember(group, origin, parent);
+            return;
+        }
+
         TagList tags = [node.Tag, _ring, new("dike.partition", partition), Instrumentation.RpcSystem, Instrumentation.RpcSystemName];
         Activity? span = Instrumentation.StartDetached($"commit {ring}/{operation}", ActivityKind.Server, parent, tags);
         _open[call.CommandId] = (node.Time.GetTimestamp(), span);

@@ -44,6 +44,6 @@ internal sealed class NodeTelemetry(string node, TimeProvider time)
 
     /// <summary>Starts the current span of a command's reply delegates, if its caller is traced.</summary>
     public Activity? StartReply(int group, CommandId command, string machine) => TraceOf(group, command) is { } parent
-        ? Instrumentation.Source.StartActivity($"reply {machine}", ActivityKind.Internal, parent, [Tag])
+        ? Instrumentation.Continue($"reply {machine}", parent, [Tag])
         : null;
 }

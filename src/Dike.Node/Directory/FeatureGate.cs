@@ -36,6 +36,9 @@ internal sealed class FeatureGate(int? maxLevel = null)
     /// <summary>Whether a build or a setting keeps the cluster below a level, so that waiting does not help.</summary>
     public bool IsHeldBelow(int level) => level > _active && _offers.Any(offer => offer.Level < level);
 
+    /// <summary>Whether every node is connected and allows a level that is not active yet, so that the directory raises it within moments.</summary>
+    public bool IsAboutToReach(int level) => _active < level && _offers is [_, ..] offers && Array.TrueForAll(offers, offer => offer.Level >= level);
+
     /// <summary>Whether this very node keeps the cluster below a level, by its setting or while it waits after an upgrade.</summary>
     public bool HoldsBack(int level) => _active < level && (maxLevel < level || _waitLevel > 0);
 

@@ -14,6 +14,8 @@ internal sealed class BuildTimeCalls(ILogger logger, CancellationToken started) 
 
     public bool IsHostStopping => false;
 
+    public bool IncludeCaller => false;
+
     /// <summary>It ignores the host's options, because the build machine may lack the certificates.</summary>
     public static DikeClient CreateClient(ILogger logger, NodePlatform platform, CancellationToken started)
     {
@@ -32,7 +34,7 @@ internal sealed class BuildTimeCalls(ILogger logger, CancellationToken started) 
         return null;
     }
 
-    public bool Hold(string ring, TimeSpan age) => false;
+    public bool Hold(string ring) => false;
 
     public string? RefuseHeldCall(TimeSpan age) => null;
 }

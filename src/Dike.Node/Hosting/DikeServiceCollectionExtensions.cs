@@ -27,6 +27,9 @@ public static class DikeServiceCollectionExtensions
             return services;
         }
 
+        // For the code after the host's StartAsync.
+        StartupCalls.MarkCaller();
+
         // In front of what is registered already: code overrides the section, and other hosted services find the node running.
         services.Insert(0, ServiceDescriptor.Singleton<IConfigureOptions<DikeNodeOptions>, HostOptionsSetup>());
         services.Insert(0, HostedNode.Registration);

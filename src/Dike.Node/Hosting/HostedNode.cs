@@ -46,6 +46,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         // A host resolves its services when it starts, and their constructors may already call.
         HostedNode hosted = provider.GetRequiredService<HostedNode>();
         hosted._hasHostBegun = true;
+        StartupCalls.MarkCaller();
         return hosted;
     });
 
@@ -126,7 +127,7 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         // The node's start loads the certificates again, and the client uses those.
         options.Certificates?.Dispose();
         var startup = new StartupCalls(_lifetime, options, () => _node?.Monitor.Rings) { HasBegun = () => _hasHostBegun };
-        Func<bool>? waitsLong = options.Cluster.WaitForRestore ? () => _node?.RestoreGate?.IsShut != false && startup.Include(TimeSpan.Zero) : null;
+        Func<bool>? waitsLong = options.Cluster.WaitForRestore ? () => _node?.RestoreGate?.IsShut != false && startup.IncludeCaller : null;
         return OwnClients.CreateUnopened(options, () => _node?.ClusterId ?? Guid.Empty, maxInFlight: null, waitsLong, startup);
     }
 

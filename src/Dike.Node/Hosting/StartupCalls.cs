@@ -19,6 +19,9 @@ internal sealed class StartupCalls : IStartupCalls
     // A background service may call while the web server still starts. Only a start that lasts this long is put down to the call.
     private static readonly TimeSpan LongestStart = TimeSpan.FromSeconds(5);
 
+    // A server runs each request in a fresh execution context, so a request does not inherit this.
+    private static readonly AsyncLocal<bool> IsFlowOfStart = new();
+
     private readonly CancellationToken _stopping;
     private readonly TimeProvider _time;
     private readonly Func<DeclaredRings?> _rings;
@@ -37,13 +40,16 @@ internal sealed class StartupCalls : IStartupCalls
 
     public bool IsHostStopping => _stopping.IsCancellationRequested;
 
+    public bool IncludeCaller => IsFlowOfStart.Value && (!HasStarted || _time.GetElapsedTime(_startedAt) < Tail);
+
     private bool HasStarted => Volatile.Read(ref _startedAt) != 0;
 
-    public bool Include(TimeSpan age) => !HasStarted || _time.GetElapsedTime(_startedAt) - age < Tail;
+    /// <summary>Says that the calling code builds or starts a host. That also holds for what it awaits, or runs in the background.</summary>
+    public static void MarkCaller() => IsFlowOfStart.Value = true;
 
     public string? RefuseEarlyCall() => HasBegun() ? null : BeforeRun;
 
     public string? RefuseHeldCall(TimeSpan age) => !HasStarted && age >= LongestStart ? HoldsRollout : null;
 
-    public bool Hold(string ring, TimeSpan age) => Include(age) && _rings()?.IsPostponed(ring) == true;
+    public bool Hold(string ring) => _rings()?.IsPostponed(ring) == true;
 }

@@ -83,6 +83,9 @@ internal sealed class LocalNode(
 
     public NodeLimits? Limits { get; init; }
 
+    /// <inheritdoc cref="HandshakeExtensions.AwaitsRestore"/>
+    public Func<bool> AwaitsRestore { get; set; } = static () => false;
+
     /// <summary>The name of the culture in which handlers run below <see cref="FeatureLevels.InvariantCulture"/>.</summary>
     public string Culture { get; init; } = CultureInfo.CurrentCulture.Name;
 
@@ -111,6 +114,7 @@ internal sealed class LocalNode(
         {
             Protocol = protocol,
             Culture = CultureFor(role),
+            AwaitsRestore = role == ConnectionRole.Client && AwaitsRestore(),
             Limits = role == ConnectionRole.Client && protocol >= Protocols.Background ? Limits : null,
         },
         Contracts = role != ConnectionRole.Client ? ""

@@ -57,7 +57,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         TagList tags = [new(Instrumentation.NodeTag, options.Node.Name), new("dike.effect", attempt.Policy.Name)];
         using Activity? span = attempt is ConsumerBatch { Page: var page, Policy: var consumer } && Instrumentation.Source.HasListeners()
             ? group?.StartBatch(consumer.Name, consumer.Consumer, page.Count, page.Events.Select(one => one.Sequence))
-            : Instrumentation.Source.StartActivity($"effect {attempt.Policy.Name}", ActivityKind.Internal, attempt.Trace ?? default, tags);
+            : Instrumentation.Continue($"effect {attempt.Policy.Name}", attempt.Trace, tags);
         long startMs = _platform.MonotonicMs;
         long start = _platform.Time.GetTimestamp();
         (Task? done, Exception? error) = await InvokeInTimeAsync(attempt, cancelled, interrupted).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Dike.Node.Diagnostics;
 using Dike.Node.Replicated;
 using Microsoft.Extensions.Logging;
@@ -71,13 +72,23 @@ internal sealed class HandlerLogWriter(string node, ILoggerFactory loggers, ILog
                 Try(() => HandlerEvents.LinesDropped(logger, node, dropped));
             }
 
-            foreach (HandlerLine line in log.Lines)
-            {
-                Try(() => Write(ring, log, line));
-            }
+            Try(() => Write(ring, log));
         }
 
         return Task.CompletedTask;
+    }
+
+    private void Write(string ring, HandlerLog log)
+    {
+        // The work that started this loop may have left its span behind.
+        Activity.Current = null;
+        ILogger target = loggers.CreateLogger(log.Machine.Name);
+        HandlerLine[] lines = [.. log.Lines.Where(line => target.IsEnabled(line.Level))];
+        using Activity? span = lines.Length > 0 ? HandlerSpan.Start(node, log.Machine, log.Method, log.Trace) : null;
+        foreach (HandlerLine line in lines)
+        {
+            Try(() => Write(target, ring, log, line));
+        }
     }
 
     /// <summary>Drops are reported when the queue has emptied, or with every 65,536 of them.</summary>
@@ -99,14 +110,8 @@ internal sealed class HandlerLogWriter(string node, ILoggerFactory loggers, ILog
     }
 
     /// <summary>The place is both a scope and properties of the line, because many providers read only one of the two.</summary>
-    private void Write(string ring, HandlerLog log, HandlerLine line)
+    private static void Write(ILogger target, string ring, HandlerLog log, HandlerLine line)
     {
-        ILogger target = loggers.CreateLogger(log.Machine.Name);
-        if (!target.IsEnabled(line.Level))
-        {
-            return;
-        }
-
         string? method = log.Machine.Find(log.Method)?.Name;
         KeyValuePair<string, object?>[] place =
         [

@@ -52,10 +52,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     {
         _options = options;
         _files = files;
-        _rings = new DeclaredRings(
-            options.StateMachines,
-            () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty,
-            () => Volatile.Read(ref _member)?.Shard.RestoreGate.IsShut ?? options.Cluster.WaitForRestore);
+        _rings = new DeclaredRings(options.StateMachines, () => Volatile.Read(ref _member)?.Shard.Routes ?? RoutingTable.Empty, AwaitsRestore);
         Address = listener.Address;
         AdvertisedAddress = options.Node.Advertise ?? listener.Address;
         _parts = MakeParts();
@@ -289,10 +286,13 @@ internal sealed class NodeRuntime : IAsyncDisposable
             OnStalled = reason => StalledReason = reason,
             Inherited = _parts?.Addresses.Candidates(_files.Identity.Name) ?? [],
         };
+        parts.Local.AwaitsRestore = AwaitsRestore;
         parts.Addresses.Set(_files.Identity.Name, AdvertisedAddress);
         parts.Addresses.Met(_files.Identity.Name, AdvertisedAddress);
         return parts;
     }
+
+    private bool AwaitsRestore() => Volatile.Read(ref _member)?.Shard.RestoreGate.IsShut ?? _options.Cluster.WaitForRestore;
 
     private CopyGuard MakeGuard() => new(_parts.Local, _files, _parts.Addresses, _parts.Limits, Address);
 

@@ -38,7 +38,10 @@ internal sealed class CallFlow(
     {
         // A ticket that has just lapsed must end before this call can complete it.
         ReleaseDue(now);
-        var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero));
+        var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero))
+        {
+            IsOfStartup = settings.Startup?.IncludeCaller == true,
+        };
         if (links.Endpoints.IsEmpty && settings.Startup?.RefuseEarlyCall() is { } reason)
         {
             shell.Complete(id, null, Fail.AtStartup(call, reason));

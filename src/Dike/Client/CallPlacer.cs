@@ -213,7 +213,7 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
     private Placement MissingForHost(PendingCall call, string ring, string machine, TimeSpan now)
     {
         // A caller that has shortened its timeout expects to handle it.
-        if (settings.Startup is { } startup && call.Request.Timeout >= settings.Timeout && startup.Hold(ring, now - call.Start))
+        if (call.IsOfStartup && settings.Startup is { } startup && call.Request.Timeout >= settings.Timeout && startup.Hold(ring))
         {
             if (startup.IsHostStopping)
             {
@@ -245,11 +245,14 @@ internal sealed class CallPlacer(ClientSettings settings, RouteCache routes, Lin
 
     private Placement Missing(PendingCall call, string ring, string machine)
     {
-        return IsProvenMissing(call) && !settings.DeclaredRings.Contains(ring)
+        bool isComing = settings.DeclaredRings.Contains(ring) || (call.Request is not ToolRequest && ComesWithRestore(ring));
+        return IsProvenMissing(call) && !isComing
             ? new Placement(PlacementKind.Fail, Error: Fail.NoRing(
                 ring, machine, settings.ClusterName, call.RetryId, call.OutcomeIfNotNow, LostRing.Find(machine, routes.Table, links)))
             : new Placement(PlacementKind.WantRoutes);
     }
+
+    private bool ComesWithRestore(string ring) => links.Ready.Any(link => link.AwaitsRestore && link.Contracts?.Find(ring) is not null);
 
     private Placement PlaceAtMember(PendingCall call, int group, IEnumerable<string> candidates, TimeSpan now)
     {

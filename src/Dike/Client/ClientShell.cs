@@ -99,7 +99,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
             return Caller<TResult>.Failed(new DikeCanceledException(request.SuppliedId, request.OutcomeIfUnsent, cancellationToken, isRead));
         }
 
-        ICaller waiting = ObservedCaller.IsWanted ? ObservedCaller.Wrap(caller, ref request, _time) : caller;
+        ICaller waiting = ObservedCaller.IsWanted ? ObservedCaller.Wrap(caller, request, _time) : caller;
+        request = ObservedCaller.WithTrace(request, waiting);
         lock (_lock)
         {
             if (_isDisposed)

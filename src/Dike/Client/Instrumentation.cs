@@ -36,6 +36,21 @@ internal static class Instrumentation
         return span;
     }
 
+    /// <summary>
+    /// Starts the current span of work that follows from a call. Without a listener nothing records it, but log lines and outgoing requests
+    /// still get the caller's trace from it.
+    /// </summary>
+    public static Activity? Continue(string name, ActivityContext? trace, in TagList tags)
+    {
+        Activity? span = Source.StartActivity(name, ActivityKind.Internal, trace ?? default, tags);
+        if (span is not null || trace is not { } parent)
+        {
+            return span;
+        }
+
+        return new Activity(name) { TraceStateString = parent.TraceState }.SetParentId(parent.TraceId, parent.SpanId, parent.TraceFlags).Start();
+    }
+
     public static void StopDetached(Activity? span, string? error)
     {
         if (span is not null)

@@ -156,6 +156,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         link.NodeName = welcome.NodeName;
         link.Protocol = welcome.Extensions.Protocol;
         link.Limits = welcome.Extensions.Limits ?? NodeLimits.Unknown;
+        link.AwaitsRestore = welcome.Extensions.AwaitsRestore;
         link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);
         link.Problem = null;

@@ -34,6 +34,9 @@ internal sealed class NodeLink(string address)
     /// <summary>From its last handshake, or null before the first.</summary>
     public Wire.NodeLimits? Limits { get; set; }
 
+    /// <summary>Whether the node waited for a restore when this link was made.</summary>
+    public bool AwaitsRestore { get; set; }
+
     /// <summary>The routes that the node has confirmed on the current connection.</summary>
     public LinkRoutes Routes { get; set; } = new();
 

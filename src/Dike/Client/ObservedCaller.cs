@@ -27,8 +27,8 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
 
     private TagList Tags => new() { { Instrumentation.RingTag, ring }, { "dike.operation", operation } };
 
-    /// <summary>Leaves out administration, polls and the calls between groups. Adds the span's context to the request.</summary>
-    public static ICaller Wrap(ICaller caller, ref CallRequest request, TimeProvider time)
+    /// <summary>Leaves out administration, polls and the calls between groups.</summary>
+    public static ICaller Wrap(ICaller caller, CallRequest request, TimeProvider time)
     {
         if (request is not KeyedRequest { TakesRefusals: false, Poll: null } keyed)
         {
@@ -43,15 +43,23 @@ internal sealed class ObservedCaller(ICaller caller, string ring, string operati
             tags.Add(Instrumentation.RpcSystem);
             tags.Add(Instrumentation.RpcSystemName);
             observed._span = Instrumentation.StartDetached($"{keyed.Ring}/{operation}", ActivityKind.Client, default, tags);
-
-            // The context of an unsampled caller travels too, or spans in its reply delegate would begin traces of their own.
-            if (!keyed.Method.IsQuery && (observed._span ?? Activity.Current) is { } parent)
-            {
-                request = keyed with { Extras = (keyed.Extras ?? CallExtras.Empty) with { Trace = parent.Context } };
-            }
         }
 
         return observed;
+    }
+
+    /// <summary>
+    /// Adds the context of the call's span, or else of the current one. It travels also if nothing listens or samples, for the handler's log lines.
+    /// </summary>
+    public static CallRequest WithTrace(CallRequest request, ICaller caller)
+    {
+        if (((caller as ObservedCaller)?._span ?? Activity.Current) is { IdFormat: ActivityIdFormat.W3C } parent
+            && request is KeyedRequest { TakesRefusals: false, Poll: null } keyed)
+        {
+            return keyed with { Extras = (keyed.Extras ?? CallExtras.Empty) with { Trace = parent.Context } };
+        }
+
+        return request;
     }
 
     public void End(Frame? reply, Exception? error)

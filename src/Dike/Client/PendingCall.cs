@@ -22,6 +22,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>When it began. Not for a poll that awaits a change.</summary>
     public TimeSpan Start => _retries?.Start ?? Deadline - Request.Timeout;
 
+    /// <inheritdoc cref="IStartupCalls.IncludeCaller"/>
+    public bool IsOfStartup { get; init; }
+
     public bool IsCommand => Request is KeyedRequest { Method.IsQuery: false };
 
     /// <summary>Whether it changes anything: only then does it matter that an attempt was lost sight of.</summary>

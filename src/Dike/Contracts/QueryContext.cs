@@ -1,3 +1,4 @@
+using Dike.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Dike;
@@ -42,11 +43,11 @@ public sealed class QueryContext
 
     /// <summary>Reads one of the machine's settings, as the node that answers has it now.</summary>
     /// <inheritdoc cref="CommandContext.GetSetting{T}(string)"/>
-    public T GetSetting<T>(string name) => HandlerSettings.Get<T>(_settings, name);
+    public T GetSetting<T>(string name) => HandlerSettings.Get<T>(_settings, name, FeatureLevels.Newest);
 
     /// <summary>Reads a setting that may be missing, as the node that answers has it now.</summary>
     /// <inheritdoc cref="CommandContext.GetSetting{T}(string, T)"/>
-    public T GetSetting<T>(string name, T defaultValue) => HandlerSettings.Get(_settings, name, defaultValue);
+    public T GetSetting<T>(string name, T defaultValue) => HandlerSettings.Get(_settings, name, FeatureLevels.Newest, defaultValue);
 
     /// <summary>Sets the <see cref="Logger"/> of a context from <see cref="ForTest"/>, which otherwise writes nowhere.</summary>
     /// <param name="logger">Gets each line at once.</param>

@@ -92,6 +92,9 @@ internal static class FeatureLevels
     /// <summary>Replicated code runs in the invariant culture.</summary>
     public const int InvariantCulture = 8;
 
+    /// <summary>A setting that is a list is read as an array. Neither a list nor a section counts as missing.</summary>
+    public const int SettingLists = 8;
+
     /// <summary>Each failed timer is kept as a dead letter. Only the repeats of a schedule merge.</summary>
     public const int KeptTimers = 8;
 

@@ -56,6 +56,8 @@ internal sealed record CallExtras
     /// <summary>The caller's span, or default. Needs <see cref="Protocols.Extras"/>.</summary>
     public ActivityContext Trace { get; init; }
 
+    public ActivityContext? TraceOrNull => Trace == default ? null : Trace;
+
     /// <summary>Needs <see cref="Protocols.Polls"/>.</summary>
     public Poll? Poll { get; init; }
 

@@ -25,6 +25,9 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
     /// <summary>The name of a node's culture, between peers. Empty for the invariant one; null from a release before 0.6.</summary>
     public string? Culture { get; init; }
 
+    /// <summary>Whether the node holds its declared rings back until a backup is restored. For clients.</summary>
+    public bool AwaitsRestore { get; init; }
+
     /// <exception cref="InvalidFrameException">The line has no end, or a known extension has an illegal value.</exception>
     public static HandshakeExtensions Read(ref WireReader reader, out string contracts)
     {
@@ -50,6 +53,7 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
                 ["token", string value] => extensions with { Token = value },
                 ["culture", string value] => extensions with { Culture = value },
                 ["limits", string value] => extensions with { Limits = NodeLimits.Parse(value) },
+                ["awaits", "restore"] => extensions with { AwaitsRestore = true },
                 _ => extensions,
             };
         }
@@ -63,7 +67,9 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
         string token = Token is null ? "" : $" token={Token}";
         string limits = Limits is null ? "" : $" limits={Limits}";
         string culture = Culture is null ? "" : $" culture={Culture}";
-        string line = string.Create(CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}{culture}\n");
+        string awaits = AwaitsRestore ? " awaits=restore" : "";
+        string line = string.Create(
+            CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}{culture}{awaits}\n");
         writer.String(this == None ? contracts : line + contracts);
     }
 

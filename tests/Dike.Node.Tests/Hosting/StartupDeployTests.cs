@@ -11,7 +11,7 @@ namespace Dike.Node.Tests.Hosting;
 public sealed class StartupDeployTests
 {
     [Fact]
-    public async Task CallsInABackgroundService_OutlastTheirTimeout_WhileTheHealthCheckDrivesTheRollout()
+    public async Task CallsInABackgroundService_OutlastTheirTimeout_ButNotThoseOfARequest()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
         using IHost first = Build(cluster, 0), second = Build(cluster, 1), third = Build(cluster, 2);
@@ -21,12 +21,12 @@ public sealed class StartupDeployTests
         {
             await cluster.StopNodeAsync(starts.Count);
             await host.StartAsync();
+            Task? request = host == first ? AsRequest(() => host.Services.GetRequiredService<IDikeClient>().Faucet("k").PourAsync(1)) : null;
             starts.Add(host.Services.GetServices<IHostedService>().OfType<Seeder>().Single().ExecuteTask!);
             await Eventually.TrueAsync(() => CaughtUpHealthCheck.Judge(NodeOf(host)).Status == HealthStatus.Healthy, "dike_caught_up");
             if (host == first)
             {
-                // The node's own client has the same timeout, but does not wait for a deploy.
-                await Assert.ThrowsAsync<DikeUnavailableException>(() => NodeOf(host)!.Client.Faucet("k").PourAsync(1));
+                await Assert.ThrowsAsync<DikeUnavailableException>(() => request!.WaitAsync(TestCluster.Bound));
                 Assert.False(starts[0].IsCompleted);
             }
         }
@@ -58,6 +58,15 @@ public sealed class StartupDeployTests
         var error = await Assert.ThrowsAsync<DikeUnavailableException>(() => host.StartAsync().WaitAsync(TestCluster.Bound));
 
         Assert.Matches("too early.*stalls the rollout.*BackgroundService", error.Message);
+    }
+
+    /// <summary>A web server passes no execution context on to a request.</summary>
+    private static Task AsRequest(Func<Task> handler)
+    {
+        using (ExecutionContext.SuppressFlow())
+        {
+            return Task.Run(handler);
+        }
     }
 
     private static DikeNode? NodeOf(IHost host) => host.Services.GetRequiredService<HostedNode>().Node;

@@ -1,4 +1,5 @@
 using Dike.Node;
+using Dike.Wire;
 using Microsoft.Extensions.Configuration;
 
 #pragma warning disable xUnit1051 // Virtual time bounds every call.
@@ -105,6 +106,58 @@ public sealed class HandlerSettingsTests
         Assert.Equal(3, QueryContext.ForTest().WithSetting("a", "b").WithSetting("c", "d").GetSetting("b", 3));
 
         static T Read<T>(string text) => CommandContext.ForTest().WithSetting("Name", "hidden").WithSetting("Name", text).GetSetting<T>("name");
+    }
+
+    [Fact]
+    public void ListsAndSections_AreReadOrRefused_AndNeverTakenForMissing()
+    {
+        CommandContext context = ContextOfLists();
+
+        Assert.Equal(["XA", "XB"], context.GetSetting<string[]>("embargo", []));
+        Assert.Equal(Enumerable.Range(1, 11), context.GetSetting<int[]>("Steps"));
+        Assert.Equal([DayOfWeek.Sunday], context.GetSetting<DayOfWeek[]>("Shop:Closed"));
+        Assert.Empty(context.GetSetting<string[]>("None", ["default"]));
+        Assert.Equal(["default"], context.GetSetting<string[]>("Embarg", ["default"]));
+        Assert.Equal((100, 7), (context.GetSetting("Limits:Daily", 500), context.GetSetting("Limits:Weekly", 7)));
+        Assert.Matches("'Embargo' is a list or a section", Refusal(() => context.GetSetting("Embargo", "")));
+        Assert.Matches("'Embargo' is a list or a section", Refusal(() => context.GetSetting<List<string>>("Embargo", [])));
+        Assert.Matches("'Limits' is a list or a section", Refusal(() => context.GetSetting("Limits", new Version())));
+        Assert.Matches("has 'Limits:Daily'", Refusal(() => context.GetSetting<int[]>("Limits", [])));
+        Assert.Matches("has 'Zones:0:Price'", Refusal(() => context.GetSetting<string[]>("Zones", [])));
+        Assert.Matches("single value '100'", Refusal(() => context.GetSetting<int[]>("Limits:Daily", [])));
+        Assert.Matches("'Embargo:0' is 'XA'", Refusal(() => context.GetSetting<int[]>("Embargo", [])));
+        Assert.Matches("list or a section", Refusal(() => QueryContext.ForTest().WithSetting("A", "").WithSetting("A:0", "x").GetSetting("A", "")));
+
+        static string Refusal(Func<object> read) => Assert.Throws<InvalidOperationException>(read).Message;
+    }
+
+    [Theory]
+    [InlineData(FeatureLevels.SettingLists - 1, true)]
+    [InlineData(FeatureLevels.SettingLists, false)]
+    public async Task LoggedCommand_KeepsTheDefaultThatItTookForAList(int level, bool takesDefault)
+    {
+        IConfiguration list = new ConfigurationBuilder().AddInMemoryCollection([new($"{Tea}:0", "5")]).Build();
+        await using DikeTestCluster cluster = await StartAsync(node =>
+        {
+            node.Cluster.MaxFeatureLevel = level;
+            node.StateMachines.OptionsOf("Stall").Settings = list.GetSection("Shop");
+        });
+
+        Exception? error = await Record.ExceptionAsync(() => cluster.Client.Stall("a").SellAsync("tea"));
+
+        Assert.Equal(takesDefault ? null : typeof(CommandFailedException), error?.GetType());
+        Assert.Equal(takesDefault ? 1 : 0, await cluster.Client.Stall("a").TotalAsync());
+    }
+
+    /// <summary>The settings as the configuration has them after it has read JSON. An empty list becomes an empty text.</summary>
+    private static CommandContext ContextOfLists()
+    {
+        (string Name, string Value)[] settings =
+        [
+            ("Embargo:0", "XA"), ("Embargo:1", "XB"), ("None", ""), ("Shop:Closed:0", "Sunday"), ("Limits:Daily", "100"), ("Zones:0:Price", "1"),
+            .. Enumerable.Range(0, 11).Select(index => ($"Steps:{index}", $"{index + 1}")),
+        ];
+        return settings.Aggregate(CommandContext.ForTest(), (context, one) => context.WithSetting(one.Name, one.Value));
     }
 
     private static IConfigurationRoot ConfigurationOf(string price) => new ConfigurationBuilder().AddInMemoryCollection([new(Tea, price)]).Build();

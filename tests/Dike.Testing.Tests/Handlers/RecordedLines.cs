@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Testing.Tests.Handlers;
@@ -9,6 +10,9 @@ internal sealed class RecordedLines(string machine = nameof(Stall)) : ILoggerFac
     private readonly Stack<object> _scopes = new();
 
     public ConcurrentQueue<(string Text, Dictionary<string, object?> Properties, string Scopes)> All { get; } = [];
+
+    /// <summary>The trace in which each line was written, or null.</summary>
+    public ConcurrentQueue<(string Text, ActivityTraceId? Trace)> Traces { get; } = [];
 
     public string Category { get; init; } = machine;
 
@@ -37,6 +41,7 @@ internal sealed class RecordedLines(string machine = nameof(Stall)) : ILoggerFac
     public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
         All.Enqueue((formatter(state, exception), new((IEnumerable<KeyValuePair<string, object?>>)state!), string.Join(" > ", _scopes.Reverse())));
+        Traces.Enqueue((formatter(state, exception), Activity.Current?.TraceId));
         if (Throws)
         {
             throw new IOException("The provider has failed.");

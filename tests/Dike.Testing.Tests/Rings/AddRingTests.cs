@@ -97,7 +97,7 @@ public sealed class AddRingTests
         using MemoryStream backup = await BackUpOneNodeAsync();
         await using var cluster = await DikeTestCluster.StartAsync(
             Options(node => node.Cluster.WaitForRestore = true).AddRing<Page>().AddRing<Bell>());
-        DikeException early = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Page("k0").AppendAsync("early"));
+        DikeException early = await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.Page("k0").AppendAsync("early"));
         Assert.Matches("WaitForRestore.*dike backup restore", early.Message);
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
         Assert.Contains("WaitForRestore", (await cluster.Client.Admin.GetStatusAsync())[0].Findings.Single(), StringComparison.Ordinal);

@@ -243,7 +243,8 @@ internal sealed class Reader(Replica replica, Applier applier, Leadership leader
         if (result.TakeError() is { } thrown)
         {
             string key = call.Scan is { ListsValues: true } ? "*" : call.Key;
-            outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown));
+            var failed = new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown);
+            outputs.FailedHandlers.Add(failed with { Trace = call.Extras?.TraceOrNull });
         }
 
         return result;

@@ -108,6 +108,7 @@ internal sealed class GroupCore
         _loop.Telemetry = _commands.Telemetry = _telemetry =
             options.Telemetry?.Open(description.Group.Value, description.Ring, description.Partition);
         _applier.Activity = _telemetry?.Activity;
+        _applier.TraceOf = command => _telemetry?.TraceOf(command);
     }
 
     public GroupDescription Description => _applier.Description;

@@ -123,6 +123,9 @@ internal sealed class Applier
     /// <summary>Only the holder counts a command, so neither other replicas nor a restart count it again.</summary>
     public RingActivity? Activity { get; set; }
 
+    /// <summary>Finds the caller's trace of a command, for its log lines. It is not replicated.</summary>
+    public Func<CommandId, System.Diagnostics.ActivityContext?> TraceOf { get; set; } = static _ => null;
+
     /// <summary>This node's settings of the machine. Only queries read them; a command has those of its batch.</summary>
     public Func<string?>? OwnSettings { get; set; }
 
@@ -219,7 +222,7 @@ internal sealed class Applier
         StoredResult result = _runner.Query(call, key, Applied, Math.Max(LogTime, utcTicks), IsGone(key, utcTicks));
         if (_runner.TakeLog(call.Method, key, Applied) is { } log)
         {
-            _queryLogs.Add(log);
+            _queryLogs.Add(log with { Trace = call.Extras?.TraceOrNull });
         }
 
         _evictor.Trim();
@@ -654,13 +657,13 @@ internal sealed class Applier
         StoredResult result = outcome.Result.AwaitsLevel && waiter is not null ? outcome.Result with { Code = "" } : outcome.Result;
         if (result.TakeError() is { } thrown && isHolder)
         {
-            outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown));
+            outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown) { Trace = TraceOf(entry.CommandId) });
         }
 
         // The command of an aborted result runs again, and logs then.
         if (_runner.TakeLog(entry.Method, entry.Key, at.Slot) is { } log && isHolder && result.Status != CallStatus.Aborted)
         {
-            outputs.Logs.Add(log);
+            outputs.Logs.Add(log with { Trace = TraceOf(entry.CommandId) });
         }
 
         if (hasRun && isHolder && !outcome.Result.AwaitsLevel)

@@ -25,7 +25,8 @@ internal static class ChosenKeyReads
             Invariant.Require(result.Status is CallStatus.Done or CallStatus.Rejected or CallStatus.Failed, $"a query came to {result.Status}");
             if (result.TakeError() is { } thrown)
             {
-                outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown));
+                var failed = new FailedHandler(applier.Contract, call.Method, key, applier.Applied, thrown);
+                outputs.FailedHandlers.Add(failed with { Trace = call.Extras?.TraceOrNull });
             }
 
             new KeyOutcome(result.Status, result.Code, result.LocalMessage ?? result.Message, result.Value).Write(new WireWriter(output));

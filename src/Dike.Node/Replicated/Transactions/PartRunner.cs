@@ -82,7 +82,8 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
                 Count(steps[index], refusal?.Status ?? CallStatus.Done);
                 if (refusal?.TakeError() is { } thrown && isHolder && !_isAttempt)
                 {
-                    outputs.FailedHandlers.Add(new FailedHandler(applier.Contract, steps[index].Method, steps[index].Key, at.Slot, thrown));
+                    var failed = new FailedHandler(applier.Contract, steps[index].Method, steps[index].Key, at.Slot, thrown);
+                    outputs.FailedHandlers.Add(failed with { Trace = applier.TraceOf(commandId) });
                 }
             }
             catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
@@ -156,7 +157,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
 
         if (_isHolder && refusal?.Status != CallStatus.Aborted)
         {
-            (refusal is null ? _logs : outputs.Logs).Add(log);
+            (refusal is null ? _logs : outputs.Logs).Add(log with { Trace = applier.TraceOf(_commandId) });
         }
 
         return refusal;

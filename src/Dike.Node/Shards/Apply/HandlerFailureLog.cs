@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Dike.Compatibility;
 using Dike.Node.Diagnostics;
 using Dike.Node.Replicated;
@@ -18,6 +19,7 @@ internal sealed class HandlerFailureLog(string node, ILogger logger)
         string? method = failed.Machine.Find(failed.Method)?.Name;
         if (failed.Error is WorkflowFailedException && method == GeneratedCommands.Failed)
         {
+            using Activity? ofWorkflow = HandlerSpan.Start(node, failed.Machine, failed.Method, failed.Trace);
             NodeLog.WorkflowFailed(logger, node, failed.Machine.Name, failed.Key, ring, failed.Error.Message);
             return;
         }
@@ -30,6 +32,7 @@ internal sealed class HandlerFailureLog(string node, ILogger logger)
         }
 
         _logged[kind] = (nowMs + IntervalMs, 0);
+        using Activity? span = HandlerSpan.Start(node, failed.Machine, failed.Method, failed.Trace);
         NodeLog.HandlerFailed(logger, node, failed.Machine.Name, method, failed.Key, ring, failed.Slot, last.Suppressed, failed.Error);
     }
 }

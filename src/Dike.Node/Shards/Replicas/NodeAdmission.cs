@@ -17,6 +17,13 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
     /// <summary>The client retries these answers, because a new cluster reaches its feature level within moments.</summary>
     public CallResult? RefuseBeforeUpgrade(in IncomingCall call)
     {
+        // A group's first command would be logged without a revision, and the next build would take it for data that cannot be migrated.
+        if (setup.Features.IsAboutToReach(FeatureLevels.Revisions)
+            && call.Call is { Group: not 0, IsQuery: false } && call.Applier.Version.Number == 0)
+        {
+            return call.RetryLater(setup.Features.Refuse(FeatureLevels.Revisions));
+        }
+
         if (TransactionValues.AreAskedBy(call.Call) && setup.Features.Refuse(FeatureLevels.Negotiation) is { } pending)
         {
             return call.RetryLater($"a transaction cannot return values yet. {pending}");

@@ -12,20 +12,20 @@ public sealed partial class CommandContext
     /// Reads one of the machine's settings, which the host names in <c>StateMachineOptions.Settings</c>. The leader logs its values with the
     /// command, so every replica and every replay gets the same.
     /// </summary>
-    /// <typeparam name="T">A string, bool, number, enum, Guid, DateTimeOffset, DateOnly, TimeOnly or TimeSpan.</typeparam>
+    /// <typeparam name="T">A string, bool, number, enum, Guid, DateTimeOffset, DateOnly, TimeOnly or TimeSpan, or an array of those.</typeparam>
     /// <param name="name">Its path in that section, such as <c>Shipping:Price</c>, in any case.</param>
     /// <returns>The value, parsed in the invariant culture.</returns>
     /// <exception cref="InvalidOperationException">The setting is missing, or is no value of that type.</exception>
     /// <exception cref="NotSupportedException"><typeparamref name="T"/> is another type.</exception>
-    public T GetSetting<T>(string name) => HandlerSettings.Get<T>(LoggedSettings(), name);
+    public T GetSetting<T>(string name) => HandlerSettings.Get<T>(LoggedSettings(), name, Level);
 
     /// <summary>Reads a setting that may be missing, as <see cref="GetSetting{T}(string)"/> does.</summary>
-    /// <typeparam name="T">A string, bool, number, enum, Guid, DateTimeOffset, DateOnly, TimeOnly or TimeSpan.</typeparam>
+    /// <typeparam name="T">A string, bool, number, enum, Guid, DateTimeOffset, DateOnly, TimeOnly or TimeSpan, or an array of those.</typeparam>
     /// <param name="name">Its path in the section.</param>
     /// <param name="defaultValue">The result if the setting is missing.</param>
     /// <returns>The value.</returns>
     /// <exception cref="InvalidOperationException">The setting is no value of that type.</exception>
-    public T GetSetting<T>(string name, T defaultValue) => HandlerSettings.Get(LoggedSettings(), name, defaultValue);
+    public T GetSetting<T>(string name, T defaultValue) => HandlerSettings.Get(LoggedSettings(), name, Level, defaultValue);
 
     /// <summary>Gives a context from <see cref="ForTest"/> a setting.</summary>
     /// <param name="name">Its path.</param>

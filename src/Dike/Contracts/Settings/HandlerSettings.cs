@@ -1,5 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Dike.Settings;
+using Dike.Wire;
 
 namespace Dike;
 
@@ -28,12 +30,75 @@ internal static class HandlerSettings
         return $"{name}{End}{value}{End}{settings}";
     }
 
-    public static T Get<T>(string? settings, string name) => Find(settings, name) is { } text
-        ? Parse<T>(name, text)
+    public static T Get<T>(string? settings, string name, int level) => TryGet<T>(settings, name, level, out T? value)
+        ? value
         : throw new InvalidOperationException(
             $"The setting '{name}' is missing. Add it on every node to the section that the machine's option Settings names, or pass a default.");
 
-    public static T Get<T>(string? settings, string name, T defaultValue) => Find(settings, name) is { } text ? Parse<T>(name, text) : defaultValue;
+    public static T Get<T>(string? settings, string name, int level, T defaultValue) =>
+        TryGet<T>(settings, name, level, out T? value) ? value : defaultValue;
+
+    private static bool TryGet<T>(string? settings, string name, int level, [MaybeNullWhen(false)] out T value)
+    {
+        string? text = Find(settings, name);
+        if (level >= FeatureLevels.SettingLists)
+        {
+            if (typeof(T).IsSZArray && (text is not null || HasChildren(settings, name)))
+            {
+                value = (T)(object)ReadList(settings, name, text, typeof(T));
+                return true;
+            }
+
+            // An empty list is stored as an empty text, and a later source of configuration may add items to it.
+            if (string.IsNullOrEmpty(text) && HasChildren(settings, name))
+            {
+                throw new InvalidOperationException(
+                    $"The setting '{name}' is a list or a section, and no {typeof(T).Name}. "
+                    + $"Read a list as an array, and each value of a section by its path, such as '{name}:Name'.");
+            }
+        }
+
+        value = text is null ? default : (T)Parse(typeof(T), name, text);
+        return text is not null;
+    }
+
+    /// <summary>The configuration names the items of a list by their numbers, which may have gaps.</summary>
+    private static Array ReadList(string? settings, string name, string? text, Type arrayType)
+    {
+        if (!string.IsNullOrEmpty(text))
+        {
+            throw new InvalidOperationException($"The setting '{name}' is the single value '{text}', and no list. Correct it on every node.");
+        }
+
+        var items = new SortedDictionary<int, string>();
+        foreach ((string path, string value) in ChildrenOf(settings, name))
+        {
+            if (!int.TryParse(path, NumberStyles.None, CultureInfo.InvariantCulture, out int number))
+            {
+                throw new InvalidOperationException(
+                    $"The setting '{name}' is no list of plain values, because it has '{name}:{path}'. Read each of its values by its path.");
+            }
+
+            items.TryAdd(number, value);
+        }
+
+        var list = Array.CreateInstanceFromArrayType(arrayType, items.Count);
+        foreach ((int index, (int number, string value)) in items.Index())
+        {
+            list.SetValue(Parse(arrayType.GetElementType()!, $"{name}:{number}", value), index);
+        }
+
+        return list;
+    }
+
+    private static bool HasChildren(string? settings, string name) =>
+        settings?.Contains($"{name}:", StringComparison.OrdinalIgnoreCase) == true && ChildrenOf(settings, name).Any();
+
+    /// <summary>The settings below a name, each with the rest of its path.</summary>
+    private static IEnumerable<(string Path, string Value)> ChildrenOf(string? settings, string name) =>
+        from pair in (settings ?? "").Split(End).Chunk(2)
+        where pair.Length == 2 && pair[0].StartsWith($"{name}:", StringComparison.OrdinalIgnoreCase)
+        select (pair[0][(name.Length + 1)..], pair[1]);
 
     private static string? Find(string? settings, string name)
     {
@@ -52,12 +117,12 @@ internal static class HandlerSettings
         return null;
     }
 
-    private static T Parse<T>(string name, string text)
+    private static object Parse(Type wanted, string name, string text)
     {
-        Type type = Nullable.GetUnderlyingType(typeof(T)) ?? typeof(T);
+        Type type = Nullable.GetUnderlyingType(wanted) ?? wanted;
         try
         {
-            return (T)Parse(type, text);
+            return Parse(type, text);
         }
         catch (Exception error) when (error is FormatException or OverflowException or ArgumentException)
         {
