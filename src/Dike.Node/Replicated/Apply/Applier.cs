@@ -657,7 +657,8 @@ internal sealed class Applier
         StoredResult result = outcome.Result.AwaitsLevel && waiter is not null ? outcome.Result with { Code = "" } : outcome.Result;
         if (result.TakeError() is { } thrown && isHolder)
         {
-            outputs.FailedHandlers.Add(new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown) { Trace = TraceOf(entry.CommandId) });
+            var failed = new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown);
+            outputs.FailedHandlers.Add(failed with { Trace = TraceOf(entry.CommandId) });
         }
 
         // The command of an aborted result runs again, and logs then.

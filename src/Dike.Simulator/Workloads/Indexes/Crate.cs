@@ -31,7 +31,7 @@ internal abstract class CrateBase
     [Command]
     public Reply Charge(CommandContext context)
     {
-        _fees += context.GetSetting<int>("Fee");
+        _fees += context.GetSetting<int>("Fee") + context.GetSetting<int[]>("Tolls", []).Sum();
         return Number == 0 ? Reply.Reject("empty") : Reply.Done;
     }
 

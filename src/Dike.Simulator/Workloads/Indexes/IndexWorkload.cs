@@ -44,7 +44,8 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
     protected override DikeTestClusterOptions DrawOptions(int nodes)
     {
         DikeTestClusterOptions options = base.DrawOptions(nodes).Configure(node => node.StateMachines.OptionsOf(Machine).Settings =
-            new ConfigurationBuilder().AddInMemoryCollection([new("Crates:Fee", $"{++_starts}")]).Build().GetSection("Crates"));
+            new ConfigurationBuilder().AddInMemoryCollection([new("Crates:Fee", $"{++_starts}"), new("Crates:Tolls:0", $"{_starts}")])
+                .Build().GetSection("Crates"));
         if (_deployer is not null)
         {
             options.ConfigureNode += _deployer.Install;
