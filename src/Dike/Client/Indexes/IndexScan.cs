@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Dike.Wire;
 
 namespace Dike.Client;
@@ -13,6 +14,7 @@ internal sealed class IndexScan<T>(
     private const int MostPageKeys = 4_096;
 
     private readonly PartitionCalls _calls = new(shell);
+    private bool _mayListKeys = true;
 
     /// <summary>Whether an enumeration leaves out the keys whose query rejects. A page always does.</summary>
     public bool SkipsRejected { get; init; }
@@ -54,22 +56,120 @@ internal sealed class IndexScan<T>(
         return RunAsync(calls => IndexDistinct.ReadAsync(calls, query, range, limit), default);
     }
 
+    /// <summary>Meets each key once, and ends, whatever the caller changes meanwhile. See <see cref="LoopKeys"/>.</summary>
     public async IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default)
     {
-        int count = FirstPageKeys;
-        for (IndexRange? left = query.Range; left is not null; count = Math.Min(4 * count, MostPageKeys))
+        var keys = new LoopKeys();
+        IndexRange whole = RangeOfLoop();
+        IndexRange? left = whole;
+        long metBeforePass = 0;
+        for (int count = FirstPageKeys; left is not null; count = Math.Min(4 * count, MostPageKeys))
         {
             PageMerge<IndexItem<T>> found =
                 await RunAsync(calls => ReadAsync(calls, left, count, SkipsRejected), cancellationToken).ConfigureAwait(false);
             left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry.ToArray());
+            bool isOnlyPage = count == FirstPageKeys && left is null;
             foreach (IndexItem<T> match in found.Items)
             {
-                yield return match.Item!;
+                if (!isOnlyPage && keys.NeedsListing)
+                {
+                    await keys.ListAsync(ListAsync(whole, cancellationToken), keys.MostListed).ConfigureAwait(false);
+                }
+
+                if (keys.TryMeet(match.Entry.Span) && !match.IsRejected)
+                {
+                    yield return match.Item!;
+                }
+            }
+
+            if (isOnlyPage || keys.IsDone)
+            {
+                yield break;
+            }
+
+            if (left is null && keys.Met > metBeforePass)
+            {
+                metBeforePass = keys.Met;
+                left = await FindMissedAsync(keys, whole, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
     public Task<long> CountAsync() => RunAsync(calls => calls.CountAsync(query.Range), default);
+
+    /// <summary>A loop must hear of a key whose query rejects, or it would search for that key.</summary>
+    private IndexRange RangeOfLoop()
+    {
+        if (!SkipsRejected)
+        {
+            return query.Range;
+        }
+
+        IndexRange range = query.Selecting().Range;
+        return range with { Selection = range.Selection! with { ListsRejected = true } };
+    }
+
+    /// <summary>A key may have moved to where the loop had already been.</summary>
+    /// <returns>The range from the first such key on, or null.</returns>
+    private async Task<IndexRange?> FindMissedAsync(LoopKeys keys, IndexRange whole, CancellationToken token)
+    {
+        if (!keys.IsListed)
+        {
+            await keys.ListAsync(ListAsync(whole, token), int.MaxValue).ConfigureAwait(false);
+        }
+
+        if (keys.IsDone)
+        {
+            return null;
+        }
+
+        ReadOnlyMemory<byte> before = default;
+        await foreach (ReadOnlyMemory<byte> entry in ListAsync(whole, token).ConfigureAwait(false))
+        {
+            if (keys.Awaits(entry.Span))
+            {
+                return before.IsEmpty ? whole : whole.Past(before.ToArray());
+            }
+
+            before = entry;
+        }
+
+        return null;
+    }
+
+    /// <summary>The entries of all matches.</summary>
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ListAsync(IndexRange whole, [EnumeratorCancellation] CancellationToken token)
+    {
+        for (IndexRange? left = whole; left is not null;)
+        {
+            PageMerge<IndexItem<bool>> found = await RunAsync(calls => ListPageAsync(calls, left), token).ConfigureAwait(false);
+            left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry.ToArray());
+            foreach (IndexItem<bool> match in found.Items)
+            {
+                yield return match.Entry;
+            }
+        }
+    }
+
+    /// <summary>It runs no query, unless the host's rule lets this caller read the index only through one.</summary>
+    private async Task<PageMerge<IndexItem<bool>>> ListPageAsync(IndexCalls calls, IndexRange range)
+    {
+        bool leavesQueryOut = kind == ScanKind.IndexValues && _mayListKeys;
+        var merge = new PageMerge<IndexItem<bool>>(LoopKeys.PageKeys, calls.Partitions);
+        Scan scan = IndexCalls.ScanOf(leavesQueryOut ? ScanKind.IndexKeys : kind, range).Limited(merge.Share, skipsRejected: true);
+        try
+        {
+            await calls.MergeAsync(merge, scan, await calls.BeginAsync(scan, NoItem).ConfigureAwait(false), NoItem).ConfigureAwait(false);
+            return merge;
+        }
+        catch (DikeAccessDeniedException) when (leavesQueryOut)
+        {
+            _mayListKeys = false;
+            return await ListPageAsync(calls, range).ConfigureAwait(false);
+        }
+
+        static bool NoItem(string key, ReadOnlySpan<byte> value) => false;
+    }
 
     private Task<TResult> RunAsync<TResult>(Func<IndexCalls, Task<TResult>> read, CancellationToken token)
     {
