@@ -60,25 +60,45 @@ public sealed class IndexTests
         """).AssertClean();
 
     [Theory]
-    [InlineData("int[] C { get; } = [2, 1, 2];", "C", 2)]
-    [InlineData("int[]? C { get; }", "C", 1)]
-    [InlineData("System.Collections.Immutable.ImmutableArray<long?> C { get; } = [1, null, 3];", "C", 3)]
-    [InlineData("Stack<string> C { get; } = new([\"a\", \"b\"]);", "C", 2)]
-    [InlineData("SortedSet<char> C { get; } = ['a', 'b'];", "C[]", 2)]
-    [InlineData("ReadOnlyMemory<short> C { get; } = new short[] { 1, 2 };", "C", 2)]
-    [InlineData("readonly StateList<bool> C = [true, false, true];", "C", 2)]
-    [InlineData("readonly StateDictionary<string, int> C = new() { [\"a\"] = 1, [\"b\"] = 1 };", "C.Keys", 2)]
-    [InlineData("OrderedDictionary<int, T> C { get; } = new() { [1] = new(5), [2] = new(5), [3] = new(6) };", "C.Values[].Count", 2)]
-    [InlineData("List<int[]> C { get; } = [[1], [2], [], [1, 2]];", "C[].Length", 3)]
-    public void Collection_HasAnEntryForEachDistinctItem(string member, string path, int entries)
+    [InlineData("int[] C { get; } = [2, 1, 2];", "C", 2, 3)]
+    [InlineData("int[]? C { get; }", "C", 1, 0)]
+    [InlineData("System.Collections.Immutable.ImmutableArray<long?> C { get; } = [1, null, 3];", "C", 3, 3)]
+    [InlineData("System.Collections.Immutable.ImmutableQueue<int> C { get; } = [1, 2];", "C", 2, -1)]
+    [InlineData("Stack<string> C { get; } = new([\"a\", \"b\"]);", "C", 2, 2)]
+    [InlineData("SortedSet<char> C { get; } = ['a', 'b'];", "C[]", 2, 2)]
+    [InlineData("ReadOnlyMemory<short> C { get; } = new short[] { 1, 2 };", "C", 2, 2)]
+    [InlineData("IReadOnlyList<int> C { get; } = new[] { 1, 2 };", "C", 2, 2)]
+    [InlineData("readonly StateList<bool> C = [true, false, true];", "C", 2, 3)]
+    [InlineData("readonly StateDictionary<string, int> C = new() { [\"a\"] = 1, [\"b\"] = 1 };", "C.Keys", 2, 2)]
+    [InlineData("OrderedDictionary<int, T> C { get; } = new() { [1] = new(5), [2] = new(5), [3] = new(6) };", "C.Values[].Count", 2, 3)]
+    [InlineData("List<int[]> C { get; } = [[1], [2], [], [1, 2]];", "C[].Length", 3, 4)]
+    [InlineData("record struct H(List<int> C); H? Held { get; } = new([1, 2]);", "Held.C", 2, 2)]
+    public void Collection_HasAnEntryForEachDistinctItem_AndIsCountedWithoutAnExport(string member, string path, int entries, int items)
     {
         MachineProbe machine =
             Build("", $$"""sealed record T(int Count); [StateMachine, StateIndex("By", "{{path}}")] partial class M { {{member}} }""");
 
-        List<byte[]> found = machine.Type.Indexes[0].EntriesOf("k", machine.Export(machine.Create()));
+        KeyEntries found = machine.Type.Indexes[0].EntriesOf("k", machine.Export(machine.Create()));
 
         Assert.Equal(entries, found.Count);
-        Assert.DoesNotContain(found, entry => entry[0] == IndexEncoding.Unreadable);
+        Assert.NotEqual(IndexEncoding.Unreadable, found.EntryAt(0)[0]);
+        Assert.Equal(items, machine.Type.ReadIndexedSize(machine.Create(), machine.Type.IndexedCollections[0]));
+    }
+
+    [Fact]
+    public void EntryOfAnItem_HasItsStoredBytes()
+    {
+        MachineProbe machine = Build("", """
+            [StateMachine, StateIndex("By", "N", "C", IgnoreCase = ["C"])]
+            partial class M { byte N { get; } = 7; string[] C { get; } = ["c", "B", "a", "b"]; }
+            """);
+        KeyEntries entries = machine.Type.Indexes[0].EntriesOf("k", machine.Export(machine.Create()));
+
+        Assert.Equal("0107" + "016200" + "6b00" + "0005", Convert.ToHexStringLower(entries.EntryAt(1)));
+        Assert.Equal("0002000300030003" + "016100" + "016300" + "0100000042", ValueAt(1));
+        Assert.Equal("0002000300000003" + "016200", ValueAt(0));
+
+        string ValueAt(int place) => Convert.ToHexStringLower(entries.DetailsAt(place).ToValue(new ArrayBufferWriter<byte>()));
     }
 
     [Fact]
@@ -97,10 +117,12 @@ public sealed class IndexTests
         Assert.Equal(new IndexQuery(reader.Definition, [null, 3, "Oslo", 7]).Range.First, entry[..^4]);
     }
 
-    [Fact]
-    public void State_ThatCannotBeRead_IsMarkedUntilItChanges()
+    [Theory]
+    [InlineData("long N { get; set; }")]
+    [InlineData("long[] N { get; set; } = [1, 2];")]
+    public void State_ThatCannotBeRead_IsMarkedUntilItChanges(string member)
     {
-        MachineProbe machine = Build("", """[StateMachine, StateIndex("By", "N")] partial class M { long N { get; set; } }""");
+        MachineProbe machine = Build("", $$"""[StateMachine, StateIndex("By", "N")] partial class M { {{member}} }""");
         var index = new LocalIndex(machine.Type.Indexes[0], new IndexEntries(null));
         byte[] state = machine.Export(machine.Create());
         Assert.Null(index.FindUnreadable());

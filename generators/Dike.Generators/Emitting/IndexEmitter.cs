@@ -38,6 +38,27 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
     /// <summary>A query of that name keeps it.</summary>
     private string Distinct => machine.Handlers.Any(handler => handler.ClientMethod == "DistinctAsync") ? "DikeDistinctAsync" : "DistinctAsync";
 
+    /// <summary>Inside the machine's class.</summary>
+    public void EmitSizes(string self)
+    {
+        if (machine.IndexedSizes.Count == 0)
+        {
+            return;
+        }
+
+        writer.Line(MarksOf(machine)).Line(HiddenFromEditor);
+        writer.Open($"static int {self}.ReadIndexedSize({machine.Type} machine, string path)");
+        foreach (IndexedSizeModel size in machine.IndexedSizes)
+        {
+            string value = size.Suffix is null ? "0" : StateEmitter.Reference(machine.State[size.Root], "machine") + size.Suffix;
+            writer.Line($"if (path == {Text(size.Path)}) return {value}{(value.Contains("?.") ? " ?? 0" : "")};");
+        }
+
+        writer.Line("return -1;");
+        writer.Close();
+        writer.Line();
+    }
+
     /// <summary>Inside the interface for all partitions.</summary>
     public void EmitDeclarations()
     {

@@ -33,6 +33,7 @@ internal static class PartEmitter
             EmitProven(writer, machine, self);
             EmitInvoke(writer, machine, self);
             EffectEmitter.Emit(writer, machine, self);
+            new IndexEmitter(writer, machine).EmitSizes(self);
             new UniqueEmitter(writer, machine).EmitReader(self);
             StateEmitter.Emit(writer, machine, self);
         }

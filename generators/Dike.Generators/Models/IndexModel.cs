@@ -17,3 +17,9 @@ internal sealed record IndexModel(string Name, string Definition, bool IsPublic,
 /// <param name="MayBeNull">Whether a caller may ask for null.</param>
 /// <param name="IsString">Whether a list with nulls and one without have the same type.</param>
 internal sealed record IndexMemberModel(string Name, string Type, bool MayBeNull, bool IsString);
+
+/// <summary>How generated code reads the length of an indexed string or collection.</summary>
+/// <param name="Path">As the index's definition has it.</param>
+/// <param name="Root">The place of its first member in <see cref="MachineModel.State"/>.</param>
+/// <param name="Suffix">What reads the length from that member, such as <c>?.Tags?.Count</c>. Null for a value of a fixed size.</param>
+internal sealed record IndexedSizeModel(string Path, int Root, string? Suffix);

@@ -159,6 +159,8 @@ internal sealed record MachineModel(
 
     public EquatableArray<IndexModel> Indexes { get; init; }
 
+    public EquatableArray<IndexedSizeModel> IndexedSizes { get; init; }
+
     /// <summary>In ordinal order of names.</summary>
     public EquatableArray<UniqueModel> UniqueRules { get; init; }
 

@@ -53,6 +53,7 @@ internal static class MachineParser
         {
             ArgumentChecks = handlerParser.Checks,
             Indexes = IndexParser.Parse(machine),
+            IndexedSizes = valid ? IndexedSizeParser.Parse(machine, state) : default,
             UniqueRules = valid ? UniqueParser.Parse(machine, state) : default,
             UniqueFault = UniqueParser.FindFault(machine),
             WebNotes = new(valid ? new WebNotes(machine).Find().Concat(new RuleNotes(machine).Find()) : []),

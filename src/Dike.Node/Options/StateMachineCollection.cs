@@ -173,6 +173,15 @@ public sealed class StateMachineCollection
         }
     }
 
+    /// <inheritdoc cref="MachineType.Headroom"/>
+    internal void LimitIndexes(Func<long>? headroom)
+    {
+        foreach (MachineType type in _byName.Values)
+        {
+            type.Headroom = headroom;
+        }
+    }
+
     /// <inheritdoc cref="MachineType.Disk"/>
     internal Stored.RecordDisk? Disk { get; private set; }
 

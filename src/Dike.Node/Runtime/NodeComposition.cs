@@ -57,7 +57,7 @@ internal static class NodeComposition
             PauseThreshold = options.PauseThreshold,
             TargetFrameBytes = tuning.TargetFrameBytes,
             MaxResultFrameBytes = options.Limits.MaxFrameBytes,
-            Heap = options is { Platform.Heap: { } heap, Limits.MaxMemoryPercent: < 100 and int percent } ? new(heap, percent) : null,
+            Heap = MeasureHeap(options),
             Budgets = options.Platform.Budgets,
             MaxInFlightBytes = options.Platform.Budgets.InFlight(options.Limits.MaxNodeInFlightBytes),
             MaxLogBytes = tuning.MaxLogBytes,
@@ -100,6 +100,13 @@ internal static class NodeComposition
 
     private static GroupCaller MakeCaller(DikeNodeOptions options, MemberEnvironment host, NodeTelemetry telemetry) =>
         new(host.BeginCall, options.Client.Timeout, host.Queue, telemetry, options.StateMachines, host.UniqueWorker);
+
+    private static HeapMeter? MeasureHeap(DikeNodeOptions options)
+    {
+        HeapMeter? meter = options is { Platform.Heap: { } heap, Limits.MaxMemoryPercent: < 100 and int percent } ? new(heap, percent) : null;
+        options.StateMachines.LimitIndexes(meter is null ? null : meter.Headroom);
+        return meter;
+    }
 
     private static ReplyRunner MakeReplies(DikeNodeOptions options, MemberEnvironment host, ILogger logger, NodeTelemetry telemetry) =>
         new(host.Identity.Name, options.Services, host.Loggers, logger, host.Queue, host.Stopping)

@@ -92,6 +92,13 @@ public interface IStateMachine<TSelf>
     {
     }
 
+    /// <summary>Reads the size of a member in the index of a collection, without exporting the state.</summary>
+    /// <param name="machine">The machine.</param>
+    /// <param name="path">The member, as the index's definition has it.</param>
+    /// <returns>The number of its items or characters, 0 for a value of a fixed size, or -1 if that is unknown.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    static virtual int ReadIndexedSize(TSelf machine, string path) => -1;
+
     /// <summary>Reads the members of all <see cref="DikeUniqueAttribute"/>s, rule by rule in the ordinal order of their names.</summary>
     /// <param name="machine">The machine.</param>
     /// <returns>Their values.</returns>

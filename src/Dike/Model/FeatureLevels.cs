@@ -89,6 +89,9 @@ internal static class FeatureLevels
     /// <summary>The directory may split a ring. Logs and snapshots may hold a seal, and snapshots a partition's lineage.</summary>
     public const int Splits = 7;
 
+    /// <summary>A batch names its leader's indexes of collections, and a command that takes its key past their limit is rejected.</summary>
+    public const int LimitedIndexes = 8;
+
     /// <summary>Replicated code runs in the invariant culture.</summary>
     public const int InvariantCulture = 8;
 

@@ -95,13 +95,29 @@ public sealed class BatchCodecTests
         Assert.Equal(new Paxos.Slot(7), BatchCodec.SkippedSlot(new Paxos.EntryBatch(new Paxos.Slot(9), 1, Paxos.EntryKind.Commands, stored)));
     }
 
+    [Theory]
+    [InlineData(null, "00000000")]
+    [InlineData("Tea\02\0", "06000000546561003200")]
+    public void Indexes_HaveTheirStoredBytes_AndASkipIsFoundAfterThem(string? settings, string storedSettings)
+    {
+        var header = new BatchHeader(1, 2, 3, 4, 5) { Secret = new IdSecret(UInt128.Zero), Settings = settings, Indexes = "By a[] b" };
+        byte[] stored = Convert.FromHexString(
+            "0500" + "01000000" + "0200000000000000" + "0300000000000000" + "0400000000000000" + "05000000" + new string('0', 32) + "00"
+            + storedSettings + "08000000" + "427920615b5d2062" + "01000000" + $"{(byte)LogEntryKind.SkipSlot:x2}" + "0700000000000000");
+
+        Assert.Equal(stored, BatchCodec.Encode(header, [LogEntry.Skip(7)]));
+        BatchHeader read = BatchCodec.Decode(stored).Header;
+        Assert.Equal((settings, "By a[] b"), (read.Settings, read.Indexes));
+        Assert.Equal(new Paxos.Slot(7), BatchCodec.SkippedSlot(new Paxos.EntryBatch(new Paxos.Slot(9), 1, Paxos.EntryKind.Commands, stored)));
+    }
+
     [Fact]
     public void Decode_UnknownFormatVersion_IsRefused()
     {
         byte[] payload = BatchCodec.Encode(Header, [Command]);
-        payload[0] = 5;
+        payload[0] = 6;
 
-        Assert.Contains("format version 5", Refused(payload), StringComparison.Ordinal);
+        Assert.Contains("format version 6", Refused(payload), StringComparison.Ordinal);
     }
 
     [Fact]

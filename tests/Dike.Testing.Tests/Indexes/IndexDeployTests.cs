@@ -122,7 +122,7 @@ public sealed class IndexDeployTests
     {
         await FillAsync(run, 3, isOnDisk: true);
         VirtualNode follower = run.Followers[0];
-        byte[] entry = IndexOn(follower)!.Entries.Scan([], [IndexEncoding.Unreadable]).First().ToArray();
+        byte[] entry = IndexOn(follower)!.Entries.Scan([], [IndexEncoding.Unreadable]).First().Bytes.ToArray();
         entry[2] = isPresent ? byte.MaxValue : entry[2];
         IndexOn(follower)!.Entries.Set(entry, isPresent);
         await run.PayAsync(0);

@@ -41,6 +41,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (group, ref call) => group.Outbox.Refuse(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
         static (group, ref call) => group.RefuseOverLimit(call),
+        static (group, ref call) => group.RefuseWithoutIndexRoom(call),
         static (group, ref call) => group.Transactions.RefuseSkipped(call),
         static (group, ref call) => group.Transactions.RefuseBusyKeys(call),
     ];
@@ -255,6 +256,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         (call.Ticket.Budget?.Limit(call.Call.Arguments.Length) ?? FindLimit(call)) is { } limit && !Transactions.FreesKeys(call.Command)
             ? Answer.Overloaded(call.Ticket, limit)
             : null;
+
+    private CallResult? RefuseWithoutIndexRoom(in IncomingCall call) => IndexRoom.Refuse(call, commands.Bytes);
 
     /// <summary>Which limit one more call would break, or null.</summary>
     private string? FindLimit(in IncomingCall call)

@@ -6,6 +6,11 @@ namespace Dike.Node.Groups;
 /// <summary>Builds a replica's indexes, one slice in each turn, so that commands run in between.</summary>
 internal sealed class IndexBuild(Applier applier, Leadership leadership, GroupOptions options)
 {
+    /// <summary>After a lack of memory or disk space. Each attempt on an apply shard causes the next turn, so without a rest it would spin.</summary>
+    private const int RestTurns = 4;
+
+    private int _rest;
+
     /// <summary>A replica that waits for a deploy builds nothing, because the next snapshot replaces its state.</summary>
     public bool IsBusy => applier.States.Indexes is { IsBuilding: true } && leadership.StoppedReason is null;
 
@@ -14,10 +19,25 @@ internal sealed class IndexBuild(Applier applier, Leadership leadership, GroupOp
 
     public void EndTurn(GroupOutputs outputs)
     {
-        if (IsBusy && !outputs.AppliesLater && !outputs.Defer() && applier.States.Indexes!.BuildSlice())
+        if (_rest > 0)
+        {
+            _rest--;
+            return;
+        }
+
+        if (!IsBusy || outputs.AppliesLater || outputs.Defer())
+        {
+            return;
+        }
+
+        if (applier.States.Indexes!.BuildSlice())
         {
             // The store's answer to this empty write brings the next turn. A quiet group would otherwise have only one a tick.
             outputs.SnapshotRequests.Add(new WriteSnapshotBlocks(new DraftHandle(options.SnapshotBlockBytes), []));
+        }
+        else if (IsBusy)
+        {
+            _rest = RestTurns;
         }
     }
 }

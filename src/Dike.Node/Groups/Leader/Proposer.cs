@@ -282,7 +282,8 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
 
         if (_entries.Count == 0)
         {
-            _batchBytes = BatchCodec.HeaderBytes + BatchCodec.Format3Bytes + BatchCodec.SizeOf(options.SettingsOf(applier.Contract.Name));
+            _batchBytes = BatchCodec.HeaderBytes + BatchCodec.Format3Bytes
+                + BatchCodec.SizeOf(options.SettingsOf(applier.Contract.Name), applier.Type.LimitedIndexes);
         }
 
         _entries.Add(entry);
@@ -297,12 +298,14 @@ internal sealed class Proposer(Replica replica, PendingCommands commands, Applie
     private BatchHeader DrawHeader()
     {
         ulong seed = (ulong)options.NextSecret();
-        bool hasSecret = Math.Max(applier.Tables.Level, options.ClusterLevel()) >= FeatureLevels.KeyedIds;
+        int level = Math.Max(applier.Tables.Level, options.ClusterLevel());
+        bool hasSecret = level >= FeatureLevels.KeyedIds;
         return new BatchHeader(versions.Named(applier.Version.Number), _logTime, seed, options.SessionExpiry.Ticks, options.MaxTimers)
         {
             Secret = hasSecret ? new IdSecret(options.NextSecret()) : null,
             IsStrict = hasSecret,
             Settings = hasSecret ? options.SettingsOf(applier.Contract.Name) : null,
+            Indexes = level >= FeatureLevels.LimitedIndexes ? applier.Type.LimitedIndexes : null,
         };
     }
 

@@ -297,6 +297,7 @@ internal sealed class Applier
         _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes)
         {
             Level = () => _tables.Level,
+            Revision = () => _tables.Revision.Current,
             OwnSettings = () => OwnSettings?.Invoke(),
             Erasure = new ErasureGuard(_tables, _description.Ring),
             HasPendingWork = key => Timers.Of(key).Any() || Outbox.OwnedBy(key).Length > 0,

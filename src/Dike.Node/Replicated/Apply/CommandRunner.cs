@@ -41,6 +41,7 @@ internal sealed class CommandRunner
     private readonly UndoPoints _undo;
     private readonly TrackedState? _tracked;
     private readonly UniqueGuard? _unique;
+    private readonly IndexLimit _indexLimit;
 
     // Keys too large to rehearse. With state collections, only the rehearsal would export them, again and again.
     private readonly HashSet<string> _unrehearsed = [];
@@ -77,6 +78,7 @@ internal sealed class CommandRunner
         _undo = states.Points = new UndoPoints(type, notes);
         _tracked = type.HasStateCollections ? new TrackedState(type) : null;
         _unique = type.HasUniqueRules ? new UniqueGuard(type) : null;
+        _indexLimit = new IndexLimit(type, states);
         Tickets = new GroupTickets(sessions, type.Contract, () => _undo.NoteFinding(_at.Slot));
     }
 
@@ -91,6 +93,9 @@ internal sealed class CommandRunner
 
     /// <summary>The group's logged level.</summary>
     public Func<int> Level { get; init; } = static () => 0;
+
+    /// <summary>The group's logged revision, or null.</summary>
+    public Func<Revision?> Revision { get; init; } = static () => null;
 
     /// <inheritdoc cref="CommandContext.HasPendingWork"/>
     public Func<string, bool>? HasPendingWork { get; init; }
@@ -231,6 +236,9 @@ internal sealed class CommandRunner
             ? StoredResult.Failed(applied, new NotSupportedException("A query returns a value or a rejection. Defer, From and Then need a command."))
             : outcome.Result;
 
+    /// <summary>Whether the group has refused what the handler itself has accepted and written.</summary>
+    private static bool IsOverruled(StoredResult result) => UniqueResults.IsMustClaim(result) || IndexLimit.IsRefusal(result);
+
     /// <returns>How the command is undone.</returns>
     private UndoKind Begin(in LogEntry entry, in Occasion at, HeldCommand? held)
     {
@@ -248,6 +256,8 @@ internal sealed class CommandRunner
                 at.Slot, $"An earlier Dike has compiled the workflow {_type.Contract.Name}, for feature levels up to {most}. Recompile its project.");
         }
 
+        string? indexes = at.Header.Indexes is not null && Level() >= FeatureLevels.LimitedIndexes ? at.Header.Indexes : null;
+        _indexLimit.Follow(indexes, indexes is null ? null : Revision(), at.Slot);
         Invariant.Require(_lines is null, $"lines of an earlier handler at slot {at.Slot}");
         (_key, _commandId, _at, _held) = (entry.Key, entry.CommandId, at, held);
         _scratch.Prepare(_makeContext);
@@ -385,9 +395,9 @@ internal sealed class CommandRunner
             return kept.Last == 0 ? new CommandOutcome(StoredResult.Failed(_at.Slot, _undo.Failure!), null, null) : throw FoundTooLate();
         }
 
-        object? original = _unique is not null && way == UndoKind.Fields ? UniqueGuard.Copy(kept.Machine) : null;
+        object? original = (_unique is not null || _indexLimit.IsOn) && way == UndoKind.Fields ? UniqueGuard.Copy(kept.Machine) : null;
         CommandOutcome outcome = RunRehearsed(ref kept, entry, way, out Settlement settlement);
-        if (original is not null && UniqueResults.IsMustClaim(outcome.Result))
+        if (original is not null && IsOverruled(outcome.Result))
         {
             kept.Machine = original;
         }
@@ -486,7 +496,7 @@ internal sealed class CommandRunner
     {
         Rehearsal? rehearsal = (way == UndoKind.Export || log is not null) && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry) : null;
         CommandOutcome outcome = RunOn(ref kept, entry, way, out settlement, log);
-        if (settlement == Settlement.Done && !UniqueResults.IsMustClaim(outcome.Result)
+        if (settlement == Settlement.Done && !IsOverruled(outcome.Result)
             && rehearsal?.FindDifference(outcome.Result, _scratch.ContextIfUsed, _at, kept.Machine) is { } difference)
         {
             _notes!.Differs(difference);
@@ -524,6 +534,7 @@ internal sealed class CommandRunner
 
     private CommandOutcome RunOn(ref KeptMachine kept, in LogEntry entry, UndoKind way, out Settlement settlement, ChangeLog? log = null)
     {
+        IndexLimit.Excess? before = _indexLimit.FindExcess(_key, kept.Machine);
         CommandOutcome outcome = log is null
             ? Invoke(kept.Machine, entry.Method, entry.Arguments.Span, _at.Slot, entry.Holder)
             : InvokeLogged(kept.Machine, entry, log);
@@ -533,6 +544,11 @@ internal sealed class CommandRunner
             throw new GroupHaltedException(
                 _at.Slot,
                 $"this build cannot read the arguments of {_type.Contract.Name}.{_type.Contract.Find(entry.Method)!.Name}: one with another contract has taken the command. Start this node with that build.");
+        }
+
+        if (outcome.Result.KeepsChanges && !IsForgotten() && _indexLimit.Refuse(_key, before, kept.Machine, _at.Slot) is { } refusal)
+        {
+            outcome = new CommandOutcome(refusal, null, null);
         }
 
         if (outcome.Result.KeepsChanges && _unique?.Gains(IsForgotten() ? null : kept.Machine) == true)

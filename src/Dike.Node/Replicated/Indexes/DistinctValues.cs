@@ -5,12 +5,11 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Writes the distinct values of a look-up's next member, with their counts. An entry loses the case of a string, the end of a long one and
-/// the offset of a time, so each value is taken from the state of its first key.
+/// the offset of a time, so each value is taken from its first key.
 /// </summary>
 internal sealed class DistinctValues(IndexMatches matches, Scan scan)
 {
     private readonly IndexSelection _selection = scan.Index!.Selection!;
-    private readonly Dictionary<string, List<(byte[] Encoded, byte[] Stored)>> _valuesByKey = new(StringComparer.Ordinal);
 
     public void Write(ArrayBufferWriter<byte> output)
     {
@@ -49,15 +48,10 @@ internal sealed class DistinctValues(IndexMatches matches, Scan scan)
 
     private IndexRange? WriteValue(IndexMatch first, IndexRange left, WireWriter writer)
     {
-        string key = IndexEncoding.KeyOf(first.Entry.Span);
-        if (!_valuesByKey.TryGetValue(key, out List<(byte[] Encoded, byte[] Stored)>? values))
-        {
-            values = matches.Reader.ValuesOf(_selection.Members, matches.StateOf(key));
-            _valuesByKey.Add(key, values);
-        }
-
-        byte[] rest = matches.Ranges.BytesOf(first)[_selection.Equal.Length..].ToArray();
-        if (values.Find(value => rest.AsSpan().StartsWith(value.Encoded)) is not ({ } encoded, { } stored))
+        (byte[] encoded, byte[] stored) = _selection.Members == matches.Reader.Definition.Collection
+            ? (first.Source.Details.Item.ToArray(), first.Source.Details.ToStored())
+            : matches.Reader.ValueOf(_selection.Members, matches.StateOf(IndexEncoding.KeyOf(first.Entry.Span)));
+        if (!matches.Ranges.BytesOf(first)[_selection.Equal.Length..].StartsWith(encoded))
         {
             // Only a caller whose leading values are malformed gets here.
             return null;

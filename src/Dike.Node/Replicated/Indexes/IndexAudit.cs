@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Dike.Wire;
 
@@ -35,6 +36,18 @@ internal sealed class IndexAudit(StateTable states)
         writer.Bytes(next is not null ? [pass, .. next] : pass < _indexes.Length ? [(byte)(pass + 1)] : []);
     }
 
+    private static bool HasEntries(LocalIndex index, string key, ReadOnlySpan<byte> state)
+    {
+        if (index.Reader.Definition.Collection < 0)
+        {
+            return state.IsEmpty || index.Entries.Find(index.Reader.EntryOf(key, state, new ArrayBufferWriter<byte>()).ToArray()) is not null;
+        }
+
+        KeyEntries wanted = index.Reader.EntriesOf(key, state);
+        return Enumerable.Range(0, wanted.Count)
+            .All(place => index.Entries.Find(wanted.EntryAt(place)) is { } found && found.Details.IsSame(wanted.DetailsAt(place)));
+    }
+
     private byte[]? CheckStates(byte[] first)
     {
         foreach (string key in states.KeysFrom(Encoding.UTF8.GetString(first)))
@@ -45,7 +58,7 @@ internal sealed class IndexAudit(StateTable states)
             }
 
             ReadOnlyMemory<byte> state = StateOf(key);
-            if (Array.Find(_indexes, index => index.Reader.EntriesOf(key, state.Span).Exists(entry => !index.Entries.Contains(entry))) is { } wrong)
+            if (Array.Find(_indexes, index => !HasEntries(index, key, state.Span)) is { } wrong)
             {
                 _problem ??= $"The index {wrong.Reader.Definition.Name} lacks the entry of key '{ErrorText.ShortKey(key)}'.";
             }
@@ -56,21 +69,41 @@ internal sealed class IndexAudit(StateTable states)
 
     private byte[]? CheckEntries(LocalIndex index, byte[] first)
     {
-        foreach (ReadOnlyMemory<byte> entry in index.Entries.Scan(first, [byte.MaxValue]))
+        foreach (IndexEntry entry in index.Entries.Scan(first, [byte.MaxValue]).Select(one => one.Assembled()))
         {
             if (_budget <= 0)
             {
-                return entry.ToArray();
+                return entry.Bytes.ToArray();
             }
 
-            string key = IndexEncoding.KeyOf(entry.Span);
-            if (IndexReader.Search(index.Reader.EntriesOf(key, StateOf(key).Span), entry.ToArray()) < 0)
+            string key = IndexEncoding.KeyOf(entry.Bytes.Span);
+            if (!IsCurrent(index, key, entry))
             {
                 _problem ??= $"The index {index.Reader.Definition.Name} has an outdated entry of key '{ErrorText.ShortKey(key)}'.";
             }
         }
 
         return null;
+    }
+
+    /// <summary>Only a key's first item is compared with its state. The entry of each item vouches for the next.</summary>
+    private bool IsCurrent(LocalIndex index, string key, IndexEntry entry)
+    {
+        ReadOnlySpan<byte> bytes = entry.Bytes.Span;
+        if (index.Reader.Definition.Collection < 0)
+        {
+            return index.Reader.EntryOf(key, StateOf(key).Span, new ArrayBufferWriter<byte>()).SequenceEqual(bytes);
+        }
+
+        ItemDetails details = entry.Details;
+        if (details.Previous.IsEmpty)
+        {
+            return index.Reader.EntriesOf(key, StateOf(key).Span) is { Count: > 0 } wanted && wanted.CompareAt(0, bytes) == 0;
+        }
+
+        _budget -= BytesPerKey;
+        byte[] previous = IndexEncoding.Replace(bytes, details.Head.Length + details.Item.Length, [.. details.Head, .. details.Previous]);
+        return index.Entries.Find(previous) is { } found && found.Details.Next.SequenceEqual(details.Item);
     }
 
     private ReadOnlyMemory<byte> StateOf(string key)

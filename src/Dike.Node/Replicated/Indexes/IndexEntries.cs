@@ -1,3 +1,4 @@
+using System.Buffers;
 using Dike.Node.Packed;
 using Dike.Node.Stored;
 using Dike.Paxos;
@@ -12,15 +13,17 @@ namespace Dike.Node.Replicated;
 /// <param name="top">The layer that takes the writes; null for entries in memory.</param>
 internal sealed class IndexEntries(LayerLease? top)
 {
+    // An index in memory uses one of these.
     private readonly PackedMap _memory = new();
+    private readonly ItemEntries _items = new();
 
     // For each frozen layer of states that still takes writes, the layer of entries that was frozen with it.
     private readonly Dictionary<IOrderedMap, Layer> _frozen = [];
 
-    public long MemoryBytes => _memory.Bytes;
+    public long MemoryBytes => _memory.Bytes + _items.Bytes;
 
-    /// <summary>Null on disk.</summary>
-    public PackedMap? Pages => top is null ? _memory : null;
+    /// <summary>Only then can it count and skip entries without reading them.</summary>
+    public bool IsInMemory => top is null;
 
     public bool IsOnDisk => top is { IsHeld: true };
 
@@ -30,24 +33,25 @@ internal sealed class IndexEntries(LayerLease? top)
     /// <summary>How many layers were frozen since the last <see cref="EndFreeze"/>.</summary>
     public int Unsealed => _frozen.Count;
 
-    public bool Contains(ReadOnlySpan<byte> entry) => top is null ? _memory.TryGet(entry, out _) : top.Layer.Find(entry).Length > 0;
+    public IndexEntry? Find(byte[] entry)
+    {
+        if (top is not null)
+        {
+            return top.Layer.Find(entry) is { Length: > 0 } value ? new IndexEntry(new PackedRecord(entry, value)) : null;
+        }
+
+        return _memory.TryGet(entry, out _) ? new IndexEntry(new PackedRecord(entry, default)) : _items.Find(entry);
+    }
 
     /// <summary>The entries from <paramref name="first"/> on and before <paramref name="end"/>. Valid until they change.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Scan(byte[] first, byte[] end, bool isDescending = false)
-    {
-        IEnumerable<PackedRecord> records = isDescending
-            ? top?.Layer.ScanBack(first, end) ?? _memory.Before(end)
-            : top?.Layer.Scan(first, end) ?? _memory.From(first);
-        foreach (PackedRecord record in records)
-        {
-            if (isDescending ? record.Key.Span.SequenceCompareTo(first) < 0 : record.Key.Span.SequenceCompareTo(end) >= 0)
-            {
-                yield break;
-            }
+    public IEnumerable<IndexEntry> Scan(byte[] first, byte[] end, bool isDescending = false) =>
+        _items.Count > 0 ? _items.Scan(first, end, isDescending) : ScanRecords(first, end, isDescending);
 
-            yield return record.Key;
-        }
-    }
+    /// <inheritdoc cref="PackedMap.CountBetween"/>
+    public int CountBetween(byte[] first, byte[] end) => _items.Count > 0 ? _items.CountBetween(first, end) : _memory.CountBetween(first, end);
+
+    /// <inheritdoc cref="PackedMap.At"/>
+    public IndexEntry At(byte[] bound, int distance) => _items.Count > 0 ? _items.At(bound, distance) : new IndexEntry(_memory.At(bound, distance));
 
     /// <summary>Adds or removes an entry, unless it is empty.</summary>
     /// <param name="entry">The entry.</param>
@@ -63,7 +67,7 @@ internal sealed class IndexEntries(LayerLease? top)
 
         if (top is not null)
         {
-            Write(frozen is null ? top.Layer : _frozen.GetValueOrDefault(frozen, top.Layer), entry, isPresent);
+            Write(frozen, entry, isPresent ? [0] : []);
         }
         else if (isPresent)
         {
@@ -71,10 +75,28 @@ internal sealed class IndexEntries(LayerLease? top)
         }
         else
         {
-            return _memory.Remove(entry);
+            return _memory.Remove(entry) || _items.Remove(entry);
         }
 
         return true;
+    }
+
+    /// <summary>Adds the entry of an item, or renews its details.</summary>
+    /// <param name="entry">Its bytes.</param>
+    /// <param name="owner">All entries of its key.</param>
+    /// <param name="place">Its place among them.</param>
+    /// <param name="frozen">The frozen layer that gets its state, or null.</param>
+    /// <param name="scratch">A buffer that does not hold the entry.</param>
+    public void PutItem(ReadOnlySpan<byte> entry, KeyEntries owner, int place, IOrderedMap? frozen, ArrayBufferWriter<byte> scratch)
+    {
+        if (top is null)
+        {
+            _items.Put(entry, owner, place);
+        }
+        else
+        {
+            Write(frozen, entry, owner.DetailsAt(place).ToValue(scratch));
+        }
     }
 
     /// <summary>Puts a new layer on top. The former one takes the entries of the states that are written to <paramref name="states"/>.</summary>
@@ -94,9 +116,26 @@ internal sealed class IndexEntries(LayerLease? top)
 
     public void Release() => top?.Dispose();
 
-    private static void Write(Layer layer, ReadOnlySpan<byte> entry, bool isPresent)
+    private IEnumerable<IndexEntry> ScanRecords(byte[] first, byte[] end, bool isDescending)
     {
-        layer.Buffer!.Put(entry, isPresent ? 1 : 0).Clear();
+        IEnumerable<PackedRecord> records = isDescending
+            ? top?.Layer.ScanBack(first, end) ?? _memory.Before(end)
+            : top?.Layer.Scan(first, end) ?? _memory.From(first);
+        foreach (PackedRecord record in records)
+        {
+            if (isDescending ? record.Key.Span.SequenceCompareTo(first) < 0 : record.Key.Span.SequenceCompareTo(end) >= 0)
+            {
+                yield break;
+            }
+
+            yield return new IndexEntry(record);
+        }
+    }
+
+    private void Write(IOrderedMap? frozen, ReadOnlySpan<byte> entry, ReadOnlySpan<byte> value)
+    {
+        Layer layer = frozen is null ? top!.Layer : _frozen.GetValueOrDefault(frozen, top!.Layer);
+        layer.Buffer!.Put(entry, value);
         try
         {
             if (layer.IsFull)

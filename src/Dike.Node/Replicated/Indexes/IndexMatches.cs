@@ -1,4 +1,4 @@
-using Dike.Node.Packed;
+using System.Buffers;
 using Dike.Paxos;
 using Dike.Wire;
 
@@ -17,7 +17,7 @@ internal sealed class IndexMatches(LocalIndex index, IndexSelection? selection, 
     private const int StateBytesPerStep = 16;
 
     private readonly bool _mayHaveExpired = applier.Expiry?.MayHaveExpired(Math.Max(applier.LogTime, utcTicks)) == true;
-    private Dictionary<string, List<byte[]>>? _entriesByKey;
+    private ArrayBufferWriter<byte>? _sibling;
     private long _work;
 
     public IndexRanges Ranges { get; } = new(index.Entries, selection);
@@ -27,29 +27,40 @@ internal sealed class IndexMatches(LocalIndex index, IndexSelection? selection, 
 
     public IndexReader Reader => index.Reader;
 
+    private int WorkOfEntry => index.Entries.IsInMemory ? 1 : WorkOnDisk;
+
     /// <summary>Gives the next part of the answer its own allowance.</summary>
     public void Rest() => _work = 0;
 
     /// <summary>Whether the caller may see the key at all. An expired key keeps its entries until its timer has run.</summary>
     public bool IsVisible(IndexMatch match)
     {
-        _work += (index.Entries.Pages is null ? WorkOnDisk : 1) + (_mayHaveExpired ? WorkOfExpiry : 0);
+        _work += WorkOfEntry + (_mayHaveExpired ? WorkOfExpiry : 0);
         return (selection is not { KeyPrefix.Length: > 0 } || IndexEncoding.KeyBytesOf(match.Entry.Span).StartsWith(selection.KeyPrefix))
             && !(_mayHaveExpired && applier.IsGone(IndexEncoding.KeyOf(match.Entry.Span), utcTicks));
     }
 
     /// <summary>Whether the entry stands for its key within the bounds of the whole look-up.</summary>
-    public bool Holds(IndexMatch match, IndexRange bounds) => IsVisible(match) && (!SpansItems(bounds) || IsFirstOfKey(match, bounds));
+    public bool Holds(IndexMatch match, IndexRange bounds)
+    {
+        if (SpansItems(bounds) && !IsFirstOfKey(match, bounds))
+        {
+            _work += WorkOfEntry;
+            return false;
+        }
+
+        return IsVisible(match);
+    }
 
     /// <summary>Counts the matches in what is left of a look-up.</summary>
     /// <returns>Their number, and the entry after which the count continues, if it is incomplete.</returns>
     public (long Count, IndexMatch? Last) Count(IndexRange bounds, IndexRange left)
     {
         bool mayRepeatKeys = Ranges.Count > 1 && selection!.Choice!.Member == Reader.Definition.Collection;
-        if (!mayRepeatKeys && RankedPages(bounds) is { } pages)
+        if (!mayRepeatKeys && IsRanked(bounds))
         {
             _work += WorkOnDisk * Ranges.Count;
-            return (Ranges.CountIn(left, pages), null);
+            return (Ranges.CountIn(left), null);
         }
 
         long count = 0;
@@ -74,10 +85,10 @@ internal sealed class IndexMatches(LocalIndex index, IndexSelection? selection, 
             return default;
         }
 
-        if (Ranges.Count == 1 && RankedPages(bounds) is { } pages)
+        if (Ranges.Count == 1 && IsRanked(bounds))
         {
-            int passed = Math.Min(most, Ranges.CountIn(left, pages));
-            return (passed, passed == 0 ? null : Ranges.Pass(left, passed, pages), null);
+            int passed = Math.Min(most, Ranges.CountIn(left));
+            return (passed, passed == 0 ? null : Ranges.Pass(left, passed), null);
         }
 
         int count = 0;
@@ -108,26 +119,26 @@ internal sealed class IndexMatches(LocalIndex index, IndexSelection? selection, 
         return state;
     }
 
-    /// <summary>The entries in memory, unless each of them needs a look.</summary>
-    private PackedMap? RankedPages(IndexRange bounds) =>
-        _mayHaveExpired || SpansItems(bounds) || selection is { KeyPrefix.Length: > 0 } ? null : index.Entries.Pages;
+    /// <summary>Whether the entries are in memory, and none of them needs a look.</summary>
+    private bool IsRanked(IndexRange bounds) =>
+        index.Entries.IsInMemory && !_mayHaveExpired && !SpansItems(bounds) && selection is not { KeyPrefix.Length: > 0 };
 
     /// <summary>Whether the look-up has no value for the collection, so that a key can have several entries within it.</summary>
     private bool SpansItems(IndexRange bounds) => Reader.Definition.Collection >= (bounds.Selection?.Members ?? 0);
 
     private bool IsFirstOfKey(IndexMatch match, IndexRange bounds)
     {
-        string key = IndexEncoding.KeyOf(match.Entry.Span);
-        _entriesByKey ??= new(StringComparer.Ordinal);
-        if (!_entriesByKey.TryGetValue(key, out List<byte[]>? entries))
+        ItemDetails details = match.Source.Details;
+        ReadOnlySpan<byte> earlier = bounds.IsDescending ? details.Next : details.Previous;
+        if (earlier.IsEmpty || details.Head.Length < match.Head)
         {
-            entries = Reader.EntriesOf(key, StateOf(key));
-            _entriesByKey.Add(key, entries);
+            return true;
         }
 
-        int place = IndexReader.Search(entries, match.Entry.ToArray());
-        Invariant.Require(place >= 0, $"the index {Reader.Definition.Name} has an entry that its key's state does not give");
-        byte[]? earlier = entries.ElementAtOrDefault(bounds.IsDescending ? place + 1 : place - 1);
-        return earlier is null || earlier.Length < match.Head || !Ranges.Covers(bounds, match, earlier);
+        _sibling ??= new();
+        _sibling.ResetWrittenCount();
+        _sibling.Write(details.Head);
+        _sibling.Write(earlier);
+        return !Ranges.Covers(bounds, match, _sibling.WrittenSpan);
     }
 }

@@ -1,13 +1,14 @@
-using Dike.Node.Packed;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>An entry that a look-up has reached.</summary>
-/// <param name="Entry">As the index has it.</param>
+/// <param name="Source">As the index has it.</param>
 /// <param name="Head">The length of its leading values if one of them was chosen among several, or else 0.</param>
-internal readonly record struct IndexMatch(ReadOnlyMemory<byte> Entry, int Head)
+internal readonly record struct IndexMatch(IndexEntry Source, int Head)
 {
+    public ReadOnlyMemory<byte> Entry => Source.Bytes;
+
     /// <summary>What orders it among the matches.</summary>
     public ReadOnlySpan<byte> Place => Entry.Span[Head..^IndexEncoding.KeyOffsetBytes];
 }
@@ -39,32 +40,32 @@ internal sealed class IndexRanges(IndexEntries entries, IndexSelection? selectio
     public ReadOnlySpan<byte> BytesOf(IndexMatch match) =>
         match.Head == 0 ? match.Entry.Span : IndexEncoding.Replace(match.Entry.Span, match.Head, selection!.Equal);
 
-    /// <summary>Whether another entry of a match's key is within the bounds.</summary>
+    /// <summary>Whether another entry of a match's key is within the bounds. They do not reach beyond its item, so it may end there.</summary>
     public bool Covers(IndexRange range, IndexMatch match, ReadOnlySpan<byte> sibling) =>
         sibling[match.Head..].SequenceCompareTo(Rest(range.First)) >= 0 && sibling[match.Head..].SequenceCompareTo(Rest(range.End)) < 0;
 
     /// <summary>The number of entries, from the counts of the pages in memory.</summary>
-    public int CountIn(IndexRange range, PackedMap pages)
+    public int CountIn(IndexRange range)
     {
         int count = 0;
         for (int value = 0; value < Count; value++)
         {
-            count += pages.CountBetween(Edge(value, range.First), Edge(value, range.End));
+            count += entries.CountBetween(Edge(value, range.First), Edge(value, range.End));
         }
 
         return count;
     }
 
     /// <summary>The last of the first so many entries of the only range, from the counts of the pages in memory.</summary>
-    public IndexMatch Pass(IndexRange range, int count, PackedMap pages)
+    public IndexMatch Pass(IndexRange range, int count)
     {
-        PackedRecord last = range.IsDescending ? pages.At(Edge(0, range.End), -count) : pages.At(Edge(0, range.First), count - 1);
-        return new IndexMatch(last.Key, HeadOf(0));
+        IndexEntry last = range.IsDescending ? entries.At(Edge(0, range.End), -count) : entries.At(Edge(0, range.First), count - 1);
+        return new IndexMatch(last, HeadOf(0));
     }
 
     private IEnumerable<IndexMatch> ReadOne(IndexRange range)
     {
-        foreach (ReadOnlyMemory<byte> entry in entries.Scan(range.First, range.End, range.IsDescending))
+        foreach (IndexEntry entry in entries.Scan(range.First, range.End, range.IsDescending))
         {
             yield return new IndexMatch(entry, 0);
         }
@@ -72,14 +73,14 @@ internal sealed class IndexRanges(IndexEntries entries, IndexSelection? selectio
 
     private IEnumerable<IndexMatch> Merge(IndexRange range)
     {
-        var next = new PriorityQueue<IEnumerator<ReadOnlyMemory<byte>>, IndexMatch>(Count, range.IsDescending ? Descending : Ascending);
+        var next = new PriorityQueue<IEnumerator<IndexEntry>, IndexMatch>(Count, range.IsDescending ? Descending : Ascending);
         for (int value = 0; value < Count; value++)
         {
             Advance(entries.Scan(Edge(value, range.First), Edge(value, range.End), range.IsDescending).GetEnumerator(), HeadOf(value));
         }
 
         IndexMatch? former = null;
-        while (next.TryDequeue(out IEnumerator<ReadOnlyMemory<byte>>? source, out IndexMatch match))
+        while (next.TryDequeue(out IEnumerator<IndexEntry>? source, out IndexMatch match))
         {
             bool isRepeated = former is { } same && same.Place.SequenceEqual(match.Place);
             if (!isRepeated)
@@ -91,12 +92,12 @@ internal sealed class IndexRanges(IndexEntries entries, IndexSelection? selectio
             Advance(source, match.Head);
         }
 
-        void Advance(IEnumerator<ReadOnlyMemory<byte>> source, int head)
+        void Advance(IEnumerator<IndexEntry> source, int head)
         {
             // Only a malformed value reaches into the end of an entry.
-            if (source.MoveNext() && source.Current.Length > head + IndexEncoding.KeyOffsetBytes)
+            if (source.MoveNext() && source.Current.Assembled() is var entry && entry.Bytes.Length > head + IndexEncoding.KeyOffsetBytes)
             {
-                next.Enqueue(source, new IndexMatch(source.Current, head));
+                next.Enqueue(source, new IndexMatch(entry, head));
             }
         }
     }

@@ -9,7 +9,8 @@ namespace Dike.Node.Replicated;
 /// <summary>Makes the entries of one index from the exported bytes of a state, without importing it. Immutable.</summary>
 internal sealed class IndexReader
 {
-    private static readonly Comparer<byte[]> ByteOrder = Comparer<byte[]>.Create(static (one, other) => one.AsSpan().SequenceCompareTo(other));
+    /// <summary>Part of the id of a collection's index, because its entries on disk have <see cref="ItemDetails"/>.</summary>
+    private const string ItemFormat = "\nitems 2";
 
     private readonly IndexPath[] _paths;
 
@@ -21,7 +22,7 @@ internal sealed class IndexReader
         Definition = definition;
         IsOfPeer = peer is not null;
         _paths = Array.ConvertAll(definition.Members, member => new IndexPath(member, schema, peer ?? schema));
-        string plan = string.Join('\n', _paths.Zip(definition.Members, Describe));
+        string plan = string.Join('\n', _paths.Zip(definition.Members, Describe)) + (definition.Collection < 0 ? "" : ItemFormat);
         Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{definition.Name}\n{plan}"));
     }
 
@@ -35,9 +36,6 @@ internal sealed class IndexReader
 
     /// <summary>Builds with the same id make the same entry of the same bytes, so one can use the index that another has saved.</summary>
     public ulong Id { get; }
-
-    /// <summary>Where an entry is among those of its key, or the complement of where it belongs.</summary>
-    public static int Search(List<byte[]> entries, byte[] entry) => entries.BinarySearch(entry, ByteOrder);
 
     /// <summary>
     /// For an index without a collection. Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.
@@ -70,56 +68,40 @@ internal sealed class IndexReader
         return output.WrittenSpan;
     }
 
-    /// <summary>One for each distinct item, in order. None for a key that has no packed state.</summary>
-    public List<byte[]> EntriesOf(string key, ReadOnlySpan<byte> state)
+    /// <summary>For the index of a collection: one for each distinct item. None for a key that has no packed state.</summary>
+    public KeyEntries EntriesOf(string key, ReadOnlySpan<byte> state)
     {
-        var output = new ArrayBufferWriter<byte>();
-        int collection = Definition.Collection;
-        if (state.IsEmpty || collection < 0)
+        if (state.IsEmpty)
         {
-            return state.IsEmpty ? [] : [EntryOf(key, state, output).ToArray()];
+            return default;
         }
 
-        List<byte[]> entries = [];
+        int collection = Definition.Collection;
+        var others = new ArrayBufferWriter<byte>();
+        var items = new KeyEntries.Builder();
         try
         {
-            Write(0, collection, state, output);
-            int head = output.WrittenCount;
-            Write(collection + 1, _paths.Length, state, output);
-            byte[] others = output.WrittenSpan.ToArray();
-            _paths[collection].Visit(state[1..], Definition.Members[collection], (stored, member) =>
-            {
-                output.ResetWrittenCount();
-                output.Write(others.AsSpan(..head));
-                IndexEncoding.WriteValue(output, member, stored);
-                output.Write(others.AsSpan(head..));
-                IndexEncoding.WriteKey(output, key);
-                entries.Add(output.WrittenSpan.ToArray());
-            });
+            Write(0, collection, state, others);
+            int head = others.WrittenCount;
+            Write(collection + 1, _paths.Length, state, others);
+            _paths[collection].Visit(
+                state[1..], (Items: items, Member: Definition.Members[collection]), static (stored, to) => to.Items.Add(to.Member, stored));
+            return items.Build(others.WrittenSpan[..head], others.WrittenSpan[head..], key);
         }
         catch (MigrationException)
         {
-            output.ResetWrittenCount();
-            output.Write([IndexEncoding.Unreadable]);
-            IndexEncoding.WriteKey(output, key);
-            return [output.WrittenSpan.ToArray()];
+            return KeyEntries.Builder.Unreadable(key);
         }
-
-        entries.Sort(ByteOrder);
-        return [.. entries.Where((entry, place) => place == 0 || !entry.AsSpan().SequenceEqual(entries[place - 1]))];
     }
 
-    /// <summary>The values of one member in a readable state, each as an entry and as the state has it.</summary>
-    public List<(byte[] Encoded, byte[] Stored)> ValuesOf(int member, ReadOnlySpan<byte> state)
+    /// <summary>The value of a member that is no collection, in a readable state, as an entry and as the state has it.</summary>
+    public (byte[] Encoded, byte[] Stored) ValueOf(int member, ReadOnlySpan<byte> state)
     {
-        List<(byte[], byte[])> values = [];
-        _paths[member].Visit(state[1..], new ArrayBufferWriter<byte>(), (stored, output) =>
-        {
-            output.ResetWrittenCount();
-            IndexEncoding.WriteValue(output, Definition.Members[member], stored);
-            values.Add((output.WrittenSpan.ToArray(), stored.ToArray()));
-        });
-        return values;
+        var stored = new ArrayBufferWriter<byte>();
+        var encoded = new ArrayBufferWriter<byte>();
+        _paths[member].Visit(state[1..], stored, static (value, output) => output.Write(value));
+        IndexEncoding.WriteValue(encoded, Definition.Members[member], stored.WrittenSpan);
+        return (encoded.WrittenSpan.ToArray(), stored.WrittenSpan.ToArray());
     }
 
     private static string Describe(IndexPath path, IndexMember member) =>

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The indexes that this build declares, and then those that only its peers' builds declare, over a group's packed states. Not replicated.
-/// A command costs them nothing until its key is packed: by an eviction, a snapshot, or the next look-up.
+/// A command costs them nothing until its key is packed: by an eviction, a snapshot, the next look-up, or because it has gained many items.
 /// </summary>
 internal sealed class IndexTable(MachineType type, StateTable states, PackedStates packed)
 {
@@ -131,7 +131,9 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
 
         if (_indexes[position] is not { IsBuilt: true } && !BuildSlice(position))
         {
-            return $"it needs disk space to build the index {name}";
+            return Layers is null
+                ? $"it needs memory to build the index {name}, so raise its heap limit, delete keys, or remove the index"
+                : $"it needs disk space to build the index {name}";
         }
 
         return _indexes[position]!.IsBuilt ? null : $"it is building the index {name}, and has done {Math.Min(99, PercentOf(_indexes[position]))} %";
@@ -201,13 +203,23 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
 
     private bool BuildSlice(int position)
     {
-        if (Layers?.Disk.Store.Shortage is not null)
+        bool lacksMemory = Layers is null && states.Count > 0 && type.Headroom?.Invoke() <= 0;
+        if (lacksMemory || Layers?.Disk.Store.Shortage is not null)
         {
             return false;
         }
 
-        _indexes[position] ??= new LocalIndex(ReaderAt(position), new IndexEntries(Layers?.Begin(null, Slot.None)));
-        _indexes[position]!.BuildSlice(packed, type.IndexSliceKeys);
-        return true;
+        LocalIndex index = _indexes[position] ??= new LocalIndex(ReaderAt(position), new IndexEntries(Layers?.Begin(null, Slot.None)));
+        try
+        {
+            index.BuildSlice(packed, type.IndexSliceKeys);
+            return true;
+        }
+        catch (OutOfMemoryException) when (Layers is null)
+        {
+            // An index is not replicated, so it must not end the process.
+            _indexes[position] = null;
+            return false;
+        }
     }
 }

@@ -12,6 +12,7 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     private readonly ArrayBufferWriter<byte> _former = new();
     private readonly ArrayBufferWriter<byte> _current = new();
     private string _unread = "";
+    private long _sliceBytes;
     private bool _mayHaveUnreadable = true;
 
     public IndexReader Reader => reader;
@@ -46,17 +47,17 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     public void BuildSlice(PackedStates states, int keys)
     {
         Invariant.Require(!IsBuilt && keys > 0, $"a slice of {keys} keys, after {KeysRead}");
-        long bytes = 0;
+        _sliceBytes = 0;
         foreach ((int count, KeyRecord record) in states.RecordsFrom(_unread).Index())
         {
-            if (count == keys || bytes >= BytesPerSlice)
+            if (count == keys || _sliceBytes >= BytesPerSlice)
             {
                 _unread = record.Key;
                 return;
             }
 
             Update(record.Key, [], record.Bytes.Span);
-            bytes += record.Bytes.Length;
+            _sliceBytes += record.Bytes.Length;
             KeysRead++;
         }
 
@@ -66,22 +67,47 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     /// <summary>A key whose members could not be found, or null.</summary>
     public string? FindUnreadable()
     {
-        ReadOnlyMemory<byte> entry = _mayHaveUnreadable ? entries.Scan([IndexEncoding.Unreadable], [byte.MaxValue]).FirstOrDefault() : default;
-        _mayHaveUnreadable = !entry.IsEmpty;
-        return entry.IsEmpty ? null : IndexEncoding.KeyOf(entry.Span);
-    }
-
-    private void UpdateItems(List<byte[]> former, List<byte[]> current, IOrderedMap? frozen)
-    {
-        foreach (byte[] entry in former.Where(entry => IndexReader.Search(current, entry) < 0))
+        if (_mayHaveUnreadable)
         {
-            Remove(entry, frozen);
+            foreach (IndexEntry entry in entries.Scan([IndexEncoding.Unreadable], [byte.MaxValue]))
+            {
+                return IndexEncoding.KeyOf(entry.Bytes.Span);
+            }
         }
 
-        // A build may not have reached this key yet, and will then add the entries that stay.
-        foreach (byte[] entry in current.Where(entry => IndexReader.Search(former, entry) < 0))
+        _mayHaveUnreadable = false;
+        return null;
+    }
+
+    /// <summary>It assembles one entry at a time, because all of them together can be far larger than the state.</summary>
+    private void UpdateItems(KeyEntries former, KeyEntries current, IOrderedMap? frozen)
+    {
+        if (former.IsSame(current))
         {
-            Add(entry, frozen);
+            return;
+        }
+
+        bool sharesRest = former.SharesRestWith(current);
+        for (int place = 0; place < former.Count; place++)
+        {
+            if (!sharesRest || current.Find(former.ItemAt(place)) < 0)
+            {
+                Remove(former.EntryAt(place, _former), frozen);
+            }
+        }
+
+        for (int place = 0; place < current.Count; place++)
+        {
+            // In memory, an entry that stays would keep the former array alive.
+            // On disk, a build may not have reached this key yet, and will then add the entries that stay.
+            int earlier = sharesRest && !entries.IsInMemory ? former.Find(current.ItemAt(place)) : -1;
+            if (earlier < 0 || !former.DetailsAt(earlier).IsSame(current.DetailsAt(place)))
+            {
+                ReadOnlySpan<byte> entry = current.EntryAt(place, _current);
+                entries.PutItem(entry, current, place, frozen, _former);
+                _sliceBytes += entry.Length;
+                _mayHaveUnreadable |= entry.StartsWith(IndexEncoding.Unreadable);
+            }
         }
     }
 

@@ -17,6 +17,7 @@ namespace Dike.Node.Replicated;
 /// UInt16 format version = 2 | Int32 machine version | Int64 log time | UInt64 seed | Int64 session expiry | Int32 most timers | UInt32 entries
 /// format version 3 has UInt128 secret | Bool is strict before the number of entries
 /// format version 4 is version 3 with String settings after that
+/// format version 5 is version 4 with String indexes after that; its settings may be empty
 /// per entry: Byte kind
 ///   Command:    Int64 session start | UInt64 session nonce | UInt64 sequence | UInt64 answered up to
 ///               | UInt64 holder's incarnation | UInt64 holder's boot | UInt32 method | String key | Bytes arguments
@@ -44,6 +45,9 @@ internal static class BatchCodec
     /// <summary>Needs <see cref="FeatureLevels.KeyedIds"/>. Only a machine that has settings pays for them.</summary>
     public const ushort FormatWithSettings = 4;
 
+    /// <summary>Needs <see cref="FeatureLevels.LimitedIndexes"/>. Only a machine that has the index of a collection pays for it.</summary>
+    public const ushort FormatWithIndexes = 5;
+
     /// <summary>The bytes of a payload without a secret before its first entry.</summary>
     public const int HeaderBytes = sizeof(ushort) + sizeof(int) + sizeof(long) + sizeof(ulong) + sizeof(long) + sizeof(int) + sizeof(uint);
 
@@ -63,8 +67,8 @@ internal static class BatchCodec
     /// <summary>The least bytes of any entry.</summary>
     private const int MinEntryBytes = StateCheckBytes;
 
-    /// <summary>The bytes that settings add to a payload.</summary>
-    public static int SizeOf(string? settings) => settings is null ? 0 : sizeof(uint) + Encoding.UTF8.GetByteCount(settings);
+    /// <summary>The bytes that settings and indexes add to a payload.</summary>
+    public static int SizeOf(string? settings, string? indexes) => SizeOf(indexes is null ? settings : settings ?? "") + SizeOf(indexes);
 
     /// <summary>The bytes that an entry adds to a payload.</summary>
     public static int SizeOf(in LogEntry entry) => entry.Kind switch
@@ -101,10 +105,11 @@ internal static class BatchCodec
 
         ReadOnlySpan<byte> payload = batch.Payload.Span;
         ushort format = BinaryPrimitives.ReadUInt16LittleEndian(payload);
-        long start = HeaderBytes + (format is FormatWithSecret or FormatWithSettings ? Format3Bytes : 0);
-        if (format == FormatWithSettings && start <= payload.Length)
+        long start = HeaderBytes + (format is >= FormatWithSecret and <= FormatWithIndexes ? Format3Bytes : 0);
+        int strings = format switch { FormatWithSettings => 1, FormatWithIndexes => 2, _ => 0 };
+        for (; strings > 0 && start <= payload.Length; strings--)
         {
-            // The length of the settings stands where format 3 has the number of entries.
+            // The length of each string stands where the format before has the number of entries.
             start += sizeof(uint) + BinaryPrimitives.ReadUInt32LittleEndian(payload[(int)(start - sizeof(uint))..]);
         }
 
@@ -118,8 +123,8 @@ internal static class BatchCodec
     public static byte[] Encode(BatchHeader header, ReadOnlySpan<LogEntry> entries)
     {
         Invariant.Require(entries.Length > 0);
-        Invariant.Require(header.Secret is not null || header.Settings is null);
-        int size = HeaderBytes + (header.Secret is null ? 0 : Format3Bytes) + SizeOf(header.Settings);
+        Invariant.Require(header.Secret is not null || header is { Settings: null, Indexes: null });
+        int size = HeaderBytes + (header.Secret is null ? 0 : Format3Bytes) + SizeOf(header.Settings, header.Indexes);
         foreach (ref readonly LogEntry entry in entries)
         {
             size += SizeOf(entry);
@@ -216,9 +221,19 @@ internal static class BatchCodec
         return ReadCommand(ref reader, payload);
     }
 
+    private static int SizeOf(string? text) => text is null ? 0 : sizeof(uint) + Encoding.UTF8.GetByteCount(text);
+
+    private static ushort FormatOf(in BatchHeader header) => header switch
+    {
+        { Indexes: not null } => FormatWithIndexes,
+        { Settings: not null } => FormatWithSettings,
+        { Secret: not null } => FormatWithSecret,
+        _ => FormatVersion,
+    };
+
     private static void WriteHeader(WireWriter writer, in BatchHeader header)
     {
-        writer.UInt16(header.Secret is null ? FormatVersion : header.Settings is null ? FormatWithSecret : FormatWithSettings);
+        writer.UInt16(FormatOf(header));
         writer.Int32(header.MachineVersion);
         writer.Int64(header.LogTime);
         writer.UInt64(header.Seed);
@@ -230,26 +245,36 @@ internal static class BatchCodec
             writer.Bool(header.IsStrict);
         }
 
-        if (header.Settings is { } settings)
+        if (FormatOf(header) >= FormatWithSettings)
         {
-            writer.String(settings);
+            writer.String(header.Settings ?? "");
+        }
+
+        if (header.Indexes is { } indexes)
+        {
+            writer.String(indexes);
         }
     }
 
     private static BatchHeader ReadHeader(ref WireReader reader)
     {
         ushort format = reader.UInt16();
-        if (format is < FormatVersion or > FormatWithSettings)
+        if (format is < FormatVersion or > FormatWithIndexes)
         {
-            throw new InvalidFrameException($"the batch has format version {format}, this build reads {FormatVersion} to {FormatWithSettings}");
+            throw new InvalidFrameException($"the batch has format version {format}, this build reads {FormatVersion} to {FormatWithIndexes}");
         }
 
         var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32())
         {
             Secret = format >= FormatWithSecret ? new IdSecret(reader.UInt128()) : null,
             IsStrict = format >= FormatWithSecret && reader.Bool(),
-            Settings = format == FormatWithSettings ? reader.String(HandlerSettings.MostBytes) : null,
+            Settings = format >= FormatWithSettings ? reader.String(HandlerSettings.MostBytes) : null,
         };
+        if (format == FormatWithIndexes)
+        {
+            header = header with { Settings = header.Settings == "" ? null : header.Settings, Indexes = reader.String(int.MaxValue) };
+        }
+
         if (header is not { MachineVersion: >= 1, LogTime: >= 0, SessionExpiry: > 0, MaxTimers: >= 0 } || header.LogTime > DateTime.MaxValue.Ticks)
         {
             throw new InvalidFrameException($"the batch's header {header} lies outside its ranges");

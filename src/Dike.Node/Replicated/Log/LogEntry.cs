@@ -134,6 +134,12 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
     public string? Settings { get; init; }
 
     /// <summary>
+    /// The proposer's indexes of collections, to which the <see cref="IndexLimit"/> applies, or null if it has none.
+    /// Needs <see cref="FeatureLevels.LimitedIndexes"/>.
+    /// </summary>
+    public string? Indexes { get; init; }
+
+    /// <summary>
     /// Keeps the command ids of timers apart, because groups and slots repeat after a restore. It is 0 below <see cref="FeatureLevels.KeyedIds"/>.
     /// </summary>
     public ulong TimerSalt => Secret is null ? 0 : Seed;

@@ -41,6 +41,9 @@ internal struct KeptMachine(object machine)
     /// <summary>The bytes of its last export, plus those of the arguments since. Set by the <see cref="MachineCache"/>.</summary>
     public int Size { get; set; }
 
+    /// <summary>The items of its indexed collections when it was last packed.</summary>
+    public int PackedItems { get; set; }
+
     /// <inheritdoc cref="KeyRecord.Changed"/>
     public long Changed { get; set; }
 

@@ -15,6 +15,9 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
 
     private const int ScratchBytes = 64 << 10;
 
+    /// <summary>The entries of so few new items can wait.</summary>
+    private const int UnpackedItems = 16;
+
     private readonly MachineCache _live = states.Live;
 
     // Such bytes depend on an object's history, as those of a dictionary with holes do.
@@ -24,6 +27,11 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
     /// <summary>Call it only between entries: within one, state collections may hold a transaction's uncommitted writes.</summary>
     public void Trim()
     {
+        while (_live.ChangedCollections.TryPop(out string? key))
+        {
+            PackIfGrown(key);
+        }
+
         if (_mayVary)
         {
             _live.Arrivals.Clear();
@@ -31,6 +39,19 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
         else if ((_live.Arrivals.Count > 0 || _live.IsOverfull || type.Cache.EvictsNow is not null) && states.KeepsBytes)
         {
             Sweep(StepsPerTrim + (2 * _live.Arrivals.Count));
+        }
+    }
+
+    /// <summary>
+    /// Makes a key's index entries before its command is answered, so that the memory guard sees them. Each time takes a quarter more items,
+    /// so a key that grows item by item pays a constant for each.
+    /// </summary>
+    private void PackIfGrown(string key)
+    {
+        ref KeptMachine kept = ref _live.At(key);
+        if (!Unsafe.IsNullRef(ref kept) && type.CountIndexedItems(kept.Machine) - kept.PackedItems > UnpackedItems + (kept.PackedItems / 4))
+        {
+            TryPack(key, verifies: false);
         }
     }
 

@@ -32,6 +32,9 @@ internal sealed class MachineCache(CacheLimits limits) : IKnownStrings
     /// <summary>The keys that became live since the <see cref="Evictor"/> last ran.</summary>
     public Stack<string> Arrivals { get; } = new();
 
+    /// <summary>The keys with an indexed collection that have changed since the <see cref="Evictor"/> last ran.</summary>
+    public Stack<string> ChangedCollections { get; } = new();
+
     /// <summary>Null without a workflow. A run goes with its machine, so an erased key leaves no data there.</summary>
     public RunCache? Runs { get; init; }
 

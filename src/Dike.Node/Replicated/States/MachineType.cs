@@ -66,6 +66,19 @@ internal abstract class MachineType
     /// <summary>The indexes that only the builds of its peers declare. Set by the node that runs it, from any thread.</summary>
     public IndexReader[] PeerIndexes { get => _peerIndexes; set => _peerIndexes = value; }
 
+    /// <summary>The path of the items in each of its indexes that has a collection.</summary>
+    public string[] IndexedCollections => field ??=
+        [.. Contract.Indexes.Where(index => index.Collection >= 0).Select(index => index.Members[index.Collection].Path)];
+
+    /// <summary>What its leaders log as <see cref="BatchHeader.Indexes"/>.</summary>
+    public string? LimitedIndexes => IndexedCollections.Length == 0 ? null : field ??= IndexLimit.Describe(Contract.Indexes);
+
+    /// <summary>Replicated, so it must be equal on all nodes. The simulator makes it tiny.</summary>
+    public int MostIndexedItems { get; set; } = IndexLimit.MostItems;
+
+    /// <summary>The bytes that indexes may still take on the heap. Set by a node that guards its memory. Safe from any thread.</summary>
+    public Func<long>? Headroom { get; set; }
+
     /// <summary>How much a look-up may walk for one answer, in steps over entries in memory. The simulator makes it tiny.</summary>
     public int IndexAnswerWork { get; set; } = 64 << 10;
 
@@ -132,6 +145,21 @@ internal abstract class MachineType
 
     /// <summary>See <see cref="IStateMachine{TSelf}.ReadUniqueMembers"/>. Null for a key without a machine.</summary>
     public virtual object?[]? ReadUniqueMembers(object? machine) => null;
+
+    /// <inheritdoc cref="IStateMachine{TSelf}.ReadIndexedSize"/>
+    public virtual int ReadIndexedSize(object machine, string path) => -1;
+
+    /// <summary>The items of its <see cref="IndexedCollections"/>, as far as generated code can count them.</summary>
+    public int CountIndexedItems(object machine)
+    {
+        long items = 0;
+        foreach (string path in IndexedCollections)
+        {
+            items += Math.Max(ReadIndexedSize(machine, path), 0);
+        }
+
+        return int.CreateSaturating(items);
+    }
 
     public abstract object Create();
 
@@ -304,6 +332,8 @@ internal sealed class MachineType<T> : MachineType
         using var culture = CultureScope.Enter();
         return machine is null ? null : T.ReadUniqueMembers((T)machine);
     }
+
+    public override int ReadIndexedSize(object machine, string path) => T.ReadIndexedSize((T)machine, path);
 
     public override object Create()
     {

@@ -99,6 +99,7 @@ internal sealed class StateTable(MachineType type)
     {
         Touch(key);
         Changing?.Invoke(Place(key));
+        NoteCollections(key);
         if (kept.IsPacked)
         {
             _packed.NoteOutdated(key);
@@ -181,7 +182,8 @@ internal sealed class StateTable(MachineType type)
         {
             _packed.NoteOutdated(Place(key));
             _live.Runs?.Remove(Place(key));
-            kept = new KeptMachine(machine) { Size = kept.Size };
+            kept = new KeptMachine(machine) { Size = kept.Size, PackedItems = kept.PackedItems };
+            NoteCollections(key);
             NoteChange(ref kept, 0);
             _packed.Indexes?.NoteChanged(key);
         }
@@ -198,6 +200,7 @@ internal sealed class StateTable(MachineType type)
         // Not exported yet, because a transaction writes to its state collections after this.
         _packed.Put(Place(key), [], 0);
         NoteChange(ref Arrive(Place(key), machine), 0);
+        NoteCollections(key);
         _packed.Indexes?.NoteChanged(key);
     }
 
@@ -282,6 +285,14 @@ internal sealed class StateTable(MachineType type)
         return true;
     }
 
+    private void NoteCollections(string key)
+    {
+        if (type.IndexedCollections.Length > 0 && KeepsBytes)
+        {
+            _live.ChangedCollections.Push(key);
+        }
+    }
+
     private ref KeptMachine Arrive(string key, KeptMachine machine)
     {
         if (KeepsBytes)
@@ -312,6 +323,7 @@ internal sealed class StateTable(MachineType type)
                 $"the state of key '{PlainText.Escape(key)}' cannot be imported: {failure.GetType()}: {failure.Message} "
                 + "Its data is kept. Deploy a build whose constructors, Import and OnRestored accept it.",
                 failure);
+        kept.PackedItems = type.CountIndexedItems(kept.Machine);
         return true;
     }
 
@@ -343,6 +355,7 @@ internal sealed class StateTable(MachineType type)
             _packed.Put(key, _export.WrittenSpan, kept.Changed, Dirty?.LayerOf(key));
             Dirty?.Written(key);
             kept.IsPacked = true;
+            kept.PackedItems = type.CountIndexedItems(kept.Machine);
         }
 
         return true;

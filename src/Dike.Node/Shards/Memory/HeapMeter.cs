@@ -49,6 +49,11 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
 
     public long FullBytes => Percent(fullPercent);
 
+    /// <summary>
+    /// What the heap can take until it is halfway from full to its limit. It counts garbage, so it needs no collection. Safe from any thread.
+    /// </summary>
+    public long Headroom() => FullBytes + ((Limit - FullBytes) / 2) - heap.Allocated;
+
     /// <param name="nowMs">The monotonic clock.</param>
     /// <param name="reserved">Bytes that count as live although the heap does not hold them now.</param>
     public void Tick(long nowMs, long reserved = 0)

@@ -7,6 +7,7 @@ internal abstract class CrateBase
     private decimal _weight;
     private long _fees;
     private string[] _labels = [];
+    private int[] _seals = [];
 
     public static string[] Labels => ["red", "RED", "green", "blue"];
 
@@ -35,6 +36,14 @@ internal abstract class CrateBase
         return Number == 0 ? Reply.Reject("empty") : Reply.Done;
     }
 
+    /// <summary>Only some builds index the seals, so replicas differ unless they take the limited indexes from the log.</summary>
+    [Command]
+    public Reply Seal(int count)
+    {
+        _seals = [.. Enumerable.Range(_seals.Length, count)];
+        return Number == 0 ? Reply.Reject("empty") : Reply.Done;
+    }
+
     /// <summary>Must be rolled back.</summary>
     [Command]
     public Reply Spoil()
@@ -57,7 +66,7 @@ internal abstract class CrateBase
 }
 
 [StateMachine, StateIndex("ByPlace", "_shelf", "_weight")]
-[StateIndex("ByLabel", "_labels", "_weight", IgnoreCase = ["_labels"])]
+[StateIndex("ByLabel", "_labels", "_weight", IgnoreCase = ["_labels"]), StateIndex("BySeal", "_shelf", "_seals")]
 internal sealed partial class Crate : CrateBase
 {
     private int _number;

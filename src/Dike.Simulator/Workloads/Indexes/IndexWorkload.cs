@@ -72,6 +72,7 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
         {
             await (run.Random.Next(10) switch
             {
+                0 when number % 2 == 0 => run.Client.Crate(key).SealAsync(number % 9),
                 0 => run.Client.Crate(key).SpoilAsync(),
                 1 => run.Client.TransactAsync(transaction =>
                 {
@@ -127,6 +128,9 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
 
         // Counts and offsets then take several calls.
         Array.ForEach(builds, build => build.IndexAnswerWork = 40);
+
+        // Some seals are then past the limit, and no labels.
+        Array.ForEach(builds, build => build.MostIndexedItems = CrateBase.Labels.Length);
         return builds;
     }
 
