@@ -56,9 +56,13 @@ internal sealed class KnownTypes
     /// <summary>All machines in a namespace or type of the compilation, however deep.</summary>
     public IEnumerable<INamedTypeSymbol> MachinesIn(INamespaceOrTypeSymbol container) => container.AllTypes().Where(IsMachine);
 
-    /// <summary>Whether the members of the type are a machine's: it is one, or an abstract class with handlers, an export or their <c>OnRestored</c>, from which machines derive.</summary>
+    /// <summary>
+    /// Whether the members of the type are a machine's: it is one, or an abstract class with handlers, migrations, an export or their
+    /// <c>OnRestored</c>, from which machines derive.
+    /// </summary>
     public bool IsPartOfMachine(INamedTypeSymbol type) =>
-        IsMachine(type) || (IsAbstractClass(type) && (type.GetMembers().Any(IsHandler) || SnapshotShape.MethodsOf(type).Any() || (!type.GetMembers(KnownNames.OnRestored).IsEmpty && MachinesMadeOf(type).Any())));
+        IsMachine(type) || (IsAbstractClass(type) && (type.GetMembers().Any(member => IsHandler(member) || IsMigration(member))
+            || SnapshotShape.MethodsOf(type).Any() || (!type.GetMembers(KnownNames.OnRestored).IsEmpty && MachinesMadeOf(type).Any())));
 
     public bool IsHandler(ISymbol method) => IsCommand(method) || IsQuery(method);
 
@@ -120,18 +124,8 @@ internal sealed class KnownTypes
     private static bool IsAbstractClass(INamedTypeSymbol type) => type is { IsAbstract: true, TypeKind: TypeKind.Class };
 
     /// <summary>A method that overrides a handler is one, whether it is marked itself or not.</summary>
-    private static bool IsMarked(ISymbol member, INamedTypeSymbol attribute)
-    {
-        for (ISymbol? current = member; current is not null; current = (current as IMethodSymbol)?.OverriddenMethod)
-        {
-            if (Find(current, attribute) is not null)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+    private static bool IsMarked(ISymbol member, INamedTypeSymbol attribute) => Find(member, attribute) is not null
+        || (member.IsOverride && DeclaredAttributes.OverriddenBy(member).Any(above => Find(above, attribute) is not null));
 
     private static AttributeData? Find(ISymbol symbol, INamedTypeSymbol attribute)
     {

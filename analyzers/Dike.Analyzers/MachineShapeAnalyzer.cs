@@ -29,7 +29,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
         DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
-        DIKE0083_EventInvalid.Descriptor,
+        DIKE0083_EventInvalid.Descriptor, DIKE0085_AttributeIgnored.Descriptor,
         DIKE0134_WorkflowStateWritten.Descriptor, DIKE0135_ValidatorWrites.Descriptor,
         DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor, DIKE0102_LifetimeInvalid.Descriptor,
         DIKE0103_CompensationSkipped.Descriptor, DIKE0104_RaceLoserGoesOn.Descriptor, DIKE0105_BlockIsUnclear.Descriptor,
@@ -42,6 +42,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         context.EnableConcurrentExecution();
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, ReportStrayMigrations));
+        context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, DIKE0085_AttributeIgnored.Register));
         context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, WorkflowRules.Register));
         context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, DIKE0078_LazyTransactionCommands.Register));
         context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, DIKE0127_PageAfterOperator.Register));
@@ -154,6 +155,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0126_CheckIsSkipped.Check(machine))
                 .Concat(DIKE0076_MigrationInvalid.Check(machine))
                 .Concat(DIKE0080_EffectInvalid.Check(machine))
-                .Concat(DIKE0083_EventInvalid.Check(machine));
+                .Concat(DIKE0083_EventInvalid.Check(machine))
+                .Concat(DIKE0085_AttributeIgnored.Check(machine));
     }
 }

@@ -66,7 +66,8 @@ public sealed class DescriptorTests
 
         const string Generated = "partial void OnRestored();";
         foreach (string example in page.Split("```csharp").Skip(1).Take(2).Select(block => block.Split("```")[0])
-            .Select(code => id is DIKE0083_EventInvalid.Id or DIKE0115_IndexInvalid.Id or DIKE0116_UniqueInvalid.Id ? Verify.WithUsings(code)
+            .Select(code => id is DIKE0083_EventInvalid.Id or DIKE0085_AttributeIgnored.Id or DIKE0115_IndexInvalid.Id or DIKE0116_UniqueInvalid.Id
+                ? Verify.WithUsings(code)
                 : code.Contains("[assembly: S", StringComparison.Ordinal) ? Verify.WithUsings(code + "[StateMachine] partial class M;")
                 : Verify.InMachine(Generated + code)))
         {

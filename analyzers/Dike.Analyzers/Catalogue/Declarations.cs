@@ -28,7 +28,23 @@ internal sealed class Declarations(Projects projects)
             SymbolNames.NamedArgument(attribute, "Reason", "move it into the reply delegate or an [Effect], or pass its result as an argument"));
     }
 
-    public CatalogueRow? Find(ISymbol member)
+    public CatalogueRow? Find(ISymbol member) => FindOwn(member) ?? FindInherited(member);
+
+    /// <summary>An override or implementation is as nondeterministic as its base. <c>[Deterministic]</c> vouches for one body only.</summary>
+    private static CatalogueRow? FindInherited(ISymbol member)
+    {
+        if (member is not { ContainingType: { } type } || member.IsOfFramework())
+        {
+            return null;
+        }
+
+        CatalogueRow? nearest = DeclaredAttributes.OverriddenBy(member).Concat(DeclaredAttributes.ImplementedBy(member, type))
+            .Where(above => !above.IsOfFramework()).SelectMany(DocumentationIds.Scopes)
+            .SelectMany(scope => RowsOf(scope.GetAttributes())).FirstOrDefault();
+        return nearest is { Verdict: Verdict.Error } ? nearest : null;
+    }
+
+    private CatalogueRow? FindOwn(ISymbol member)
     {
         if (member.IsOf(projects.Own))
         {

@@ -134,7 +134,7 @@ internal sealed class InitialValues(MachineShape machine, Compilation compilatio
     /// <summary>Editors turn these spellings into each other unasked. A capacity or comparer is no content.</summary>
     private bool IsEmpty(IOperation? value, ITypeSymbol? type) => type is not null && machine.Types.Classify(type) is { Object: null, Form: not (TypeForm.Packable or TypeForm.Union or TypeForm.Converted or TypeForm.Scalar) } && value switch
     {
-        ICollectionExpressionOperation collection => collection.Elements.IsEmpty,
+        ICollectionExpressionOperation collection => collection.Elements.IsEmpty && !CollectionExpressions.HasUnknownPart(value.Syntax),
         IObjectCreationOperation { Type: { IsReferenceType: true } kind } made => IsCollection(kind) && made.Initializer?.Initializers.IsEmpty != false
             && made.Arguments.All(argument => argument.Parameter!.Name is "capacity" or "comparer"),
         IArrayCreationOperation array => array.DimensionSizes.FirstOrDefault()?.ConstantValue.Value is 0,

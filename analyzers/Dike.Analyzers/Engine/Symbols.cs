@@ -62,13 +62,7 @@ internal static class Symbols
             .FirstOrDefault(member => method.IsSame(member.AssociatedExtensionImplementation)) ?? method;
 
     /// <summary>The attribute may stand on a property or on the field behind it, and counts for both.</summary>
-    public static bool IsTransient(this ISymbol member) => SymbolNames.HasAttribute(member, KnownNames.TransientAttribute) || member switch
-    {
-        IFieldSymbol { AssociatedSymbol: { } property } => SymbolNames.HasAttribute(property, KnownNames.TransientAttribute),
-        IPropertySymbol { ContainingType: { } owner } when !member.IsOfFramework() =>
-            owner.GetMembers($"<{member.Name}>k__BackingField").Any(field => SymbolNames.HasAttribute(field, KnownNames.TransientAttribute)),
-        _ => false,
-    };
+    public static bool IsTransient(this ISymbol member) => !member.IsOfFramework() && DeclaredAttributes.IsTransient(member);
 
     /// <summary>The type and the classes that it derives from.</summary>
     public static IEnumerable<ITypeSymbol> Levels(this ITypeSymbol? type)

@@ -56,6 +56,7 @@ internal sealed class FrameworkReads(IMethodSymbol command)
 
     /// <summary>The <c>Add</c> of a queue or a stack is an extension of the user's, and is not in the tree.</summary>
     public static bool IsFilledByFramework(ICollectionExpressionOperation items) => IsOfCollections(items.Type)
+        && !CollectionExpressions.HasUnknownPart(items.Syntax)
         && (items.Elements.IsEmpty || items.ConstructMethod is not { MethodKind: MethodKind.Constructor } || items.Type!.Name is "List" or "HashSet");
 
     /// <summary>An array, a span or memory, or a type of .NET's generic or immutable collections, which may be an interface.</summary>

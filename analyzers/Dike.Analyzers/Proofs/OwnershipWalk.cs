@@ -204,6 +204,7 @@ internal sealed class OwnershipWalk(BodyProofs proofs, ISymbol member)
 
     private bool IsMadeAnew(ICollectionExpressionOperation items) => _state.ShapeOf(items.Type!).Form switch
     {
+        _ when CollectionExpressions.HasUnknownPart(items.Syntax) => false,
         TypeForm.ReadOnlyList => items.Elements.IsEmpty,
         var form => form is not (TypeForm.Unsupported or TypeForm.Object or TypeForm.Packable) && (!items.Type.Parts().Any(_state.IsUnique) || !items.Elements.Any(item => item is ISpreadOperation)),
     };

@@ -37,5 +37,5 @@ internal static class DIKE0064_CouldBeProven
         TypePart.AllOf(machine).Exists(part => !machine.Types.SubclassesOf(part.Shape).IsEmpty);
 
     /// <summary>That of the shape may be an equal one of another method.</summary>
-    private static AttributeData? AttributeOf(HandlerShape handler) => handler.Method.GetAttributes().FirstOrDefault(attribute => attribute.AttributeClass.Is(KnownNames.CommandAttribute));
+    private static AttributeData? AttributeOf(HandlerShape handler) => SymbolNames.FindAttribute(handler.Method, KnownNames.CommandAttribute);
 }

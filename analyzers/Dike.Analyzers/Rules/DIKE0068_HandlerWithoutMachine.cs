@@ -25,11 +25,15 @@ internal static class DIKE0068_HandlerWithoutMachine
     public static IMethodSymbol[] Find(Compilation compilation, KnownTypes types) =>
     [
         .. from type in compilation.Assembly.GlobalNamespace.AllTypes()
-           where !type.IsAbstract && type.DeclaringSyntaxReferences.Any(part => SeemsToHaveHandlers(part.GetSyntax())) && !type.Levels().OfType<INamedTypeSymbol>().Any(types.IsPartOfMachine)
-           from handler in type.GetMembers().OfType<IMethodSymbol>().Where(one => types.IsHandler(one) || EffectShapes.IsEffect(one)).Take(1)
+           where !type.IsAbstract && type.DeclaringSyntaxReferences.Any(part => SeemsToHaveHandlers(part.GetSyntax())) && !types.IsMachine(type)
+           from handler in type.GetMembers().OfType<IMethodSymbol>().Where(one => IsStray(one, types)).Take(1)
            where !types.MachinesIn(compilation.Assembly.GlobalNamespace).Any(machine => Implementations.IsBelow(machine, type))
            select handler,
     ];
+
+    /// <summary>A subclass of a machine or of its base, such as a test double, may override handlers, but cannot add any.</summary>
+    public static bool IsStray(ISymbol member, KnownTypes types) => (types.IsHandler(member) || EffectShapes.IsEffect(member))
+        && !(member.IsOverride && member.ContainingType.Levels().OfType<INamedTypeSymbol>().Any(types.IsPartOfMachine));
 
     public static Diagnostic Create(IMethodSymbol handler) => Diagnostic.Create(Descriptor, handler.Locations[0], handler.Name, handler.ContainingType.Name);
 

@@ -25,7 +25,7 @@ internal static class DIKE0083_EventInvalid
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>
         from declared in machine.Events
         where declared.Problem is not null && declared.Type.TypeKind != TypeKind.Error
-        let location = declared.Attribute.ApplicationSyntaxReference?.GetSyntax().GetLocation()
+        let location = MachineLocation.Of(machine, declared.Attribute)
         let path = FaultPath.Of(declared.Type.Name, declared.Type, inState: false, machine.Types)
         select Diagnostic.Create(Descriptor, location, NameOf(declared.Type), path.Contains('.') ? $"{path}: {declared.Problem}" : declared.Problem);
 

@@ -61,7 +61,7 @@ internal static class DIKE0084_ConstantIsStored
 
     /// <summary>A migration gives each key a value of its own.</summary>
     private static bool IsMigrated(StateMember member, MachineShape machine) => MachineLevels.MembersOf(machine.Type)
-        .SelectMany(method => method.GetAttributes()).Where(attribute => attribute.AttributeClass.Is("Dike.MigrateAttribute"))
+        .SelectMany(method => DeclaredAttributes.On(method, KnownNames.MigrateAttribute))
         .Select(attribute => attribute.ConstructorArguments.FirstOrDefault())
         .Any(name => name.Kind == TypedConstantKind.Primitive && member.Name.Equals(name.Value));
 }

@@ -20,5 +20,5 @@ internal static class DIKE0115_IndexInvalid
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>
         from index in IndexShape.Find(machine)
         where index.Problem is not null
-        select Diagnostic.Create(Descriptor, index.Attribute.ApplicationSyntaxReference?.GetSyntax().GetLocation(), index.Name, index.Problem);
+        select Diagnostic.Create(Descriptor, MachineLocation.Of(machine, index.Attribute), index.Name, index.Problem);
 }

@@ -20,11 +20,5 @@ internal static class DIKE0116_UniqueInvalid
     public static IEnumerable<Diagnostic> Check(MachineShape machine) =>
         from rule in UniqueShape.Find(machine)
         where rule.Problem is not null
-        select Diagnostic.Create(Descriptor, LocationOf(rule, machine), rule.Name, rule.Problem);
-
-    /// <summary>A rule of another project is reported at the machine that inherits it.</summary>
-    private static Location LocationOf(UniqueShape rule, MachineShape machine) =>
-        rule.Attribute.ApplicationSyntaxReference is { } syntax && machine.Types.Compilation.ContainsSyntaxTree(syntax.SyntaxTree)
-            ? syntax.GetSyntax().GetLocation()
-            : MachineLocation.Of(machine);
+        select Diagnostic.Create(Descriptor, MachineLocation.Of(machine, rule.Attribute), rule.Name, rule.Problem);
 }

@@ -15,6 +15,12 @@ internal static class MachineLocation
     public static Location Of(INamedTypeSymbol machine, ISymbol member) =>
         SymbolEqualityComparer.Default.Equals(member.ContainingType, machine) ? member.Locations[0] : Of(machine);
 
+    /// <summary>Where a fault of a class's attribute is shown: there, or at the machine that inherits it from another project.</summary>
+    public static Location Of(MachineShape machine, AttributeData attribute) =>
+        attribute.ApplicationSyntaxReference is { } syntax && machine.Types.Compilation.ContainsSyntaxTree(syntax.SyntaxTree)
+            ? syntax.GetSyntax().GetLocation()
+            : Of(machine);
+
     private static Location Of(INamedTypeSymbol machine)
     {
         AttributeData? attribute = SymbolNames.FindAttribute(machine, KnownNames.StateMachineAttribute);

@@ -47,7 +47,7 @@ internal sealed class StateParts
 
     /// <summary>Whether what is given to this member stands inside a value of the state, and gets the default comparer from a restore.</summary>
     public bool Keeps(ISymbol member) =>
-        !member.IsStatic && IsOfState(member.ContainingType) && !_keepingComparer.Contains(member) && !SymbolNames.HasAttribute(member, KnownNames.TransientAttribute);
+        !member.IsStatic && IsOfState(member.ContainingType) && !_keepingComparer.Contains(member) && !DeclaredAttributes.IsTransient(member);
 
     private bool IsOfState(ITypeSymbol type) => _members.Contains(type) || _nested.Contains(type);
 }

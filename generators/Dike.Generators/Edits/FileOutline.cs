@@ -80,12 +80,15 @@ internal sealed class FileOutline
     }
 
     /// <summary>A directive holds beyond the body that it stands in, and a method that uses a parameter of a primary constructor makes a field of it.</summary>
-    /// <remarks>A model has the hash of a migration method's body.</remarks>
+    /// <remarks>A model has the hash of a migration method's body. The other part of a partial method may have the attribute.</remarks>
     private static bool IsPlainBody(SyntaxNode node) =>
         node is BlockSyntax or ArrowExpressionClauseSyntax
         && node is { ContainsDirectives: false, Parent: MethodDeclarationSyntax { Parent: TypeDeclarationSyntax { ParameterList: null } } }
-        && !((MethodDeclarationSyntax)node.Parent).AttributeLists.SelectMany(list => list.Attributes)
-            .Any(attribute => NameOf(attribute.Name.GetLastToken().ValueText) == "Migrate");
+        && !MayMigrate((MethodDeclarationSyntax)node.Parent);
+
+    private static bool MayMigrate(MethodDeclarationSyntax method) =>
+        (method.Modifiers.Any(SyntaxKind.StaticKeyword) && method.Modifiers.Any(SyntaxKind.PartialKeyword))
+        || method.AttributeLists.SelectMany(list => list.Attributes).Any(attribute => NameOf(attribute.Name.GetLastToken().ValueText) == "Migrate");
 
     /// <summary>A name may also be written with escapes, in documentation with entities, and with characters beyond ASCII that do not count.</summary>
     private bool MayHave(HashSet<string> names)

@@ -46,11 +46,7 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
             reach.AddFact("creates");
         }
 
-        // Release 0.5 ignored these rules, so its commands must not be replayed under them. The library's hash has their details.
-        if (UniqueShape.OfOtherProjects(machine.Type).Any())
-        {
-            reach.AddFact("inherits unique rules");
-        }
+        AddInherited(reach);
 
         // Any command may publish, even through a library. The header has the names of the events.
         reach.AddData(machine.ValidEvents.Select(declared => declared.Type));
@@ -66,6 +62,23 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
             .Select(machine.Type.FindImplementationForInterfaceMember));
         reach.AddAll(sources.Hooks);
         return Finish(reach, CodePart.Machine);
+    }
+
+    /// <summary>Release 0.5 ignored these declarations, so its commands must not be replayed under them. Other hashes have their details.</summary>
+    private void AddInherited(Reach reach)
+    {
+        Add("inherits unique rules", KnownNames.UniqueAttribute, MachineLevels.Of(machine.Type));
+        Add("inherits events", KnownNames.PublishesAttribute, [machine.Type]);
+        Add("inherits signals", KnownNames.AwaitsAttribute, [machine.Type]);
+        Add("inherits updates", KnownNames.UpdateAttribute, [machine.Type]);
+
+        void Add(string fact, string attribute, IEnumerable<INamedTypeSymbol> alwaysRead)
+        {
+            if (DeclaredAttributes.OfMachine(machine.Type, attribute).Count > DeclaredAttributes.OfLevels(alwaysRead, attribute).Count)
+            {
+                reach.AddFact(fact);
+            }
+        }
     }
 
     private CodePart Finish(Reach reach, string name)
@@ -88,7 +101,7 @@ internal sealed class MachineParts(MachineShape machine, SourcePieces sources, L
     private static bool IsInterfaceWithoutCode(ISymbol symbol) => symbol is INamedTypeSymbol { TypeKind: TypeKind.Interface } role
         && role.AllInterfaces.Add(role).SelectMany(one => one.GetMembers()).All(member => member.IsAbstract);
 
-    private static bool IsMigration(IMethodSymbol method) => SymbolNames.HasAttribute(method, "Dike.MigrateAttribute");
+    private static bool IsMigration(IMethodSymbol method) => SymbolNames.HasAttribute(method, KnownNames.MigrateAttribute);
 
     private bool RunsImplicitly(ISymbol member) => member switch
     {

@@ -32,6 +32,7 @@ internal sealed class ComputedValues(Compilation compilation)
             ArgumentsOf(made.Arguments) is { } given && (made.Initializer is null ? "" : Joined(made.Initializer.Initializers.Select(PartOf), all => $" {{ {all} }}")) is { } rest ? $"new {type}{given}{rest}" : null,
         IArrayCreationOperation { Initializer: { } items } => Joined(items.ElementValues.Select(Of), all => $"new {type} {{ {all} }}"),
         IArrayCreationOperation { DimensionSizes.Length: 1, Type: IArrayTypeSymbol { ElementType: not IArrayTypeSymbol and var item } } array => Joined(array.DimensionSizes.Select(Of), size => $"new {TypeNames.ForCodec(item)}[{size}]"),
+        ICollectionExpressionOperation when CollectionExpressions.HasUnknownPart(value.Syntax) => null,
         ICollectionExpressionOperation collection => Joined(collection.Elements.Select(Of), all => $"[{all}]"),
         ITupleOperation tuple => Joined(tuple.Elements.Select(Of), all => all),
         IFieldReferenceOperation or IPropertyReferenceOperation { Arguments.IsEmpty: true } when value is IMemberReferenceOperation read => MemberOf(read.Instance, (read.Member as IFieldSymbol)?.CorrespondingTupleField ?? read.Member),

@@ -34,8 +34,9 @@ internal sealed class FixedValues(Compilation compilation)
         IObjectCreationOperation { Constructor: { } constructor } => IsOfFramework(constructor) || IsPlain(constructor),
         IInvocationOperation call => IsOfFramework(call.TargetMethod),
         IMemberReferenceOperation read => IsOfFramework(read.Member) || IsPlain(read.Member),
+        ICollectionExpressionOperation => !CollectionExpressions.HasUnknownPart(value.Syntax),
         _ => value is ISymbolInitializerOperation or IBlockOperation or IReturnOperation or IDefaultValueOperation or IArgumentOperation
-            or IArrayCreationOperation or IArrayInitializerOperation or ICollectionExpressionOperation or ITupleOperation
+            or IArrayCreationOperation or IArrayInitializerOperation or ITupleOperation
             or IObjectOrCollectionInitializerOperation or ISimpleAssignmentOperation or IInstanceReferenceOperation or IParameterReferenceOperation,
     });
 

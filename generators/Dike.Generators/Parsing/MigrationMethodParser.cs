@@ -21,7 +21,7 @@ internal sealed class MigrationMethodParser
         _places = places;
         foreach (IMethodSymbol method in MachineLevels.MembersOf(machine.Type).OfType<IMethodSymbol>())
         {
-            foreach (AttributeData attribute in MigrationParser.AttributesOf(method, KnownNames.MigrateAttribute))
+            foreach (AttributeData attribute in DeclaredAttributes.On(method, KnownNames.MigrateAttribute))
             {
                 if (attribute.AttributeConstructor is not null && Add(method, attribute) is { } problem)
                 {

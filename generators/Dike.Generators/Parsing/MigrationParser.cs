@@ -19,6 +19,7 @@ internal sealed class MigrationParser
         (_machine, _places) = (machine, new StoredPlaces(machine));
         AddRemoved();
         AddRenames();
+        RefuseStrayRenames();
         AddClaims();
         _methods = new MigrationMethodParser(machine, _places, Faults);
     }
@@ -48,25 +49,12 @@ internal sealed class MigrationParser
             Faults.Select(fault => $"the migration of '{fault.Symbol.Name}' is invalid: {fault.Problem}").FirstOrDefault());
     }
 
-    public static IEnumerable<AttributeData> AttributesOf(ISymbol symbol, string name) =>
-        !SymbolNames.HasAttribute(symbol, name) ? [] : symbol.GetAttributes().Where(attribute => attribute.AttributeClass?.ToDisplayString() == name);
-
     private static bool IsName(string name) => name.Split('.').All(SyntaxFacts.IsValidIdentifier);
 
     public static IEnumerable<string> OldNamesOf(StoredPlace place) =>
-        place.Symbol is IMethodSymbol ? [] : OldNamesIn(AttributesOf(place, KnownNames.RenamedFromAttribute)).Distinct();
+        place.Symbol is IMethodSymbol ? [] : OldNamesIn(place.AttributesNamed(KnownNames.RenamedFromAttribute)).Distinct();
 
-    /// <summary>The attribute of a member may also be on its backing field, or on the constructor parameter that declares it.</summary>
-    private static IEnumerable<AttributeData> AttributesOf(StoredPlace place, string name) => place.Symbol switch
-    {
-        ITypeSymbol => [],
-        IFieldSymbol or IPropertySymbol when place.Symbol.ContainingType is { } type => type.InstanceConstructors
-            .SelectMany(constructor => constructor.Parameters).Where(parameter => parameter.Name == place.Name)
-            .Concat(type.GetMembers($"<{place.Name}>k__BackingField")).Append(place.Symbol).SelectMany(symbol => AttributesOf(symbol, name)),
-        _ => AttributesOf(place.Symbol, name),
-    };
-
-    private static IEnumerable<string> OldNamesOf(ISymbol symbol) => OldNamesIn(AttributesOf(symbol, KnownNames.RenamedFromAttribute));
+    private static IEnumerable<string> OldNamesOf(ISymbol symbol) => OldNamesIn(DeclaredAttributes.On(symbol, KnownNames.RenamedFromAttribute));
 
     private static IEnumerable<string> OldNamesIn(IEnumerable<AttributeData> renames) => renames.Where(one => ElementOf(one) is null).Select(NameIn);
 
@@ -114,14 +102,24 @@ internal sealed class MigrationParser
         {
             Faults.Add((_machine.Type, $"[RenamedFrom] does not rename a machine. Keep its wire name with [StateMachine(\"{machine}\")]"));
         }
+    }
 
+    private void RefuseStrayRenames()
+    {
+        INamedTypeSymbol[] levels =
+            [.. MachineLevels.AllOf(_machine.Type).Select(level => WholeTypes.WithAttributes(level, _machine.Types.Compilation))];
+        ISymbol[] members = [.. levels.SelectMany(level => level.GetMembers())];
         Faults.AddRange(
-            from method in _machine.Type.GetMembers().OfType<IMethodSymbol>()
+            from level in levels.Skip(1)
+            where OldNamesOf(level).Any()
+            select ((ISymbol)level, "the name of a machine's base class is not stored, so [RenamedFrom] has no effect. Remove it"));
+        Faults.AddRange(
+            from method in members.Concat(_machine.Type.AllInterfaces.SelectMany(role => role.GetMembers())).OfType<IMethodSymbol>()
             from name in OldNamesOf(method)
             select ((ISymbol)method, $"[RenamedFrom] does not rename a method. Keep its wire name, as in [Command(\"{name}\")]"));
         Faults.AddRange(
-            from member in _machine.Type.GetMembers()
-            where member is IFieldSymbol { IsImplicitlyDeclared: false } or IPropertySymbol && OldNamesOf(member).Any()
+            from member in members
+            where member is IFieldSymbol { CanBeReferencedByName: true } or IPropertySymbol && OldNamesOf(member).Any()
             where !_machine.State.Any(stored => stored.Name == member.Name)
             select (member, "it is not stored, so [RenamedFrom] has no effect. Move the attribute to the stored member"));
     }
@@ -130,7 +128,7 @@ internal sealed class MigrationParser
     {
         foreach (StoredPlace place in _places.All)
         {
-            foreach (AttributeData rename in AttributesOf(place, KnownNames.RenamedFromAttribute).Where(one => ElementOf(one) is not null))
+            foreach (AttributeData rename in place.AttributesNamed(KnownNames.RenamedFromAttribute).Where(one => ElementOf(one) is not null))
             {
                 (string was, string now) = (NameIn(rename), ElementOf(rename)!);
                 string[] elements = [.. TupleNotes.NamesIn(place.Type)];
@@ -139,7 +137,7 @@ internal sealed class MigrationParser
                 Add(new(SchemaNote.Claim, place.Place, $"{was}>{now}"), place.Symbol, problem);
             }
 
-            foreach (AttributeData unit in AttributesOf(place, KnownNames.SameUnitAsAttribute))
+            foreach (AttributeData unit in place.AttributesNamed(KnownNames.SameUnitAsAttribute))
             {
                 string earlier = (unit.ConstructorArguments.FirstOrDefault().Value as ITypeSymbol)?.Name ?? "";
                 string? problem = WireType.SizeOf(earlier) is null ? "[SameUnitAs] takes the number's earlier type alone, as in typeof(int)" : null;

@@ -54,7 +54,8 @@ internal static class Rankings
     /// <summary>Whether it makes a collection without being given a comparer.</summary>
     public static bool HasNoComparer(ExpressionSyntax value) => value switch
     {
-        CollectionExpressionSyntax or MemberAccessExpressionSyntax { Expression: GenericNameSyntax, Name.Identifier.ValueText: "Empty" } => true,
+        CollectionExpressionSyntax => !CollectionExpressions.HasUnknownPart(value),
+        MemberAccessExpressionSyntax { Expression: GenericNameSyntax, Name.Identifier.ValueText: "Empty" } => true,
         BaseObjectCreationExpressionSyntax creation => creation.ArgumentList?.Arguments.All(argument => argument.Expression is LiteralExpressionSyntax) != false,
         InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "ToHashSet" or "ToDictionary" or "ToImmutableHashSet" or "ToImmutableDictionary" } } call =>
             call.ArgumentList.Arguments.All(argument => argument.Expression is LambdaExpressionSyntax),

@@ -11,7 +11,13 @@ namespace Dike.Generators.Parsing;
 /// <param name="Symbol">Its declaration.</param>
 /// <param name="Type">Its type.</param>
 /// <param name="Holder">The class or struct that has it; null unless a migration method can convert it.</param>
-internal sealed record StoredPlace(string Place, string Owner, string Name, ISymbol Symbol, ITypeSymbol Type, ITypeSymbol? Holder = null);
+internal sealed record StoredPlace(string Place, string Owner, string Name, ISymbol Symbol, ITypeSymbol Type, ITypeSymbol? Holder = null)
+{
+    /// <summary>All that may carry its attributes, such as an override or the field behind a property.</summary>
+    public ISymbol[] Declarations { get; init; } = Symbol is ITypeSymbol ? [] : [Symbol];
+
+    public IEnumerable<AttributeData> AttributesNamed(string name) => Declarations.SelectMany(declared => DeclaredAttributes.On(declared, name));
+}
 
 /// <summary>Lists all types and places of a valid machine.</summary>
 internal sealed class StoredPlaces
@@ -25,7 +31,7 @@ internal sealed class StoredPlaces
         _types = machine.Types;
         foreach (StateMember member in machine.State)
         {
-            Add(new(member.Name, "", member.Name, member.Field.Declared, member.Field.Type, machine.Type));
+            Add(WithDeclarations(new(member.Name, "", member.Name, member.Field.Declared, member.Field.Type, machine.Type)));
         }
 
         foreach (SnapshotShape snapshot in machine.Snapshots)
@@ -35,7 +41,7 @@ internal sealed class StoredPlaces
 
         foreach (HandlerShape handler in machine.Handlers.Where(handler => handler.Problem == HandlerProblem.None))
         {
-            AddHandler(handler);
+            AddHandler(handler, machine.Type);
         }
 
         foreach (EventShape declared in machine.ValidEvents)
@@ -60,7 +66,7 @@ internal sealed class StoredPlaces
         if (shape.Form is TypeForm.Object or TypeForm.Enum or TypeForm.Converted && ContractLines.NameOf(type) is var owner && _named.Add(owner))
         {
             Types.Add(type);
-            All.AddRange(MembersOf(shape, owner));
+            All.AddRange(MembersOf(shape, owner).Select(WithDeclarations));
         }
 
         foreach (ITypeSymbol part in shape.Arguments.Concat(_types.SubclassesOf(shape)))
@@ -76,16 +82,24 @@ internal sealed class StoredPlaces
         _ => shape.Type.GetMembers().OfType<IFieldSymbol>().Select(one => new StoredPlace($"{owner}.{one.Name}", owner, one.Name, one, one.Type)),
     };
 
-    private void AddHandler(HandlerShape handler)
+    private StoredPlace WithDeclarations(StoredPlace member) => member.Holder is INamedTypeSymbol holder
+        ? member with { Declarations = [member.Symbol, .. DeclaredAttributes.DeclarationsOfMember(holder, member.Name, _types.Compilation)] }
+        : member;
+
+    private void AddHandler(HandlerShape handler, INamedTypeSymbol machine)
     {
+        IMethodSymbol[] methods = [.. DeclaredAttributes.DeclarationsOfMethod(machine, handler.Method)];
         foreach (IParameterSymbol parameter in handler.WireParameters)
         {
-            Add(new($"{handler.WireName}({parameter.Name})", handler.WireName, parameter.Name, parameter, parameter.Type));
+            Add(new($"{handler.WireName}({parameter.Name})", handler.WireName, parameter.Name, parameter, parameter.Type)
+            {
+                Declarations = [.. methods.Select(method => method.Parameters[parameter.Ordinal])],
+            });
         }
 
         if (handler.Result is { } result)
         {
-            Add(new(handler.WireName + "()", handler.WireName, "", handler.Method, result));
+            Add(new(handler.WireName + "()", handler.WireName, "", handler.Method, result) { Declarations = [.. methods] });
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed class Converters
     public Converters(Compilation compilation)
     {
         _compilation = compilation;
-        foreach (AttributeData attribute in compilation.Assembly.GetAttributes().Where(one => one.AttributeClass is { } kind && SymbolNames.Is(kind, KnownNames.SurrogateConverterAttribute)))
+        foreach (AttributeData attribute in DeclaredAttributes.On(compilation.Assembly, KnownNames.SurrogateConverterAttribute))
         {
             if (attribute.ConstructorArguments.FirstOrDefault() is { Kind: TypedConstantKind.Type, Value: INamedTypeSymbol { TypeKind: not TypeKind.Error } named })
             {

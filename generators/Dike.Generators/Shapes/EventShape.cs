@@ -25,10 +25,9 @@ internal sealed record EventShape(AttributeData Attribute, ITypeSymbol Type, str
     public static bool IsPublish(ISymbol symbol) =>
         symbol is IMethodSymbol { Name: "Publish", ContainingType: { } type } && SymbolNames.Is(type, KnownNames.CommandContext);
 
-    /// <summary>What one class declares, unchecked.</summary>
-    public static IEnumerable<EventShape> DeclaredBy(INamedTypeSymbol level) =>
-        from attribute in level.GetAttributes()
-        where attribute.AttributeClass is { } mark && SymbolNames.Is(mark, KnownNames.PublishesAttribute)
+    /// <summary>What a machine and its base classes declare, unchecked.</summary>
+    public static IEnumerable<EventShape> DeclaredBy(INamedTypeSymbol machine) =>
+        from attribute in DeclaredAttributes.OfMachine(machine, KnownNames.PublishesAttribute)
         let type = attribute.AttributeClass!.TypeArguments[0].WithNullableAnnotation(NullableAnnotation.NotAnnotated)
         select new EventShape(attribute, type, SymbolNames.NamedArgument(attribute, "Name", type.Name));
 

@@ -26,7 +26,9 @@ internal sealed class HandlerShapes(TypeClassifier types, INamedTypeSymbol machi
     {
         HandlerShape[] marked = [.. MachineLevels.MembersOf(machine).OfType<IMethodSymbol>().Select(Inspect).OfType<HandlerShape>()
             .Where(handler => handler.Problem != HandlerProblem.NotAccessible || SymbolEqualityComparer.Default.Equals(handler.Method.ContainingAssembly, machine.ContainingAssembly))];
-        var overridden = new HashSet<ISymbol>(marked.SelectMany(handler => OverriddenBy(handler.Method)), SymbolEqualityComparer.Default);
+
+        // A handler that overrides another one, and is marked itself, stands for both.
+        var overridden = new HashSet<ISymbol>(marked.SelectMany(one => DeclaredAttributes.OverriddenBy(one.Method)), SymbolEqualityComparer.Default);
         List<HandlerShape> handlers =
         [
             .. marked.Where(handler => !overridden.Contains(handler.Method))
@@ -40,15 +42,6 @@ internal sealed class HandlerShapes(TypeClassifier types, INamedTypeSymbol machi
         }
 
         return [.. handlers.Select(handler => EffectShapes.WithResultCommand(handler, handlers))];
-    }
-
-    /// <summary>A handler that overrides another one, and is marked itself, stands for both.</summary>
-    private static IEnumerable<IMethodSymbol> OverriddenBy(IMethodSymbol method)
-    {
-        for (IMethodSymbol? overridden = method.OverriddenMethod; overridden is not null; overridden = overridden.OverriddenMethod)
-        {
-            yield return overridden;
-        }
     }
 
     /// <summary>The later one of two handlers with one number is at fault; the first keeps its place so that callers go on compiling.</summary>

@@ -52,13 +52,18 @@ internal sealed class IndexPathShape(MachineShape machine, string path)
                 + "copy the value into a field of the machine, and index that";
         }
 
-        (string Name, ITypeSymbol Type)[] stored = _shape is null
-            ? [.. machine.State.Select(member => (member.Name, member.Field.Type))]
-            : [.. _shape.Object!.Members.Select(member => (member.Name, member.Type))];
-        if (Array.Find(stored, member => member.Name == name).Type is not { } type)
+        (string Name, ITypeSymbol Type, INamedTypeSymbol Level)[] stored = _shape is null
+            ? [.. machine.State.Select(member => (member.Name, member.Field.Type, member.Field.Level))]
+            : [.. _shape.Object!.Members.Select(member => (member.Name, member.Type, member.Level))];
+        if (Array.Find(stored, member => member.Name == name) is not { Type: { } type, Level: var level })
         {
             return $"{NameOf(_shape?.Type ?? machine.Type)} stores no member '{name}'; use one of "
                 + $"{string.Join(", ", stored.Select(member => member.Name))}, and write a nested member with its path, as \"_profile.Email\"";
+        }
+
+        if (StoredReads.FindProblem(_shape?.Type as INamedTypeSymbol ?? machine.Type, level, name, _types.Compilation) is { } problem)
+        {
+            return problem;
         }
 
         _names.Add(name);

@@ -35,7 +35,7 @@ internal sealed record IndexShape(AttributeData Attribute, string Name, Immutabl
     public static List<IndexShape> Find(MachineShape machine)
     {
         List<IndexShape> indexes = [];
-        foreach (AttributeData attribute in machine.Type.GetAttributes().Where(one => IsAttribute(one.AttributeClass)))
+        foreach (AttributeData attribute in DeclaredAttributes.OfMachine(machine.Type, KnownNames.StateIndexAttribute))
         {
             if (machine.Problem == MachineProblem.None && attribute.ConstructorArguments is { Length: 2 } arguments)
             {

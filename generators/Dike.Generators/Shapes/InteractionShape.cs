@@ -7,9 +7,6 @@ namespace Dike.Generators.Shapes;
 /// <summary>What a workflow offers its callers on request: state, updates, signals that start it, and the reuse of its key.</summary>
 internal sealed class InteractionShape(WorkflowShape workflow)
 {
-    private const string StateAttribute = "Dike.Workflows.DikeWorkflowStateAttribute";
-    private const string UpdateAttribute = "Dike.Workflows.DikeUpdateAttribute`2";
-
     /// <summary>In the order of their declaration.</summary>
     public IFieldSymbol[] State { get; } = [.. StateOf(workflow.Machine)];
 
@@ -19,7 +16,7 @@ internal sealed class InteractionShape(WorkflowShape workflow)
     public (string Name, ITypeSymbol Type)[] StartingSignals { get; } =
     [
         .. from signal in workflow.Signals
-           where workflow.Machine.GetAttributes().Any(mark => Starts(mark, signal.Type))
+           where DeclaredAttributes.OfMachine(workflow.Machine, KnownNames.AwaitsAttribute).Exists(mark => Starts(mark, signal.Type))
            select signal,
     ];
 
@@ -36,11 +33,10 @@ internal sealed class InteractionShape(WorkflowShape workflow)
         select one.Name;
 
     public static IEnumerable<IFieldSymbol> StateOf(INamedTypeSymbol machine) =>
-        machine.GetMembers().OfType<IFieldSymbol>().Where(field => SymbolNames.HasAttribute(field, StateAttribute));
+        machine.GetMembers().OfType<IFieldSymbol>().Where(field => SymbolNames.HasAttribute(field, KnownNames.WorkflowStateAttribute));
 
     public static IEnumerable<(string Name, ITypeSymbol Request, ITypeSymbol Reply)> UpdatesOf(ITypeSymbol machine) =>
-        from attribute in machine.GetAttributes()
-        where attribute.AttributeClass is { } mark && SymbolNames.Is(mark, UpdateAttribute)
+        from attribute in DeclaredAttributes.OfMachine(machine, KnownNames.UpdateAttribute)
         let request = attribute.AttributeClass!.TypeArguments[0].WithNullableAnnotation(NullableAnnotation.NotAnnotated)
         let reply = attribute.AttributeClass!.TypeArguments[1]
         select (SymbolNames.NamedArgument(attribute, "Name", request.Name), request, reply);
@@ -59,15 +55,14 @@ internal sealed class InteractionShape(WorkflowShape workflow)
         (workflow.Current, FindProblemOfStarts()),
     ];
 
-    private static bool Starts(AttributeData attribute, ITypeSymbol signal) =>
-        attribute.AttributeClass is { } mark && SymbolNames.Is(mark, KnownNames.AwaitsAttribute)
-        && SymbolEqualityComparer.Default.Equals(mark.TypeArguments[0], signal) && SymbolNames.NamedArgument(attribute, "Starts", false);
+    private static bool Starts(AttributeData awaits, ITypeSymbol signal) =>
+        SymbolEqualityComparer.Default.Equals(awaits.AttributeClass!.TypeArguments[0], signal) && SymbolNames.NamedArgument(awaits, "Starts", false);
 
     private string? FindProblem(IFieldSymbol field) => field switch
     {
         { IsStatic: true } or { IsReadOnly: true } or { IsImplicitlyDeclared: true } =>
             $"flow.State sets {field.Name}; make that a field which is neither static nor readonly",
-        _ when SymbolNames.HasAttribute(field, "Dike.TransientAttribute") => $"its state {field.Name} must be stored; remove [Transient]",
+        _ when DeclaredAttributes.IsTransient(field) => $"its state {field.Name} must be stored; remove [Transient]",
         _ when State.Length > 1
             && (!SyntaxFacts.IsValidIdentifier(ElementOf(field)) || State.Count(other => ElementOf(other) == ElementOf(field)) > 1) =>
             $"{field.Name} needs a name of its own in flow.State; rename it",

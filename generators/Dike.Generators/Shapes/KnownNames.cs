@@ -32,6 +32,8 @@ internal static class KnownNames
     public const string WorkflowBlocksAttribute = "Dike.Workflows.DikeWorkflowBlocksAttribute";
     public const string WorkflowAttribute = "Dike.Workflows.WorkflowAttribute";
     public const string AwaitsAttribute = "Dike.Workflows.AwaitsAttribute`1";
+    public const string UpdateAttribute = "Dike.Workflows.DikeUpdateAttribute`2";
+    public const string WorkflowStateAttribute = "Dike.Workflows.DikeWorkflowStateAttribute";
     public const string WorkflowContext = "Dike.Workflows.WorkflowContext";
     public const string WorkflowContextOfT = "Dike.Workflows.WorkflowContext`1";
     public const string WorkflowEffectsOfT = "Dike.Workflows.WorkflowEffects`1";

@@ -30,6 +30,9 @@ internal static class MachineLevels
         }
     }
 
+    /// <summary>The type's own class first, then its base classes of whichever project.</summary>
+    public static IEnumerable<INamedTypeSymbol> AllOf(INamedTypeSymbol type) => Of(type).Concat(ForeignOf(type));
+
     /// <summary>The members of all levels; of those in other projects only what the machine can name, for an editor sees more than a build.</summary>
     public static IEnumerable<ISymbol> MembersOf(INamedTypeSymbol machine) =>
         Of(machine).SelectMany(level => level.GetMembers()).Concat(ForeignOf(machine).SelectMany(level => level.GetMembers()).Where(member => IsInherited(member, machine)));
@@ -41,7 +44,7 @@ internal static class MachineLevels
     public static IEnumerable<INamedTypeSymbol> GenericOf(INamedTypeSymbol machine) => Of(machine).Skip(1).Where(level => level.IsGenericType);
 
     /// <summary>The method that runs behind a restore: the machine's own, or else the one that it inherits. Null if there is none.</summary>
-    public static IMethodSymbol? OnRestoredOf(INamedTypeSymbol machine) => Of(machine).Concat(ForeignOf(machine)).SelectMany(level => level.GetMembers(KnownNames.OnRestored)).OfType<IMethodSymbol>()
+    public static IMethodSymbol? OnRestoredOf(INamedTypeSymbol machine) => AllOf(machine).SelectMany(level => level.GetMembers(KnownNames.OnRestored)).OfType<IMethodSymbol>()
         .FirstOrDefault(method => IsOnRestored(method) && (SymbolEqualityComparer.Default.Equals(method.ContainingType, machine) || IsInherited(method, machine)));
 
     /// <summary>Why a machine cannot derive from what it does; null if it can.</summary>
@@ -88,7 +91,8 @@ internal static class MachineLevels
 
         return members.Select(member => member switch
         {
-            IMethodSymbol method when IsMarked(method) && !IsOpen(method) => $"has the handler {method.Name}, which cannot be called from this project; make it public",
+            IMethodSymbol method when DeclaredAttributes.HandlerMarkOn(method) is not null && !IsOpen(method) =>
+                $"has the handler {method.Name}, which cannot be called from this project; make it public",
             IMethodSymbol method when IsOnRestored(method) && !IsOpen(method) && method.DeclaredAccessibility is not (Accessibility.Protected or Accessibility.ProtectedOrInternal) =>
                 $"has an {KnownNames.OnRestored} that cannot be called from this project; make it protected",
             IEventSymbol subscribed when HiddenFields.HasField(subscribed) => $"has the event {subscribed.Name}, whose subscribers a restore would lose; give it accessors and a [Transient] field",
@@ -99,13 +103,9 @@ internal static class MachineLevels
             || (member.DeclaredAccessibility is Accessibility.Internal or Accessibility.ProtectedOrInternal && level.ContainingAssembly.GivesAccessTo(machine.ContainingAssembly));
     }
 
-    private static bool IsMarked(IMethodSymbol method) =>
-        SymbolNames.HasAttribute(method, KnownNames.CommandAttribute) || SymbolNames.HasAttribute(method, KnownNames.QueryAttribute)
-        || EffectShapes.IsEffect(method);
-
     private static bool IsOnRestored(IMethodSymbol method) => method is { Name: KnownNames.OnRestored, Parameters.IsEmpty: true, Arity: 0, IsStatic: false };
 
-    private static bool IsInherited(ISymbol member, INamedTypeSymbol machine) => member.DeclaredAccessibility switch
+    public static bool IsInherited(ISymbol member, INamedTypeSymbol machine) => member.DeclaredAccessibility switch
     {
         Accessibility.Private => false,
         Accessibility.Internal or Accessibility.ProtectedAndInternal => member.ContainingAssembly.GivesAccessTo(machine.ContainingAssembly),

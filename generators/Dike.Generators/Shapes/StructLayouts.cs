@@ -22,7 +22,7 @@ internal static class StructLayouts
     /// <summary>A transient member of it, or of a struct in it. It is copied with the others all the same.</summary>
     public static ISymbol? FindTransient(ITypeSymbol type) =>
         StructsIn(type).SelectMany(part => part.GetMembers().OfType<IFieldSymbol>()).Where(field => !field.IsStatic)
-            .FirstOrDefault(field => SymbolNames.HasAttribute(field, KnownNames.TransientAttribute) || (field.AssociatedSymbol is { } property && SymbolNames.HasAttribute(property, KnownNames.TransientAttribute)));
+            .FirstOrDefault(DeclaredAttributes.IsTransient);
 
     private static IEnumerable<INamedTypeSymbol> StructsIn(ITypeSymbol root)
     {

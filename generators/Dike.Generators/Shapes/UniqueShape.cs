@@ -30,7 +30,7 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
     public static List<UniqueShape> Find(MachineShape machine)
     {
         List<UniqueShape> rules = [];
-        foreach (AttributeData attribute in DeclaredBy(MachineLevels.Of(machine.Type)).Concat(OfOtherProjects(machine.Type)))
+        foreach (AttributeData attribute in DeclaredAttributes.OfMachine(machine.Type, KnownNames.UniqueAttribute))
         {
             if (machine.Problem == MachineProblem.None && attribute.ConstructorArguments is { Length: 2 } arguments)
             {
@@ -47,18 +47,6 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
 
         return [.. rules.OrderBy(rule => rule.Name, StringComparer.Ordinal)];
     }
-
-    /// <summary>The rules of base classes in other projects, except those that the machine's project repeats.</summary>
-    public static IEnumerable<AttributeData> OfOtherProjects(INamedTypeSymbol machine) =>
-        from rule in DeclaredBy(MachineLevels.ForeignOf(machine))
-        where !DeclaredBy(MachineLevels.Of(machine)).Any(own => own.ToString() == rule.ToString())
-        select rule;
-
-    private static IEnumerable<AttributeData> DeclaredBy(IEnumerable<INamedTypeSymbol> levels) =>
-        from level in levels
-        from attribute in level.GetAttributes()
-        where attribute.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.UniqueAttribute)
-        select attribute;
 
     private static string? FindProblem(MachineShape machine, string name, string[] paths, List<UniqueShape> earlier) => name switch
     {
@@ -90,14 +78,24 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
                 + "and write a nested member with its path, as \"_profile.Email\"";
         }
 
+        if (StoredReads.FindProblem(machine.Type, root.Field.Level, root.Name, types.Compilation) is { } ofRoot)
+        {
+            return ofRoot;
+        }
+
         TypeShape shape = types.Classify(root.Field.Type);
         string suffix = "";
         foreach (string name in names.Skip(1))
         {
             suffix += shape.Form == TypeForm.Nullable || shape.Type.IsReferenceType ? "?.@" + name : ".@" + name;
             shape = WithoutNull(shape, types);
-            if (shape.Object?.Members.FirstOrDefault(member => member.Name == name) is not { IsReadable: true, RunsCode: false } next
-                || !types.SubclassesOf(shape).IsEmpty)
+            ObjectMember? next = shape.Object?.Members.FirstOrDefault(member => member.Name == name);
+            if (next is not null && StoredReads.FindProblem((INamedTypeSymbol)shape.Type, next.Level, name, types.Compilation) is { } problem)
+            {
+                return problem;
+            }
+
+            if (next is not { IsReadable: true } || !types.SubclassesOf(shape).IsEmpty)
             {
                 return $"'{name}' is no plain, accessible member of a class, record or struct without subclasses; "
                     + "copy the value into a field of the machine, and make that unique";

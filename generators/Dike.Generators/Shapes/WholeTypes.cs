@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -30,9 +31,17 @@ internal static class WholeTypes
     public const string SourcesOf = "DIKE_SOURCES_OF_";
 
     private static readonly CSharpCompilationOptions Everything = new(OutputKind.DynamicallyLinkedLibrary, metadataImportOptions: MetadataImportOptions.All);
+    private static readonly ConditionalWeakTable<Compilation, Compilation> Opened = new();
 
     /// <summary>The type with all its members: itself if it has a source, and otherwise its definition in another compilation, where the types of other assemblies are mere names.</summary>
     public static INamedTypeSymbol Of(INamedTypeSymbol level, Compilation compilation) => Open(level, compilation, hasOthers: false);
+
+    /// <summary>Likewise, but the arguments of Dike's attributes can be read. A type that can have none is not opened.</summary>
+    public static INamedTypeSymbol WithAttributes(INamedTypeSymbol level, Compilation compilation) =>
+        level.DeclaringSyntaxReferences.IsEmpty && UsesDike(level.ContainingAssembly) ? Open(level, compilation, hasOthers: true) : level;
+
+    public static bool UsesDike(IAssemblySymbol? assembly) =>
+        assembly is not null && assembly.Modules.Any(module => module.ReferencedAssemblies.Any(used => used.Name == "Dike"));
 
     /// <summary>False for a type of a reference assembly, which has no private fields of classes left.</summary>
     public static bool IsSeen(INamedTypeSymbol level) =>
@@ -66,11 +75,20 @@ internal static class WholeTypes
     /// <summary>The compiler puts the name of a property, or of a captured parameter, between angle brackets.</summary>
     public static string SourceNameOf(IFieldSymbol field) => field.Name.LastIndexOf('>') is > 0 and int end ? field.Name.Substring(1, end - 1) : field.Name;
 
-    private static INamedTypeSymbol Open(INamedTypeSymbol level, Compilation compilation, bool hasOthers) =>
-        (level.DeclaringSyntaxReferences.IsEmpty && level.ContainingAssembly is { } assembly && compilation.GetMetadataReference(assembly) is PortableExecutableReference reference
-            ? (CSharpCompilation.Create(null, references: hasOthers ? compilation.References : [reference], options: Everything).GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)
-                ?.GetTypeByMetadataName(SymbolNames.MetadataNameOf(level.OriginalDefinition))
-            : null) ?? level;
+    private static INamedTypeSymbol Open(INamedTypeSymbol level, Compilation compilation, bool hasOthers)
+    {
+        if (level is not { DeclaringSyntaxReferences.IsEmpty: true, ContainingAssembly: { } assembly }
+            || compilation.GetMetadataReference(assembly) is not PortableExecutableReference reference)
+        {
+            return level;
+        }
+
+        Compilation opened = hasOthers ? Opened.GetValue(compilation, static key => Import(key.References)) : Import([reference]);
+        string name = SymbolNames.MetadataNameOf(level.OriginalDefinition);
+        return (opened.GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)?.GetTypeByMetadataName(name) ?? level;
+    }
+
+    private static Compilation Import(IEnumerable<MetadataReference> references) => CSharpCompilation.Create(null, null, references, Everything);
 
     /// <summary>A type of the other compilation as the machine's has it, with the type arguments of <paramref name="level"/>. One that the machine's project does not reference is an error there, too.</summary>
     private static ITypeSymbol Bring(ITypeSymbol type, INamedTypeSymbol level, Compilation compilation)

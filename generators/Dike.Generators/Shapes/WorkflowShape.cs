@@ -56,8 +56,7 @@ internal sealed class WorkflowShape
     public static IEnumerable<IMethodSymbol> MethodsOf(INamedTypeSymbol type) => type.GetMembers().OfType<IMethodSymbol>().Where(IsWorkflow);
 
     public static IEnumerable<(string Name, ITypeSymbol Type)> SignalsOf(ITypeSymbol machine) =>
-        from attribute in machine.GetAttributes()
-        where attribute.AttributeClass is { } mark && SymbolNames.Is(mark, KnownNames.AwaitsAttribute)
+        from attribute in DeclaredAttributes.OfMachine(machine, KnownNames.AwaitsAttribute)
         let type = attribute.AttributeClass!.TypeArguments[0].WithNullableAnnotation(NullableAnnotation.NotAnnotated)
         select (SymbolNames.NamedArgument(attribute, "Name", type.Name), type);
 
@@ -87,8 +86,8 @@ internal sealed class WorkflowShape
 
     /// <summary>The parameter under whose name an argument is stored: the current method's, also if that was renamed.</summary>
     public IParameterSymbol StoredAs(IParameterSymbol parameter) => Methods.SelectMany(InputOf).First(one => one.Name == parameter.Name
-        || one.GetAttributes().Any(mark => mark.AttributeClass is { } type && SymbolNames.Is(type, KnownNames.RenamedFromAttribute)
-            && Equals(mark.ConstructorArguments.FirstOrDefault().Value, parameter.Name)));
+        || DeclaredAttributes.On(one, KnownNames.RenamedFromAttribute)
+            .Any(mark => Equals(mark.ConstructorArguments.FirstOrDefault().Value, parameter.Name)));
 
     /// <summary>Nothing is generated for a workflow that has any.</summary>
     public IEnumerable<(ISymbol At, string Problem)> FindProblems()
@@ -130,6 +129,7 @@ internal sealed class WorkflowShape
 
     private string? FindProblemOfMachine() => SymbolNames.FindAttribute(Machine, KnownNames.StateMachineAttribute) switch
     {
+        null when Machine.IsAbstract => "a workflow belongs to one machine; move the method to the class with [StateMachine]",
         null => "its class is no state machine; mark the class with [StateMachine]",
         var mark when SymbolNames.NamedArgument(mark, "Scope", 0) != 0 => "each key is one instance; remove Scope from its class",
         var mark when SymbolNames.NamedArgument(mark, "Version", 1) != 1 => "it is versioned by its code; remove Version from its class",
@@ -143,6 +143,7 @@ internal sealed class WorkflowShape
     private string? FindProblem(IMethodSymbol method) => method switch
     {
         { IsStatic: false } => "it is replayed, and must not reach the state; make it static",
+        { IsPartialDefinition: true } => "it is a partial method; write it in one piece, in any part of the class",
         _ when !method.IsAsync || method.Arity > 0 || !IsTask(method.ReturnType) => "declare it as async WorkflowTask or async WorkflowTask<T>",
         _ when method.Parameters.Count(one => IsContext(one.Type) && AreSame(ValueOf(one.Type) ?? Machine, Machine)) != 1 =>
             $"it must take one WorkflowContext<{Machine.Name}>",

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Post;
 
 /// <summary>Indexes, events, messages, requests, effects and erasure.</summary>
-[StateMachine, Publishes<Credited>, StateIndex("ByCountry", "_contact.Home.Country", nameof(_speed))]
+[StateMachine, StateIndex("ByCountry", "_contact.Home.Country", nameof(_speed))]
 public sealed partial class Customer : Party
 {
     private Speed _speed;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Post;
 
 /// <summary>State collections, deferred replies, timers, schedules, settings and logging.</summary>
-[StateMachine, Publishes<Credited>]
+[StateMachine]
 public sealed partial class Depot : Party
 {
     private readonly StateDictionary<Address, Stamped<Parcel>> _shelf = [];

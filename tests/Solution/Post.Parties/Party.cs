@@ -3,7 +3,7 @@ using Dike;
 namespace Post;
 
 /// <summary>The base class of the machines that have a contact and a balance.</summary>
-[DikeUnique("Email", "_contact.Email", IgnoreCase = true)]
+[DikeUnique("Email", "_contact.Email", IgnoreCase = true), Publishes<Credited>]
 public abstract class Party
 {
     private Contact? _contact;
