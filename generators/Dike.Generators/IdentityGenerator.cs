@@ -18,9 +18,6 @@ namespace Dike.Generators;
 [Generator(LanguageNames.CSharp)]
 public sealed class IdentityGenerator : IIncrementalGenerator
 {
-    /// <summary>Defined by <c>Dike.targets</c> in editors.</summary>
-    internal const string DesignTimeSymbol = "DIKE_DESIGN_TIME";
-
     private const string Trimming = "global::System.Diagnostics.CodeAnalysis.DynamicallyAccessedMember";
 
     /// <inheritdoc/>
@@ -31,7 +28,7 @@ public sealed class IdentityGenerator : IIncrementalGenerator
 
     private static void Generate(SourceProductionContext output, Compilation compilation, ImmutableArray<AdditionalText> lists)
     {
-        bool isEditor = compilation.DefinedSymbols().Contains(DesignTimeSymbol);
+        bool isEditor = compilation.DefinedSymbols().Contains(KnownNames.DesignTimeSymbol);
         var project = ExpandedProject.Of(compilation);
         compilation = project.Compilation;
         compilation = EffectStubs.AddTo(

@@ -11,7 +11,8 @@ public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
         [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(),
-            new LargeStateAnalyzer(), new HttpAnalyzer() }.SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
+            new LargeStateAnalyzer(), new HttpAnalyzer(), new BlockAnalyzer() }
+            .SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
 

@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Dike.Analyzers.Faults;
@@ -13,6 +14,10 @@ internal static class WorkflowAdvice
     {
         Advice = finding.Fault switch
         {
+            Fault.Thread when IsAwaitUsing(finding.Steps.LastOrDefault()?.Site) =>
+                "instead of await using, write try and finally, and await the step that cleans up in the finally",
+            Fault.Thread when finding.Steps.LastOrDefault()?.Site is CommonForEachStatementSyntax { AwaitKeyword.RawKind: not 0 } =>
+                "instead of await foreach, write a while loop that awaits a step for each item or page",
             Fault.Thread => Replacing(finding.Steps.LastOrDefault()?.Member?.Name),
             Fault.Cancellation => "use flow.Within(time, () => ...), or call Cancel() on the task",
             Fault.BroadCatch => "catch WorkflowStepException, or throw again",
@@ -38,4 +43,7 @@ internal static class WorkflowAdvice
         finding.Steps.LastOrDefault()?.Site is (AwaitExpressionSyntax or { Parent: AwaitExpressionSyntax }) and var site
         && site.Ancestors().FirstOrDefault(outer => outer is MethodDeclarationSyntax or LocalFunctionStatementSyntax or LambdaExpressionSyntax)
             is MethodDeclarationSyntax method && method.ReturnType.ToString().Contains("WorkflowTask");
+
+    private static bool IsAwaitUsing(SyntaxNode? site) =>
+        site is UsingStatementSyntax { AwaitKeyword.RawKind: not 0 } or LocalDeclarationStatementSyntax { AwaitKeyword.RawKind: not 0 };
 }

@@ -58,8 +58,6 @@ internal static class WorkflowRules
             && model.GetOperation(node, cancellation) is IInvocationOperation { TargetMethod.Name: "WhenAny" } call =>
             [DIKE0104_RaceLoserGoesOn.Check(call)],
         CatchClauseSyntax when model.GetOperation(node, cancellation) is ICatchClauseOperation clause => [DIKE0106_CancelSwallowed.Check(clause)],
-        TryStatementSyntax statement when model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol { IsAsync: true } within =>
-            [DIKE0105_BlockIsUnclear.Check(statement, within, model)],
         AwaitExpressionSyntax when model.GetOperation(node, cancellation) is IAwaitOperation awaiting
             && model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol within =>
             [DIKE0101_ForeignAwait.Check(awaiting, within), DIKE0103_CompensationSkipped.Check(awaiting, within)],

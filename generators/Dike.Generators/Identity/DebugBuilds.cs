@@ -33,13 +33,13 @@ internal static class DebugBuilds
     {
         while (body.RemainingBytes > 0)
         {
-            OpCode code = MethodSummary.ReadCode(ref body);
+            OpCode code = Instructions.ReadCode(ref body);
             if (code == OpCodes.Nop || (code == OpCodes.Br_S && JumpsToReturn(body)))
             {
                 return true;
             }
 
-            MethodSummary.ReadBytes(code, ref body);
+            Instructions.ReadBytes(code, ref body);
         }
 
         return false;
@@ -49,6 +49,6 @@ internal static class DebugBuilds
     {
         int distance = operand.ReadSByte();
         operand.Offset += distance;
-        return MethodSummary.ReadCode(ref operand) == OpCodes.Ret;
+        return Instructions.ReadCode(ref operand) == OpCodes.Ret;
     }
 }

@@ -13,11 +13,6 @@ internal sealed class MethodSummary
 {
     public const string ConstantData = "<PrivateImplementationDetails>";
 
-    private const byte TwoBytes = 0xFE;
-
-    private static readonly Dictionary<short, OpCode> Codes =
-        typeof(OpCodes).GetFields().Select(field => field.GetValue(null)).OfType<OpCode>().ToDictionary(code => code.Value);
-
     private readonly LibraryMethods _library;
 
     public MethodSummary(LibraryMethods library, BlobReader body)
@@ -25,7 +20,7 @@ internal sealed class MethodSummary
         _library = library;
         while (body.RemainingBytes > 0)
         {
-            OpCode code = ReadCode(ref body);
+            OpCode code = Instructions.ReadCode(ref body);
             if ((ReadOperand(code, ref body) ?? MeaningOf(code.Name)) is { } fact)
             {
                 Facts.Add(fact);
@@ -36,27 +31,6 @@ internal sealed class MethodSummary
     public SortedSet<string> Facts { get; } = new(StringComparer.Ordinal);
 
     public List<LibraryMember> Uses { get; } = [];
-
-    public static OpCode ReadCode(ref BlobReader body)
-    {
-        byte first = body.ReadByte();
-        return Codes[first == TwoBytes ? unchecked((short)((first << 8) | body.ReadByte())) : first];
-    }
-
-    /// <summary>Reads the operand of an instruction as it is.</summary>
-    public static byte[] ReadBytes(OpCode code, ref BlobReader body)
-    {
-        int length = code.OperandType switch
-        {
-            OperandType.InlineNone => 0,
-            OperandType.ShortInlineBrTarget or OperandType.ShortInlineVar or OperandType.ShortInlineI => 1,
-            OperandType.InlineVar => 2,
-            OperandType.InlineI8 or OperandType.InlineR => sizeof(long),
-            OperandType.InlineSwitch => body.ReadInt32() * sizeof(int),
-            _ => sizeof(int),
-        };
-        return body.ReadBytes(length);
-    }
 
     /// <summary>An optimized build jumps on the opposite of a comparison, so a comparison and its opposite are one fact.</summary>
     private static string? MeaningOf(string code) => code switch
@@ -88,7 +62,7 @@ internal sealed class MethodSummary
             case OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineTok:
                 return Use(MetadataTokens.EntityHandle(body.ReadInt32()), isStatic: code.Name.Contains("sfld"));
             default:
-                ReadBytes(code, ref body);
+                Instructions.ReadBytes(code, ref body);
                 return null;
         }
     }

@@ -29,7 +29,7 @@ internal sealed class MethodText : ISignatureTypeProvider<string, object?>
         {
             for (BlobReader code = body.GetILReader(); code.RemainingBytes > 0;)
             {
-                OpCode instruction = MethodSummary.ReadCode(ref code);
+                OpCode instruction = Instructions.ReadCode(ref code);
                 text.Append(';').Append(instruction.Name).Append(' ').Append(ReadOperand(instruction, ref code));
             }
 
@@ -119,7 +119,7 @@ internal sealed class MethodText : ISignatureTypeProvider<string, object?>
             case OperandType.InlineMethod or OperandType.InlineField or OperandType.InlineTok or OperandType.InlineType or OperandType.InlineSig:
                 return Describe(MetadataTokens.EntityHandle(code.ReadInt32()));
             default:
-                return Convert.ToBase64String(MethodSummary.ReadBytes(instruction, ref code));
+                return Convert.ToBase64String(Instructions.ReadBytes(instruction, ref code));
         }
     }
 

@@ -3,6 +3,9 @@ namespace Dike.Generators.Shapes;
 /// <summary>The metadata names of what generator and analyzers look for. The one place where a renamed contract type is followed.</summary>
 internal static class KnownNames
 {
+    /// <summary>Defined by <c>Dike.targets</c> in editors.</summary>
+    public const string DesignTimeSymbol = "DIKE_DESIGN_TIME";
+
     public const string Builder = "Dike.Node.DikeBuilder";
     public const string StateMachineAttribute = "Dike.StateMachineAttribute";
     public const string CommandAttribute = "Dike.CommandAttribute";

@@ -110,6 +110,9 @@ internal static class FeatureLevels
     /// <summary>An acknowledged signal is read by an instance, or kept in a dead letter.</summary>
     public const int KeptSignals = 8;
 
+    /// <summary>A workflow's cancel finds a <c>catch</c> or <c>finally</c> by lists that the build has checked against the compiled code.</summary>
+    public const int CheckedBlocks = 8;
+
     /// <summary>The deletion of a key that has retained events is noted among them.</summary>
     public const int EventDeletions = 8;
 

@@ -50,7 +50,7 @@ public sealed class DikeWorkflowSaga
     /// <returns>What to await.</returns>
     public async WorkflowTask Compensate()
     {
-        TaskRunner.Current?.Running?.Protect(BlockKind.Compensation);
+        TaskRunner.Current?.Running?.Protect(AwaitPlace.Compensation);
         while (_compensations.TryPop(out Func<WorkflowTask>? compensation))
         {
             await compensation();

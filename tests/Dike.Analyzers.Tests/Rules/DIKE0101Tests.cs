@@ -15,6 +15,9 @@ public sealed class DIKE0101Tests
                 await Task.Run(() => 1); // DIKE0101 async WorkflowTask helper
                 await Task.WhenAll(); // DIKE0101 WorkflowTask.WhenAll
                 await Task.CompletedTask; // DIKE0101 [Effect]
+                await using var lease = new Lease(flow); // DIKE0034 write try and finally
+                await using (new Lease(flow)) { } // DIKE0034 write try and finally
+                await foreach (int page in new Lease(flow)) { } // DIKE0034 write a while loop
                 _ = Task.Run(() => 1); // DIKE0034 async WorkflowTask helper
                 _ = Mail("a"); // DIKE0081 await flow.Start().Mail
                 await flow.DelayUntil(DateTimeOffset.UtcNow); // DIKE0001 use flow.Time
@@ -29,6 +32,14 @@ public sealed class DIKE0101Tests
             static async WorkflowTask Helper(WorkflowContext flow) => await flow.Delay(TimeSpan.FromDays(new Random().Next(9)));
             static async Task Plain(WorkflowContext flow) => await flow.Delay(default); // DIKE0101 let Plain return WorkflowTask
             [Effect] static async Task Mail(string to) => await Task.Delay(1);
+
+            class Lease(WorkflowContext flow)
+            {
+                public int Current => 1;
+                public Lease GetAsyncEnumerator() => this;
+                public async WorkflowTask<bool> MoveNextAsync() { await flow.Delay(default); return false; }
+                public WorkflowTask DisposeAsync() => flow.Delay(default);
+            }
         }
         """));
 }

@@ -23,7 +23,8 @@ internal static class AnalyzerRun
     /// <summary>The project with its generated code.</summary>
     public static CSharpCompilation Generate(CSharpCompilation project)
     {
-        CSharpGeneratorDriver.Create([new Generators.DikeGenerator().AsSourceGenerator()], parseOptions: Parse)
+        CSharpGeneratorDriver.Create(
+                [new Generators.DikeGenerator().AsSourceGenerator(), new Generators.BlockGenerator().AsSourceGenerator()], parseOptions: Parse)
             .RunGeneratorsAndUpdateCompilation(project, out Compilation generated, out _, TestContext.Current.CancellationToken);
         return (CSharpCompilation)generated;
     }
@@ -49,7 +50,7 @@ internal static class AnalyzerRun
             concurrentAnalysis: true,
             logAnalyzerExecutionTime: false);
         CompilationWithAnalyzers run = compilation.WithAnalyzers(
-            [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer(), new HttpAnalyzer()], options);
+            [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer(), new HttpAnalyzer(), new BlockAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
         Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id is "AD0001" or "DIKE0000");

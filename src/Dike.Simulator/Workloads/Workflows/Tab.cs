@@ -47,7 +47,15 @@ internal sealed partial class Tab
         Guid instance = flow.NewGuid();
         while (await flow.Signal<Guest>(TimeSpan.Zero) is { } guest)
         {
-            await Greet(guest, host, flow);
+            // The call stands in a finally, so that a cancel cannot hide that the signal was read.
+            try
+            {
+                flow.Progress = "greeting";
+            }
+            finally
+            {
+                await flow.Ask<Tap>(Tap.Key).Greet(guest.Number, host);
+            }
         }
 
         while (flow.State < MostDrinks && await flow.Update<Drink, int>(TimeSpan.FromMilliseconds(800), Validate) is { } update)
@@ -59,18 +67,5 @@ internal sealed partial class Tab
         }
 
         static Reply Validate(Drink drink) => IsServed(drink.Number) ? Reply.Done : Reply.Reject(Agency.Declined);
-    }
-
-    /// <summary>The call stands in a <c>finally</c>, so that a cancel cannot hide that the signal was read.</summary>
-    private static async WorkflowTask Greet(Guest guest, int host, WorkflowContext<Tab> flow)
-    {
-        try
-        {
-            flow.Progress = "greeting";
-        }
-        finally
-        {
-            await flow.Ask<Tap>(Tap.Key).Greet(guest.Number, host);
-        }
     }
 }

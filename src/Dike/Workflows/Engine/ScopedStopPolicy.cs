@@ -4,7 +4,8 @@ namespace Dike.Workflows;
 /// Stops the steps that a cancel reaches by the <see cref="CancelRules"/>. It first asks the calls under way to stop, and throws into a scope only
 /// when all its calls have ended, so that compensation knows what has happened.
 /// </summary>
-internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistory history) : IStopPolicy
+/// <remarks>The history records what it stops. So it may use the checked blocks also in a round that replays by the guessed ones.</remarks>
+internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistory history, bool usesCheckedBlocks) : IStopPolicy
     where T : class, IStateMachine<T>
 {
     private bool Abandons => history.Cancel >= WorkflowCancelMode.Abandon;
@@ -25,6 +26,9 @@ internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistor
         {
             if (FindCancel(rules, replay, step) is { } scope)
             {
+                bool isNewCancel = usesCheckedBlocks && scope.Owner is null && step.Stored.StoppedBy == StopCause.None;
+                WorkflowInvariant.Require(
+                    !isNewCancel || step.Task.Scope.Path.All(one => one.CheckedBlock != BlockKind.Compensation), "is cut short", step.Stored);
                 stopped.Add((step, scope));
             }
             else if (step.Stored.Error is not null)
@@ -52,7 +56,7 @@ internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistor
             return;
         }
 
-        if (step.Task.Scope.IsCompensation)
+        if (step.Task.Scope.IsCompensationBy(usesCheckedBlocks))
         {
             actions.DismissFailedChildren(replay);
         }
@@ -66,9 +70,17 @@ internal sealed class ScopedStopPolicy<T>(StepActions<T> actions, WorkflowHistor
         actions.Start(step);
     }
 
+    /// <summary>A replay gives no signal to a wait that it takes for stopped by the code, so that wait would never end.</summary>
+    private static TaskScope? FindCancelOfListener(CancelRules rules, WorkflowReplay replay, LiveStep step) =>
+        replay.Runner.ReplaysGuesses && step.Stored.Kind is StepKind.Signal or StepKind.Update
+            ? (rules with { CancelsInstance = false }).FindCancel(step)
+            : null;
+
     /// <summary>A call that was asked to stop cannot go on, even if the cancel no longer reaches it.</summary>
-    private static TaskScope? FindCancel(CancelRules rules, WorkflowReplay replay, LiveStep step) =>
-        rules.FindCancel(step) ?? step.Stored.StoppedBy switch
+    private TaskScope? FindCancel(CancelRules rules, WorkflowReplay replay, LiveStep step) =>
+        (rules with { UsesCheckedBlocks = usesCheckedBlocks }).FindCancel(step)
+        ?? FindCancelOfListener(rules, replay, step)
+        ?? step.Stored.StoppedBy switch
         {
             StopCause.None => null,
             StopCause.Instance => replay.Root.Scope,

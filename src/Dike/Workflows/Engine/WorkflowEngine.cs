@@ -15,6 +15,8 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 {
     private const string OncePerKey = "This key has a workflow already. Each key runs one.";
 
+    private readonly bool _hasCheckedBlocks = BlockTable.AreCheckedIn(typeof(T).Assembly);
+
     internal WorkflowCatalog Catalog { get; } = catalog.NamedBy(static () => T.Contract.Name);
 
     /// <summary>A node refuses a machine that lacks them.</summary>

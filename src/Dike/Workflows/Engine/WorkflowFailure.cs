@@ -11,11 +11,14 @@ internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Cau
 
     public string? Code => (Exception as DikeWorkflowFailException)?.Code;
 
+    /// <param name="replay">The replay.</param>
+    /// <param name="usesCheckedBlocks">Whether it goes by <see cref="TaskScope.CheckedBlock"/>.</param>
     /// <returns>Null if neither the method nor any compensation has failed.</returns>
-    public static WorkflowFailure? Of(WorkflowReplay replay)
+    public static WorkflowFailure? Of(WorkflowReplay replay, bool usesCheckedBlocks = false)
     {
         List<LiveStep> lost = replay.Steps.FindAll(step =>
-            step is { Stored: { Outcome: WorkflowStepOutcome.Failed, IsCaught: false }, Task.Failure: not null } && step.Task.Scope.IsCompensation);
+            step is { Stored: { Outcome: WorkflowStepOutcome.Failed, IsCaught: false }, Task.Failure: not null }
+            && step.Task.Scope.IsCompensationBy(usesCheckedBlocks));
         if (lost is [var first, ..])
         {
             return new(first.Task.Failure!, lost.ConvertAll(step => step.Stored), OpenWork.Compensation);

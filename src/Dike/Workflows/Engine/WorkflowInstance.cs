@@ -29,6 +29,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     public UpdateCallers Updates => field ??= new(engine.Catalog, machine, context, history);
 
+    private bool UsesCheckedBlocks => context.Level >= FeatureLevels.CheckedBlocks;
+
     private long Now => context.Time.UtcTicks;
 
     private StepActions<T> Actions => field ??= new(engine.Calls, machine, context, history, HasScopes);
@@ -286,7 +288,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             replay.Fault = "Fail and the options of a call need feature level 7. Retry it once 'dike status' shows that level";
         }
 
-        IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history) : new NamedStopPolicy<T>(Actions, history);
+        IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history, UsesCheckedBlocks) : new NamedStopPolicy<T>(Actions, history);
         new StepDriver<T>(Actions, policy, history).Drive(replay);
         history.Live = null;
         if (replay.Fault is { } fault)
@@ -322,7 +324,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             return;
         }
 
-        if (WorkflowFailure.Of(replay) is { } failure)
+        if (WorkflowFailure.Of(replay, UsesCheckedBlocks) is { } failure)
         {
             failure.Causes.ForEach(step => step.IsCause = true);
             history.Open = failure.Open;

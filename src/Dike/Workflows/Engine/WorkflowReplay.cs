@@ -54,6 +54,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     {
         IgnoresLateAwaiters = history.Rules >= WorkflowRules.Scopes,
         IsInvariant = history.Rules >= WorkflowRules.YieldingLosers,
+        ReplaysGuesses = history.Rules < WorkflowRules.YieldingLosers,
     };
 
     /// <summary>How many steps the history had before this command.</summary>

@@ -17,7 +17,7 @@ internal enum WorkflowRules : byte
 
     /// <summary>
     /// A helper that has lost a race leaves a signal to any other wait, and the method runs in the invariant culture instead of the host's.
-    /// Needs <see cref="Wire.FeatureLevels.KeptSignals"/>.
+    /// A replay goes by the checked blocks. Needs <see cref="Wire.FeatureLevels.KeptSignals"/>.
     /// </summary>
     YieldingLosers = 3,
 }

@@ -6,6 +6,9 @@ namespace Dike.Workflows;
 /// <param name="StopsOrphans">Whether a helper's end stops its helpers if they have lost a race, or if it has thrown.</param>
 internal readonly record struct CancelRules(bool CancelsInstance, bool HasReturned, bool StopsOrphans)
 {
+    /// <summary>Whether it goes by <see cref="TaskScope.CheckedBlock"/>.</summary>
+    public bool UsesCheckedBlocks { get; init; }
+
     /// <inheritdoc cref="FindCancel(TaskScope, bool, bool)"/>
     public TaskScope? FindCancel(LiveStep step) => FindCancel(step.Task.Scope, step.Stored.IsWait, step.IsAwaited);
 
@@ -30,7 +33,8 @@ internal readonly record struct CancelRules(bool CancelsInstance, bool HasReturn
                 found = scope;
             }
 
-            if (scope.Block == BlockKind.Compensation || (scope.Block == BlockKind.Catch && !isWait))
+            BlockKind block = scope.BlockBy(UsesCheckedBlocks);
+            if (block == BlockKind.Compensation || (block == BlockKind.Catch && !isWait))
             {
                 break;
             }

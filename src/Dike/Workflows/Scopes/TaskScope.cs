@@ -9,7 +9,7 @@ internal sealed class TaskScope
         Depth = owner is null ? 0 : owner.Depth + 1;
         if (owner?.ThrownCancel is not null)
         {
-            Block = BlockKind.Compensation;
+            Protect(AwaitPlace.Compensation);
         }
     }
 
@@ -20,6 +20,9 @@ internal sealed class TaskScope
 
     /// <summary>The block in which its owner has made it. It is final once the owner has suspended.</summary>
     public BlockKind Block { get; private set; }
+
+    /// <summary>The same by <see cref="AwaitPlace.Checked"/>. A command may act on it, but a replay must not.</summary>
+    public BlockKind CheckedBlock { get; private set; }
 
     public bool IsMethod { get; set; }
 
@@ -55,7 +58,7 @@ internal sealed class TaskScope
     public bool HasActed { get; private set; }
 
     /// <summary>Whether it, or a method above it, was made in a <c>catch</c>, in a <c>finally</c> or after a cancel.</summary>
-    public bool IsCompensation => Path.Any(scope => scope.Block != BlockKind.Forward);
+    public bool IsCompensation => IsCompensationBy(checkedBlocks: false);
 
     /// <summary>This scope and its owners, from the inside.</summary>
     public IEnumerable<TaskScope> Path
@@ -71,11 +74,21 @@ internal sealed class TaskScope
 
     public bool IsWithin(TaskScope outer) => outer.Owner is null || Path.Contains(outer);
 
-    public void Protect(BlockKind block)
+    public BlockKind BlockBy(bool checkedBlocks) => checkedBlocks ? CheckedBlock : Block;
+
+    /// <inheritdoc cref="IsCompensation"/>
+    public bool IsCompensationBy(bool checkedBlocks) => Path.Any(scope => scope.BlockBy(checkedBlocks) != BlockKind.Forward);
+
+    public void Protect(AwaitPlace place)
     {
-        if (block > Block)
+        if (place.Replayed > Block)
         {
-            Block = block;
+            Block = place.Replayed;
+        }
+
+        if (place.Checked > CheckedBlock)
+        {
+            CheckedBlock = place.Checked;
         }
     }
 

@@ -40,6 +40,12 @@ internal sealed class TaskRunner(int maxNesting)
     /// <summary>Whether the methods run in the invariant culture. An older round must format its keys and arguments as it has before.</summary>
     public bool IsInvariant { get; init; }
 
+    /// <summary>Whether the round began below <see cref="Wire.FeatureLevels.CheckedBlocks"/>, and so replays by the guessed blocks.</summary>
+    public bool ReplaysGuesses { get; init; }
+
+    /// <summary>The execution context of the command that runs the methods now. Null between commands.</summary>
+    public ExecutionContext? Ambient { get; private set; }
+
     /// <summary>All that the methods have allocated. It differs between processes, so no result may depend on it.</summary>
     public long AllocatedBytes { get; private set; }
 
@@ -51,6 +57,7 @@ internal sealed class TaskRunner(int maxNesting)
         using var culture = CultureScope.Enter(IsInvariant);
         TaskRunner? outer = s_current;
         s_current = this;
+        Ambient = ExecutionContext.Capture();
         long allocated = GC.GetAllocatedBytesForCurrentThread();
         try
         {
@@ -63,6 +70,7 @@ internal sealed class TaskRunner(int maxNesting)
         finally
         {
             s_current = outer;
+            Ambient = null;
             AllocatedBytes += GC.GetAllocatedBytesForCurrentThread() - allocated;
         }
     }
@@ -106,17 +114,17 @@ internal sealed class TaskRunner(int maxNesting)
 
     public void Leave(TaskScope? caller)
     {
-        Place(BlockKind.Forward);
+        Place(AwaitPlace.Forward);
         Running = caller;
         _nesting--;
     }
 
     /// <summary>The tasks that the running method has made since it resumed belong to the block in which it now suspends.</summary>
-    public void Place(BlockKind block)
+    public void Place(AwaitPlace place)
     {
         while (_made.Count > 0 && _made[^1].Owner == Running)
         {
-            _made[^1].Protect(block);
+            _made[^1].Protect(place);
             _made.RemoveAt(_made.Count - 1);
         }
     }

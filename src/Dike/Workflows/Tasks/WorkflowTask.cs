@@ -123,16 +123,16 @@ public class WorkflowTask
     }
 
     /// <summary>A step that was made earlier counts as part of the block that awaits it, or a cancel would cut that block short.</summary>
-    internal void ProtectSteps(BlockKind block)
+    internal void ProtectSteps(AwaitPlace place)
     {
-        if (block == BlockKind.Forward)
+        if (place == AwaitPlace.Forward)
         {
             return;
         }
 
         foreach (WorkflowTask step in Parts().Where(part => !part.Scope.IsMethod))
         {
-            step.Scope.Protect(block);
+            step.Scope.Protect(place);
         }
     }
 

@@ -15,6 +15,9 @@ public sealed class WorkflowTaskBuilder
     private IAsyncStateMachine? _stateMachine;
     private Action? _resume;
 
+    /// <summary>Null unless the workflow has changed its execution context. A suspended run must not keep that of an earlier command.</summary>
+    private ExecutionContext? _context;
+
     internal WorkflowTaskBuilder(WorkflowTask task)
     {
         Task = task;
@@ -49,12 +52,13 @@ public sealed class WorkflowTaskBuilder
         else if (_runner is { HasRoomToNest: false })
         {
             _stateMachine = stateMachine;
+            KeepContext();
             _runner.Defer(Resume);
         }
         else
         {
             TaskScope? caller = _runner?.Enter(Task.Scope);
-            stateMachine.MoveNext();
+            MoveNext(ref stateMachine);
             _runner?.Leave(caller);
         }
     }
@@ -80,17 +84,37 @@ public sealed class WorkflowTaskBuilder
         }
 
         _stateMachine ??= stateMachine;
-        BlockKind block = BlockTable.Of<TStateMachine>()?.BlockOf(_stateMachine) ?? BlockKind.Forward;
-        Task.Scope.IsHandling = block != BlockKind.Forward;
-        _runner?.Place(block);
-        ((IWorkflowAwaiter)awaiter).Task.ProtectSteps(Task.Scope.ThrownCancel is null ? block : BlockKind.Compensation);
+        KeepContext();
+        AwaitPlace place = BlockTable.Of<TStateMachine>()?.PlaceOf(_stateMachine, _runner is { ReplaysGuesses: true }) ?? AwaitPlace.Forward;
+        Task.Scope.IsHandling = place.Replayed != BlockKind.Forward;
+        _runner?.Place(place);
+        ((IWorkflowAwaiter)awaiter).Task.ProtectSteps(Task.Scope.ThrownCancel is null ? place : AwaitPlace.Compensation);
         awaiter.OnCompleted(_resume ??= Resume);
+    }
+
+    /// <summary>The builder of .NET restores the thread's execution context afterwards, so an <c>Activity</c> stays in its method.</summary>
+    private static void MoveNext<TStateMachine>(ref TStateMachine stateMachine)
+        where TStateMachine : IAsyncStateMachine => AsyncTaskMethodBuilder.Create().Start(ref stateMachine);
+
+    private void KeepContext()
+    {
+        var current = ExecutionContext.Capture();
+        _context = current == _runner?.Ambient ? null : current;
     }
 
     private void Resume()
     {
         TaskScope? caller = _runner?.Enter(Task.Scope);
-        _stateMachine!.MoveNext();
+        IAsyncStateMachine stateMachine = _stateMachine!;
+        if (_context is null)
+        {
+            MoveNext(ref stateMachine);
+        }
+        else
+        {
+            ExecutionContext.Run(_context, static suspended => ((IAsyncStateMachine)suspended!).MoveNext(), stateMachine);
+        }
+
         _runner?.Leave(caller);
     }
 }

@@ -18,7 +18,7 @@ public sealed partial class WorkflowEngine<T>
     public Dictionary<string, Action<Schedule<T>, object>> Signals { get; } = [];
 
     /// <summary>The highest feature level for which the machine's generated code has all that the engine needs; null for any.</summary>
-    internal int? MaxLevel => Signals.Count == 0 && HasSignals ? FeatureLevels.KeptSignals - 1 : null;
+    internal int? MaxLevel => (Signals.Count == 0 && HasSignals) || !_hasCheckedBlocks ? FeatureLevels.KeptSignals - 1 : null;
 
     internal bool HasSignals => Catalog.Steps.Keys.Any(name => StoredStep.KindOf(name) == StepKind.Signal);
 
