@@ -4,6 +4,8 @@ using System.Reflection.PortableExecutable;
 using Dike.Compatibility;
 using Dike.Generators.Identity;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.Text;
 
 namespace Dike.Analyzers.Blocks;
 
@@ -45,16 +47,29 @@ internal static class CompiledAwaits
             string name = NameOf(stateMachine, metadata);
             bool mayAwaitInFinally = stateMachine.GetFields().Any(one => MayHoldException(metadata.GetFieldDefinition(one), metadata));
             MethodBodyBlock body = image.GetMethodBody(moveNext.RelativeVirtualAddress);
-            foreach (int offset in YieldOffsets(symbols.GetBlobReader(stepping.Value)))
+            List<int> offsets = YieldOffsets(symbols.GetBlobReader(stepping.Value));
+            foreach (SequencePoint point in points)
             {
-                SequencePoint point = points.Last(one => one.Offset <= offset);
-                SyntaxToken first = file.GetRoot().FindToken(file.GetText().Lines[point.StartLine - 1].Start + point.StartColumn - 1);
-                found.Add(new(name, mayAwaitInFinally, NumberAt(body.GetILReader(), point.Offset, offset), first.Parent!));
+                int end = points.Select(next => next.Offset).Where(next => next > point.Offset).DefaultIfEmpty(int.MaxValue).Min();
+                TextSpan span = SpanOf(point, file.GetText());
+                SyntaxNode statement = file.GetRoot().FindToken(span.Start).Parent!;
+
+                // Any further awaits are left over from unreachable code, whose statement has lost its sequence point.
+                int written = file.GetRoot().DescendantTokens(span).Count(token => IsAwait(token) && span.Contains(token.Span));
+                foreach (int offset in offsets.Where(one => one >= point.Offset && one < end).Take(written))
+                {
+                    found.Add(new CompiledAwait(name, mayAwaitInFinally, NumberAt(body.GetILReader(), point.Offset, offset), statement));
+                }
             }
         }
 
         return found;
     }
+
+    private static bool IsAwait(SyntaxToken token) => token.IsKind(SyntaxKind.AwaitKeyword);
+
+    private static TextSpan SpanOf(SequencePoint point, SourceText text) => TextSpan.FromBounds(
+        text.Lines[point.StartLine - 1].Start + point.StartColumn - 1, text.Lines[point.EndLine - 1].Start + point.EndColumn - 1);
 
     /// <summary>After the offset of a handler, each await has the offsets at which it suspends and resumes, and the resuming method.</summary>
     private static List<int> YieldOffsets(BlobReader stepping)

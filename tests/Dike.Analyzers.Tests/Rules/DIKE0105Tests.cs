@@ -107,6 +107,27 @@ public sealed class DIKE0105Tests
     }
 
     [Fact]
+    public async Task UnreachableAwaits_AreNotTakenForThoseOfAnotherStatement()
+    {
+        CSharpCompilation project = AnalyzerRun.Compile("""
+            static class H
+            {
+                const bool Off = false;
+
+                static async Dike.Workflows.WorkflowTask Undo(Dike.Workflows.WorkflowTask<int> step)
+                {
+                    if (Off) { _ = await step + await step; }
+                    try { await step; }
+                    finally { if (Off) { _ = await step + await step; } await step; }
+                }
+            }
+            """);
+        project = project.WithOptions(project.Options.WithOptimizationLevel(OptimizationLevel.Release));
+
+        Assert.Empty(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Generate(project)));
+    }
+
+    [Fact]
     public async Task ProjectWithErrors_IsLeftToTheCompiler() =>
         Assert.Empty(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Helper, "class Other : Missing;")));
 }
