@@ -85,14 +85,14 @@ internal static class CompiledConstructors
         List<Instruction> code = [];
         for (BlobReader body = image.GetMethodBody(method.RelativeVirtualAddress).GetILReader(); body.RemainingBytes > 0;)
         {
-            OpCode operation = MethodSummary.ReadCode(ref body);
+            OpCode operation = Instructions.ReadCode(ref body);
             if (operation.OperandType is OperandType.InlineMethod or OperandType.InlineField)
             {
                 code.Add(new(operation.Name, Argument: -1, NameOf(MetadataTokens.EntityHandle(body.ReadInt32()), metadata)));
             }
             else if (operation != OpCodes.Nop)
             {
-                code.Add(new(operation.Name, ArgumentOf(operation.Name, MethodSummary.ReadBytes(operation, ref body)), Member: ""));
+                code.Add(new(operation.Name, ArgumentOf(operation.Name, Instructions.ReadBytes(operation, ref body)), Member: ""));
             }
         }
 
