@@ -22,7 +22,6 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0110_ReplyCommandInvalid.Descriptor,
         DIKE0115_IndexInvalid.Descriptor,
         DIKE0116_UniqueInvalid.Descriptor,
-        DIKE0126_CheckIsSkipped.Descriptor,
         DIKE0127_PageAfterOperator.Descriptor,
         DIKE0010_MachineMustBePartial.Descriptor, DIKE0011_AsyncHandler.Descriptor, DIKE0012_TypeNotSerializable.Descriptor,
         DIKE0013_HandlerSignature.Descriptor, DIKE0014_MachineClass.Descriptor, DIKE0016_StaticState.Descriptor, DIKE0017_NestedComparer.Descriptor,
@@ -151,7 +150,6 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
                 .Concat(DIKE0102_LifetimeInvalid.Check(machine))
                 .Concat(DIKE0115_IndexInvalid.Check(machine))
                 .Concat(DIKE0116_UniqueInvalid.Check(machine))
-                .Concat(DIKE0126_CheckIsSkipped.Check(machine))
                 .Concat(DIKE0076_MigrationInvalid.Check(machine))
                 .Concat(DIKE0080_EffectInvalid.Check(machine))
                 .Concat(DIKE0083_EventInvalid.Check(machine))

@@ -11,7 +11,7 @@ internal static partial class WebLog
         + "That also needs AddAuthorization and, for a policy about users, an authentication scheme. See docs/operations/dashboard.md.";
 
     [LoggerMessage(EventId = 3010, Message = "A Dike call failed, and the request was answered with status {Status}: {Reason}")]
-    public static partial void CallFailed(ILogger logger, LogLevel level, int status, string reason);
+    public static partial void CallFailed(ILogger logger, LogLevel level, int status, string reason, Exception? error);
 
     [LoggerMessage(3011, LogLevel.Error, PolicyMissing)]
     public static partial void DashboardUnprotected(ILogger logger);

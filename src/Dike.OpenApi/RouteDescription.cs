@@ -1,8 +1,11 @@
+using System.Reflection;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using System.Xml.Linq;
 using Dike.AspNetCore.Api;
+using Dike.AspNetCore.Binding;
+using Dike.AspNetCore.Json;
 using Dike.AspNetCore.Streams;
-using Dike.Json;
 using Dike.Migration;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.OpenApi;
@@ -17,8 +20,8 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
 {
     private const string Json = "application/json";
 
-    private readonly LayoutSchemas _input = new(route.Machine, context.Document!, isInput: true);
-    private readonly LayoutSchemas _output = new(route.Machine, context.Document!, isInput: false);
+    private readonly TypeSchemas _input = new(route.Machine, route.Machine.Input, context.Document!);
+    private readonly TypeSchemas _output = new(route.Machine, route.Machine.Output, context.Document!);
     private readonly XmlComments _comments = new(route.Machine);
     private readonly OpenApiResponses _responses = operation.Responses ??= [];
 
@@ -66,6 +69,15 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
     /// <summary>A number of keys is far below the integers that JavaScript rounds, so it is no string.</summary>
     private static OpenApiSchema Count() => new() { Type = JsonSchemaType.Integer, Minimum = "0" };
 
+    /// <summary>A value of an index has the form in which a filter takes it. A field that was never set holds 0, with or without a name.</summary>
+    private static IOpenApiSchema Indexed(Layout type) => type switch
+    {
+        { Form: LayoutForm.Nullable } => OrNull(Indexed(type.Item)),
+        { Form: LayoutForm.Enum } when type.IsFlags || type.Members.Length == 0 => Text(),
+        { Form: LayoutForm.Enum } => Choice(type.Members.Select(one => one.Name).Concat(type.Members.Any(one => one.Id == 0) ? [] : ["0"])),
+        _ => ScalarOfResult(type.Kind),
+    };
+
     private int[] WriteCall(ApiMethod method)
     {
         XElement? comment = _comments.Of(method);
@@ -86,7 +98,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         }
 
         Add("Idempotency-Key", Text(), "A unique value, such as a UUID. A repeat with it gets the first result.", ParameterLocation.Header);
-        OpenApiSchema body = method.IsCancel ? ObjectOf() : _input.Members(method.Arguments, comment, method.Parameters);
+        OpenApiSchema body = _input.Arguments(method.Parameters, comment);
         operation.RequestBody = new OpenApiRequestBody { Required = true, Content = Content(Json, body) };
         return [404, 409, 413, 415];
     }
@@ -110,7 +122,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
             AddFilter(page.Index, path);
         }
 
-        OpenApiSchema item = page.Index?.Distinct is (_, Layout type) ? ObjectOf(("value", _output.Of(type)), ("count", Count())) : Text();
+        OpenApiSchema item = page.Index?.Distinct is (_, Layout type) ? ObjectOf(("value", Indexed(type)), ("count", Count())) : Text();
         if (page.Method is { } query)
         {
             AddArguments(query);
@@ -181,7 +193,7 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
         Add("Last-Event-ID", Text(), "Replaces the cursor.", ParameterLocation.Header);
         IEnumerable<IOpenApiSchema> types = events.Types.Select(type => ObjectOf(
             ("type", Choice(type.Key)), ("key", Text()), ("id", Scalar("Guid")), ("sequence", Scalar("Int64")), ("time", Scalar("DateTimeOffset")),
-            ("data", _output.Of(type.Value.Data))));
+            ("data", _output.Of(type.Value, null))));
         var data = new OpenApiSchema { OneOf = [.. types] };
         _responses["200"] = new OpenApiResponse { Description = "The data of each event.", Content = Content(StreamPump.ContentType, data) };
         return [410];
@@ -218,31 +230,46 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
 
     private void AddArguments(ApiMethod query)
     {
-        foreach (WebMember parameter in query.Parameters)
+        foreach (ApiParameter parameter in query.Parameters)
         {
-            bool isRepeated = UrlArguments.IsRepeated(parameter.Layout);
-            string? text = XmlComments.OfParameter(_comments.Of(query), parameter.Member.Name);
-            ValueRule[] rules = AttributeRules.AllOf(route.Machine.Json, parameter.Member);
-            Layout type = ArgumentRules.Unwrap(parameter.Layout);
+            var rules = new RuleSchemas(parameter.Rules, parameter.Type);
+            string? text = XmlComments.OfParameter(_comments.Of(query), parameter.Declared.Name!);
             IOpenApiSchema schema = Text("json");
-            if (UrlArguments.PlainOf(isRepeated ? parameter.Layout.Item : parameter.Layout) is { } plain)
+            if (parameter.Plain is { } plain)
             {
-                schema = RuleSchemas.Apply(isRepeated ? ListOf(_input.Of(plain)) : _input.Of(plain), type, rules);
+                schema = _input.WithRules(PlainOf(plain), plain.Target.IsEnum ? EnumOf(plain) : null, rules);
+            }
+            else if (parameter.Item is { } item)
+            {
+                schema = _input.WithRules(ListOf(PlainOf(item)), null, rules);
             }
             else
             {
                 // Generated clients ignore a parameter's content type, and would spread an object over several parameters.
-                text = $"{text} JSON of `{(_input.Of(parameter.Layout) as OpenApiSchemaReference)?.Reference.Id ?? parameter.Layout.Type}`.".Trim();
+                string? component = (_input.Of(parameter.Part.Info, null) as OpenApiSchemaReference)?.Reference.Id;
+                text = $"{text} JSON of `{component ?? TypeNames.Of(parameter.Type)}`.".Trim();
             }
 
-            bool isNullIfOmitted = parameter.TakesNull && (parameter.Default is null || parameter.Layout.Null.SequenceEqual(parameter.Default));
-            Add(parameter.Name, schema, RuleSchemas.Describe(text, type, rules)).Required =
-                (parameter is { Default: null, TakesNull: false } && !isRepeated) || (isNullIfOmitted && !rules.All(rule => rule.AcceptsNull));
+            bool isNullIfOmitted = parameter.Part.TakesNull && parameter.Default is null;
+            Add(parameter.UrlName, schema, rules.Describe(text)).Required =
+                parameter is { Part: { IsOptional: false, TakesNull: false }, Item: null } || (isNullIfOmitted && rules.RefusesNull);
         }
     }
 
-    private IOpenApiSchema ResultOf(ApiMethod method) =>
-        _output.Of(method.Result!, route.Machine.Json.TakesNull(method.Result!, method.Contract.Name + "()"));
+    private JsonTypeInfo EnumOf(UrlValue value) => route.Machine.Input.Of(new JsonPlace(value.Target, []));
+
+    private IOpenApiSchema PlainOf(UrlValue value) => value.Target switch
+    {
+        { IsEnum: true } => _input.Of(EnumOf(value), null),
+        var type when UrlValue.IsBytes(type) => Text("byte"),
+        _ => Scalar(value.Scalar),
+    };
+
+    private IOpenApiSchema ResultOf(ApiMethod method)
+    {
+        NullabilityInfo nulls = new NullabilityInfoContext().Create(method.Client.Returned).GenericTypeArguments[0];
+        return _output.OfPart(nulls.Type, method.Result!, nulls);
+    }
 
     private OpenApiParameter Add(string name, IOpenApiSchema schema, string? text, ParameterLocation place = ParameterLocation.Query)
     {

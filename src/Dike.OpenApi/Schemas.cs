@@ -4,7 +4,7 @@ using Microsoft.OpenApi;
 
 namespace Dike.OpenApi;
 
-/// <summary>Makes the schemas that need no layout.</summary>
+/// <summary>Makes the schemas that need no metadata.</summary>
 internal static class Schemas
 {
     public static OpenApiSchema Text(string? format = null) => new() { Type = JsonSchemaType.String, Format = format };
@@ -23,6 +23,12 @@ internal static class Schemas
 
     public static OpenApiSchema OrNull(IOpenApiSchema schema)
     {
+        // A schema without a type takes any value.
+        if (schema is OpenApiSchema { Type: null, Enum: null, AnyOf: null, OneOf: null })
+        {
+            return schema;
+        }
+
         if (schema is not OpenApiSchema { Enum: null, AnyOf: null } inline)
         {
             return new() { OneOf = [schema, new OpenApiSchema { Type = JsonSchemaType.Null }] };
@@ -34,7 +40,7 @@ internal static class Schemas
 
     public static OpenApiSchema Scalar(string scalar) => scalar switch
     {
-        "JsonElement" => new(),
+        "JsonElement" or "Object" or "JsonDocument" or "JsonNode" or "JsonObject" or "JsonArray" or "JsonValue" => new(),
         "Boolean" => new() { Type = JsonSchemaType.Boolean },
         "Guid" => Text("uuid"),
         "Uri" => Text("uri-reference"),

@@ -2,13 +2,12 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Xml.Linq;
 using Dike.AspNetCore.Api;
-using Dike.Migration;
 
 namespace Dike.OpenApi;
 
 /// <summary>
-/// Finds comments in the documentation files of a machine and its base classes. As generated strings, they would change the hash of their
-/// library with every edit.
+/// Finds comments in the documentation files of a machine, its base classes and its types. As generated strings, they would change the hash
+/// of their library with every edit.
 /// </summary>
 internal sealed class XmlComments(ApiMachine machine)
 {
@@ -43,13 +42,20 @@ internal sealed class XmlComments(ApiMachine machine)
             .FirstOrDefault(one => one.Element("inheritdoc") is null);
     }
 
-    public XElement? Of(Layout type) => Find("T:" + type.Type.Trim('{', '}')).FirstOrDefault();
+    public static string? SummaryOf(Type type) => TextOf(Files.GetValue(type.Assembly, Read)["T:" + IdOf(type)].FirstOrDefault()?.Element("summary"));
 
-    public string? Of(Layout type, string member)
+    public static string? SummaryOf(MemberInfo? member)
     {
-        string name = $"{type.Type.Trim('{', '}')}.{member}";
-        return TextOf(Find("P:" + name).Concat(Find("F:" + name)).FirstOrDefault()?.Element("summary"));
+        if (member?.DeclaringType is not { } type)
+        {
+            return null;
+        }
+
+        string id = $"{(member is FieldInfo ? 'F' : 'P')}:{IdOf(type)}.{member.Name}";
+        return TextOf(Files.GetValue(type.Assembly, Read)[id].FirstOrDefault()?.Element("summary"));
     }
+
+    private static string IdOf(Type type) => (type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName!.Replace('+', '.');
 
     private static string NameOf(XElement element) => element.Attribute("name")?.Value ?? "";
 

@@ -11,7 +11,7 @@ public sealed class DescriptorTests
 {
     private static readonly DiagnosticDescriptor[] Descriptors =
         [.. new DiagnosticAnalyzer[] { new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new ContractAnalyzer(), new HintAnalyzer(),
-            new LargeStateAnalyzer(), new HttpAnalyzer(), new BlockAnalyzer() }
+            new LargeStateAnalyzer(), new BlockAnalyzer() }
             .SelectMany(analyzer => analyzer.SupportedDiagnostics).Distinct()];
 
     public static TheoryData<string> Rules { get; } = [.. Descriptors.Select(descriptor => descriptor.Id)];
@@ -40,8 +40,7 @@ public sealed class DescriptorTests
 
     public static TheoryData<string> RulesOfHandlers { get; } =
         [.. Descriptors.Where(descriptor => descriptor.Category != RuleCategory.Contract).Select(descriptor => descriptor.Id).Where(id => id is "DIKE0006" or "DIKE0007" or "DIKE0018" || string.CompareOrdinal(id, "DIKE0030") >= 0)
-            .Where(id => id is not (DIKE0069_GeneratedCodeUnseen.Id or DIKE0075_CouldBeStateCollection.Id or DIKE0077_ByteOrderIsUsed.Id))
-            .Except([DIKE0125_PrivateMemberIsServed.Id])];
+            .Where(id => id is not (DIKE0069_GeneratedCodeUnseen.Id or DIKE0075_CouldBeStateCollection.Id or DIKE0077_ByteOrderIsUsed.Id))];
 
     /// <summary>These pages show members of a machine, or converters beside one: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
     [Theory]

@@ -22,7 +22,6 @@ public sealed class SeverityTests
     [InlineData("DIKE0079")]
     [InlineData("DIKE0082")]
     [InlineData("DIKE0084")]
-    [InlineData("DIKE0126")]
     [InlineData("DIKE0127")]
     [InlineData("DIKE0128")]
     [InlineData("DIKE0057")]

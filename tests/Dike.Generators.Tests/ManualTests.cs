@@ -38,7 +38,7 @@ public sealed class ManualTests
         "Dike.Backup.S3.", "Dike.Paxos.", "xunit.v3.assert.",
     ];
 
-    private static readonly MetadataReference[] References =
+    internal static readonly MetadataReference[] References =
     [
         .. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Where(path => Libraries.Any(prefix => Path.GetFileName(path).StartsWith(prefix, StringComparison.Ordinal)))

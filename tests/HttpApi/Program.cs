@@ -15,7 +15,7 @@ WebApplication app = builder.Build();
 app.MapOpenApi();
 app.MapDike<Purse>("/purses", api => api.Expose("Open", "Deposit", "Echo", "Balance", "Spell").ExposeEvents()).AllowAnonymous();
 app.MapDike<Purse>("/purses", api => api.ExposePages().ExposeIndex("ByCity", "Balance")).AllowAnonymous();
-app.MapDike<Jar>("/jars/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Tip", "Plan").ExposePages()).AllowAnonymous();
+app.MapDike<Jar>("/jars/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Tip", "Plan", "Split").ExposePages()).AllowAnonymous();
 app.MapDike<Loan>("/loans", api => api.Expose("StartApply", "Signal", "Cancel", "Retry", "Status", "Steps", "Result")).AllowAnonymous();
 
 // What the benchmark compares MapDike with. The return types are for Native AOT, whose generator cannot see the generated client.
@@ -25,6 +25,14 @@ byHand.MapPost("/deposit", Task<long> (string key, Deposited body, IDikeClient d
 byHand.MapGet("/balance", Task<long> (string key, IDikeClient dike, CancellationToken token) => dike.Purse(key).BalanceAsync(token));
 app.Run();
 
+// Under Native AOT, MapDike needs the metadata of the exposed types and of their subclasses, as a minimal API does.
 [JsonSerializable(typeof(Deposited))]
+[JsonSerializable(typeof(Mixed))]
+[JsonSerializable(typeof(Card))]
+[JsonSerializable(typeof(Cash))]
+[JsonSerializable(typeof(Party))]
+[JsonSerializable(typeof(Voucher))]
+[JsonSerializable(typeof(Verdict))]
+[JsonSerializable(typeof(int[]))]
 [JsonSerializable(typeof(string))]
 internal sealed partial class AppJson : JsonSerializerContext;

@@ -1,11 +1,16 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Claims;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Dike.AspNetCore.Binding;
 using Dike.AspNetCore.Errors;
+using Dike.AspNetCore.Json;
+using Dike.AspNetCore.Validation;
 using Dike.Client;
 using Dike.Compatibility;
 using Dike.Json;
-using Dike.Migration;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 
@@ -17,10 +22,12 @@ internal sealed class ApiMachine
     private readonly ClientContract<ICallChannel> _untyped;
     private readonly DikeCallOptions? _options;
     private readonly IDikeClient _client;
+    private readonly DikeApiBuilder _api;
 
     public ApiMachine(Type type, MachineContract contract, DikeApiBuilder api, IServiceProvider services)
     {
         _untyped = new(contract, static channel => channel);
+        _api = api;
         _options = api.CallOptions;
         _client = services.GetKeyedService<IDikeClient>(api.ClientName) ?? throw new InvalidOperationException(
             $"MapDike needs an IDikeClient{(api.ClientName is null ? "" : $" named '{api.ClientName}'")}. Call AddDike or AddDikeClient first.");
@@ -33,6 +40,14 @@ internal sealed class ApiMachine
         Options = services.GetRequiredService<IOptions<DikeHttpOptions>>().Value;
         Key = new RequestTemplate(this, api.KeyTemplate ?? "{key}");
         Arguments = api.ArgumentTemplates.ToDictionary(one => one.Key, one => new RequestTemplate(this, one.Value), StringComparer.OrdinalIgnoreCase);
+
+        JsonSerializerOptions app = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
+        var stored = new StoredTypes(type, contract.Schema, Json);
+        Clients = ClientMethod.AllOf(contract);
+        Input = new JsonForms(app, stored, isInput: true, hidesErrors: false, Options.ConfigureJson);
+        Output = new JsonForms(app, stored, isInput: false, Errors.HidesInternals, Options.ConfigureJson);
+        Plain = new JsonForms(new(JsonSerializerDefaults.Web), stored, isInput: true, hidesErrors: false, configure: null);
+        Rules = new RuleBook(Input);
     }
 
     public Type Type { get; }
@@ -40,6 +55,20 @@ internal sealed class ApiMachine
     public MachineContract Contract { get; }
 
     public WebJson Json { get; }
+
+    /// <summary>The methods of the generated client, by their tags.</summary>
+    public Dictionary<uint, ClientMethod> Clients { get; }
+
+    /// <summary>The JSON of arguments.</summary>
+    public JsonForms Input { get; }
+
+    /// <summary>The JSON of results and events.</summary>
+    public JsonForms Output { get; }
+
+    /// <summary>The JSON of arguments without the app's options, for the scalars in a URL.</summary>
+    public JsonForms Plain { get; }
+
+    public RuleBook Rules { get; }
 
     public int MaxBodyBytes { get; }
 
@@ -105,18 +134,39 @@ internal sealed class ApiMachine
     public bool IsOfWorkflow(MethodContract method) => method.Name.StartsWith(GeneratedCommands.WorkflowPrefix, StringComparison.Ordinal)
         && Json.DeclarationOf(method.Name) is not null && Contract.Methods.Any(one => one is { Name: GeneratedCommands.Timer, IsInternal: true });
 
-    /// <summary>Returns the layout, if all its values have a form in JSON.</summary>
-    public Layout Checked(Layout root, string user)
+    /// <summary>Runs reflection or System.Text.Json on the types of a method or event, and names that in the error.</summary>
+    public T Describe<T>(string user, Func<T> describe)
     {
-        foreach (Layout part in WebJson.Reach(root))
+        try
         {
-            Require(part.Form != LayoutForm.Opaque, $"{user} uses the [MemoryPackable] type {part.Type}, which has no JSON. Write its route by hand");
-            string? hidden = Array.Find(part.Members, Json.IsIgnored)?.Place;
-            Require(hidden is null, $"{user} would expose {hidden} despite its [JsonIgnore]. Use a type without that member");
-            RequireDistinct(part.HasMembers ? Json.MembersOf(part).Select(one => one.Name) : [], $"members of {part.Type} in JSON. Rename one");
+            return describe();
+        }
+        catch (Exception error) when (error is InvalidOperationException or NotSupportedException)
+        {
+            throw new InvalidOperationException($"MapDike cannot serve {Type.Name}: a type of {user} is invalid. {error.Message}", error);
+        }
+    }
+
+    /// <summary>Returns the metadata, if System.Text.Json can handle all its values.</summary>
+    public JsonTypeInfo? Checked(JsonForms forms, string user, Func<JsonTypeInfo?> find)
+    {
+        JsonTypeInfo? root = Describe(user, find);
+        foreach ((Type type, string fault) in Describe(user, () => root is null ? [] : FormAudit.FaultsOf(forms, root).ToArray()))
+        {
+            _api.RefuseUnlessSuppressed(this, type.Name, $"{user} uses {TypeNames.Of(type)}, which {fault}");
         }
 
         return root;
+    }
+
+    /// <summary>Call it after all routes are made, so that one error lists all types.</summary>
+    public void RequireMetadata()
+    {
+        string[] missing = [.. Input.Missing.Union(Output.Missing).Select(type => $"[JsonSerializable(typeof({TypeNames.Of(type)}))]").Order()];
+        Require(
+            missing.Length == 0,
+            "System.Text.Json has no metadata for its types, because the app is trimmed or has turned reflection off. "
+            + $"Add {string.Join(' ', missing)} to a JsonSerializerContext, and put that into the TypeInfoResolverChain of ConfigureHttpJsonOptions");
     }
 
     public void Require([DoesNotReturnIf(false)] bool condition, string problem)

@@ -1,16 +1,19 @@
+using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+using Dike.AspNetCore.Binding;
 using Dike.AspNetCore.Errors;
+using Dike.AspNetCore.Json;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Metadata;
 
 namespace Dike.AspNetCore.Api;
 
-/// <summary>A command or query whose arguments and result pass through the client as bytes.</summary>
+/// <summary>A command or query. Its arguments and its result are typed values on the side of HTTP, and pass through the client as bytes.</summary>
 internal sealed class ApiMethod
 {
     public static readonly Encode<byte[]> Encode = static (ref writer, bytes) =>
@@ -22,34 +25,30 @@ internal sealed class ApiMethod
     public static readonly Decode<byte[]> Decode = static (ref reader) =>
         MemoryMarshal.CreateReadOnlySpan(ref reader.GetSpanReference((int)reader.Remaining), (int)reader.Remaining).ToArray();
 
-    private readonly WebArgumentWriter _writer;
-    private readonly bool _hidesErrors;
+    private readonly ApiMachine _machine;
+    private readonly bool _canVary;
 
     public ApiMethod(ApiMachine machine, MethodContract method)
     {
         MachineSchema schema = machine.Contract.Schema;
-        ContractLine line = schema.Sheet.Find(LineKind.Command, method.Name)!;
-        _writer = new WebArgumentWriter(schema, machine.Json);
+        _machine = machine;
+        Client = machine.Clients[method.Tag];
+        Arguments = new LayoutReader(schema, schema).Arguments(schema.Sheet.Find(LineKind.Command, method.Name)!);
+        _canVary = RepeatableArguments.CanVary(Arguments);
 
-        // A strict client's check needs typed arguments, and the writer refuses the same nulls.
+        // The binder has run the client's check, which needs typed arguments.
         Contract = method with { FindFault = null };
         string name = machine.IsOfWorkflow(method) ? method.Name[GeneratedCommands.WorkflowPrefix.Length..] : method.Name;
         Segment = JsonNamingPolicy.KebabCaseLower.ConvertName(name);
-        Arguments = machine.Checked(new LayoutReader(schema, schema).Arguments(line), method.Name);
-        IsCancel = machine.IsOfWorkflow(method) && Segment == "cancel";
-        WebMember[] all = machine.Json.MembersOf(Arguments);
-        Parameters = Array.FindAll(all, one => !machine.Arguments.ContainsKey(one.Name));
-        Filled = [.. all.Except(Parameters).Select(one => (one, machine.Arguments[one.Name]))];
-        foreach ((WebMember parameter, _) in Filled)
+        AllParameters = machine.Describe(method.Name, () => ParametersOf(method));
+        Parameters = Array.FindAll(AllParameters, one => one.Part.Refusal is null);
+        Templates = [.. AllParameters.Select(one => one.Template).OfType<RequestTemplate>()];
+        Binder = machine.Describe(method.Name, () => new ArgumentBinder(machine, Client, AllParameters));
+        CheckParameters();
+        if (Client.Returned.ParameterType.GenericTypeArguments is [Type result])
         {
-            machine.Require(
-                UrlArguments.PlainOf(parameter.Layout) is not null,
-                $"ArgumentFrom cannot fill {parameter.Member.Place}. It fills strings, numbers and other plain values");
+            Result = machine.Checked(machine.Output, method.Name, () => machine.Output.Of(JsonPlace.Of(result, Client.Returned)));
         }
-
-        Rules = new ArgumentRules(machine.Json, Arguments);
-        _hidesErrors = machine.Errors.HidesInternals;
-        Result = line.Result == "void" ? null : machine.Checked(new LayoutReader(schema, schema).Result(line), method.Name);
     }
 
     public MethodContract Contract { get; }
@@ -57,65 +56,80 @@ internal sealed class ApiMethod
     /// <summary>From the wire name, so that a rename in C# keeps the URL.</summary>
     public string Segment { get; }
 
+    public ClientMethod Client { get; }
+
     public Layout Arguments { get; }
 
+    public ApiParameter[] AllParameters { get; }
+
     /// <summary>Those that the caller sends.</summary>
-    public WebMember[] Parameters { get; }
+    public ApiParameter[] Parameters { get; }
 
-    /// <summary>The parameters that the server fills in.</summary>
-    public (WebMember Parameter, RequestTemplate Template)[] Filled { get; }
+    /// <summary>What the server fills other parameters from.</summary>
+    public RequestTemplate[] Templates { get; }
 
-    public ArgumentRules Rules { get; }
+    public ArgumentBinder Binder { get; }
 
-    public Layout? Result { get; }
+    /// <summary>Null if it has none.</summary>
+    public JsonTypeInfo? Result { get; }
 
-    /// <summary>A workflow's cancel takes no mode over HTTP. With one, a buyer could skip the compensation, or be refunded for a parcel.</summary>
-    public bool IsCancel { get; }
-
-    public byte[] Write(HttpContext http, IEnumerable<(string Name, JsonElement Value)> arguments, int maxBytes = int.MaxValue)
+    /// <summary>The encoded arguments of a command.</summary>
+    public byte[] Bind(HttpContext http, ReadOnlySpan<byte> json, int maxBytes)
     {
-        if (IsCancel && arguments.Select(one => one.Name).FirstOrDefault() is { } name)
+        byte[] encoded = Binder.FromBody(http, json);
+        if (encoded.Length > maxBytes)
         {
-            throw new InvalidRequestException(ValuePath.Shorten(name), "A cancel takes no arguments. It always lets the workflow compensate.");
+            throw new ArgumentsTooLargeException(maxBytes);
         }
 
-        byte[] encoded = _writer.Encode(Arguments, Filled.Length == 0 ? arguments : WithFilled(http, arguments), "", maxBytes);
-        if (http.GetEndpoint()?.Metadata.GetMetadata<IDisableValidationMetadata>() is null && Rules.Check(encoded) is [var first, ..] faults)
+        if (_canVary && http.Request.Headers.ContainsKey("Idempotency-Key"))
         {
-            throw new InvalidRequestException(first.Place, $"Argument {first.Place}: {first.Message}") { Faults = faults };
+            RepeatableArguments.Require(Arguments, encoded, Binder.FromBody(http, json), _machine.Input.NameOf);
         }
 
         return encoded;
     }
 
-    public JsonNode? Render(byte[] value)
+    /// <summary>The result as a part of an answer.</summary>
+    public JsonNode? Render(byte[] result) => Convert(result, ResultJson.ToNode);
+
+    /// <summary>The result as a whole answer.</summary>
+    public byte[] Serialize(byte[] result) => Convert(result, ResultJson.ToBytes);
+
+    private T Convert<T>(byte[] result, Func<object?, JsonTypeInfo, T> write)
     {
         try
         {
-            return Result is null ? null : JsonRenderer.RenderForWeb(Result, value, _hidesErrors, addsFailureCodes: true);
+            return write(Client.Decode(result), Result!);
         }
-        catch (Exception error) when (error is FormatException or IOException or ArgumentException or JsonException)
+        catch (Exception error) when (error is not DikeException)
         {
-            throw Fail.BadValue(Contract, CommandId.None, Contract.IsQuery ? Outcome.NotApplied : Outcome.Applied, error);
+            throw new AppCodeException(null, Contract.IsQuery ? Outcome.NotApplied : Outcome.Applied, error);
         }
     }
 
-    private IEnumerable<(string Name, JsonElement Value)> WithFilled(HttpContext http, IEnumerable<(string Name, JsonElement Value)> given)
+    private ApiParameter[] ParametersOf(MethodContract method)
     {
-        foreach ((WebMember parameter, RequestTemplate template) in Filled)
-        {
-            yield return (parameter.Name, ArgumentWriter.Quoted(template.Fill(http)));
-        }
+        // With a mode, a buyer could skip the compensation, or be refunded for a parcel.
+        bool isCancel = _machine.IsOfWorkflow(method) && Segment == "cancel";
+        string? refusal = isCancel ? "A cancel takes no arguments. It always lets the workflow compensate." : null;
+        var declarations = new HandlerDeclarations(_machine, method, Client.Parameters);
+        WebMember[] stored = _machine.Json.MembersOf(Arguments);
+        return Array.ConvertAll(Client.Parameters, Describe);
 
-        WebMember[] filled = Array.ConvertAll(Filled, one => one.Parameter);
-        foreach ((string name, JsonElement value) in given)
-        {
-            if (WebArgumentWriter.IndexOf(filled, name) >= 0)
-            {
-                throw new InvalidRequestException(name, $"The server sets {name}. Leave it out.");
-            }
+        ApiParameter Describe(ParameterInfo parameter) =>
+            new(_machine, parameter, stored[parameter.Position], declarations.AttributesOf(parameter), method.IsQuery, refusal);
+    }
 
-            yield return (name, value);
+    private void CheckParameters()
+    {
+        _machine.RequireDistinct(AllParameters.Select(one => one.Part.Name), $"parameters of {Contract.Name} in JSON. Rename one");
+        foreach (ApiParameter parameter in AllParameters)
+        {
+            _machine.Require(
+                parameter.Template is null || parameter.Plain is not null,
+                $"ArgumentFrom cannot fill {Contract.Name}({parameter.Declared.Name}). It fills strings, numbers and other plain values");
+            _machine.Checked(_machine.Input, Contract.Name, () => parameter.Info(_machine.Input));
         }
     }
 }

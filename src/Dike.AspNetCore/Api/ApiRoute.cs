@@ -18,7 +18,7 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
     public virtual ApiMethod? Method => null;
 
     /// <summary>All that it fills from a request.</summary>
-    public IEnumerable<RequestTemplate> Templates => [machine.Key, .. Method?.Filled.Select(one => one.Template) ?? [], .. Filters];
+    public IEnumerable<RequestTemplate> Templates => [machine.Key, .. Method?.Templates ?? [], .. Filters];
 
     /// <summary>The templates that fix members of its look-up.</summary>
     public virtual IEnumerable<RequestTemplate> Filters => [];

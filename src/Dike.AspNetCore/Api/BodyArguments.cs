@@ -15,9 +15,8 @@ internal static class BodyArguments
 {
     public const string Place = "body";
 
-    public static readonly JsonDocumentOptions Strict = new() { MaxDepth = 64, AllowDuplicateProperties = false };
-
-    private const int MaxPooledBytes = 256 << 10;
+    public static JsonReaderOptions ReaderOptionsOf(JsonSerializerOptions options) =>
+        new() { MaxDepth = options.MaxDepth, AllowTrailingCommas = options.AllowTrailingCommas, CommentHandling = options.ReadCommentHandling };
 
     /// <param name="http">The request.</param>
     /// <param name="machine">Has the limits of the body.</param>
@@ -45,19 +44,22 @@ internal static class BodyArguments
             throw new InvalidRequestException(HeaderNames.ContentType, "Send the arguments as application/json.", Status415UnsupportedMediaType);
         }
 
-        return body.Length == 0 ? method.Write(http, [], maxBytes) : ArgumentWriter.At(Place, () =>
-        {
-            ReadOnlyMemory<byte> json = ToUtf8(body, request.ContentType);
-            json = json.Span.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
-            LimitTokens(json.Span, machine.MaxBodyTokens, maxBytes);
-            var document = JsonDocument.Parse(json, Strict);
+        return method.Bind(http, body.Length == 0 ? "{}"u8 : JsonOf(body, request.ContentType, machine, maxBytes), maxBytes);
+    }
 
-            // Disposing would leave a large buffer in the shared pool, where a node in this process counts it as live data.
-            using JsonDocument? pooled = json.Length <= MaxPooledBytes ? document : null;
-            return document.RootElement.ValueKind == JsonValueKind.Object
-                ? method.Write(http, document.RootElement.EnumerateObject().Select(one => (one.Name, one.Value)), maxBytes)
-                : throw new FormatException("expected an object with a member for each parameter.");
-        });
+    private static ReadOnlySpan<byte> JsonOf(byte[] body, string? contentType, ApiMachine machine, int maxBytes)
+    {
+        try
+        {
+            ReadOnlySpan<byte> json = ToUtf8(body, contentType);
+            json = json.StartsWith(Encoding.UTF8.Preamble) ? json[Encoding.UTF8.Preamble.Length..] : json;
+            LimitTokens(json, ReaderOptionsOf(machine.Input.Options), machine.MaxBodyTokens, maxBytes);
+            return json;
+        }
+        catch (Exception error) when (error is FormatException or JsonException)
+        {
+            throw new InvalidArgumentException(Place, error);
+        }
     }
 
     /// <summary>The middleware that decompresses a body removes the header. Some clients put a charset there, and send plain JSON.</summary>
@@ -65,10 +67,10 @@ internal static class BodyArguments
         request.Headers.ContentEncoding.ToString() is { Length: > 0 } coding && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase)
         && body.TrimStart("\uFEFF \t\r\n"u8) is [not (byte)'{', ..];
 
-    /// <summary>A parsed token takes 12 bytes however short it is, and a long one several times its length. So they are measured first.</summary>
-    private static void LimitTokens(ReadOnlySpan<byte> json, int maxTokens, int maxBytes)
+    /// <summary>A token can become an object however short it is, and a long one takes several times its length. So they are measured first.</summary>
+    private static void LimitTokens(ReadOnlySpan<byte> json, JsonReaderOptions options, int maxTokens, int maxBytes)
     {
-        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = Strict.MaxDepth });
+        var reader = new Utf8JsonReader(json, options);
         int tokens = 0;
         while (json.Length > maxTokens && reader.Read())
         {

@@ -53,7 +53,7 @@ internal sealed class CallRoute(ApiMachine machine, ApiMethod method)
             return;
         }
 
-        await WriteAsync(http, JsonLine.Of(method.Render(result))).ConfigureAwait(false);
+        await WriteAsync(http, method.Serialize(result)).ConfigureAwait(false);
     }
 
     private static int MaxBytesOf(ICallChannel channel) =>

@@ -10,8 +10,7 @@ namespace Dike.AspNetCore.Api;
 internal static class DeclaredPolicies
 {
     /// <summary>What trimming must keep of a machine.</summary>
-    public const DynamicallyAccessedMemberTypes Methods =
-        DynamicallyAccessedMemberTypes.PublicMethods | DynamicallyAccessedMemberTypes.NonPublicMethods;
+    public const DynamicallyAccessedMemberTypes Methods = DynamicallyAccessedMemberTypes.AllMethods;
 
     private const BindingFlags AllMethods =
         BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.FlattenHierarchy;

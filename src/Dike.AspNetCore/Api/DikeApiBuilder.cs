@@ -165,6 +165,7 @@ public sealed class DikeApiBuilder
     internal ApiRoute[] Build(ApiMachine machine)
     {
         ApiRoute[] routes = [.. _routes.SelectMany(make => make(machine))];
+        machine.RequireMetadata();
         machine.Require(routes.Length > 0, "nothing is exposed. Call Expose with the names of methods");
         machine.Require(MaxBodyBytes is >= 2 and <= 16 << 20, "MaxBodyBytes must be from 2 bytes to 16 MiB");
         machine.Require(MaxBodyTokens > 0, "MaxBodyTokens must be 1 or more");

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json;
 
 namespace Dike;
 
@@ -18,4 +19,10 @@ public sealed class DikeHttpOptions
     /// or else the user's name.
     /// </summary>
     public string? UserIdClaim { get; set; }
+
+    /// <summary>
+    /// Has the last word on the JSON options of <c>MapDike</c>. They are a copy of the app's, which includes public fields, and refuses unknown,
+    /// repeated and missing members and undeclared nulls.
+    /// </summary>
+    public Action<JsonSerializerOptions>? ConfigureJson { get; set; }
 }

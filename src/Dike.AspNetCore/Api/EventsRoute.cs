@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Dike.Compatibility;
-using Dike.Json;
-using Dike.Migration;
+using System.Text.Json.Serialization.Metadata;
+using Dike.AspNetCore.Errors;
+using Dike.AspNetCore.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 
@@ -14,15 +14,13 @@ internal sealed class EventsRoute : ApiRoute
         : base(machine, HttpMethods.Get, machine.KeySegment + "/events")
     {
         machine.Require(!machine.Contract.Events.IsEmpty, "it has no events. Declare them with [Publishes<T>], or remove ExposeEvents");
-        MachineSchema schema = machine.Contract.Schema;
         foreach (EventContract type in machine.Contract.Events)
         {
-            Layout data = new LayoutReader(schema, schema).Arguments(schema.Sheet.Find(LineKind.Command, type.Method.Name)!).Members[0].Layout;
-            Types[type.Name] = (type, machine.Checked(data, type.Name));
+            Types[type.Name] = machine.Checked(machine.Output, type.Name, () => machine.Output.Of(new JsonPlace(type.Type, [])))!;
         }
     }
 
-    public OrderedDictionary<string, (EventContract Contract, Layout Data)> Types { get; } = [];
+    public OrderedDictionary<string, JsonTypeInfo> Types { get; } = [];
 
     public override bool Streams(HttpRequest request) => true;
 
@@ -34,6 +32,15 @@ internal sealed class EventsRoute : ApiRoute
         return stream.Events(Machine.Feed(Machine.KeyOf(http)), cursor, null, (one, _) => Render(one)).ExecuteAsync(http);
     }
 
-    private JsonNode? Render(DikeEvent one) => JsonRenderer.RenderForWeb(
-        Types[one.Type].Data, EncodedArguments.Of(one.Data!, Types[one.Type].Contract.Encode), Machine.Errors.HidesInternals);
+    private JsonNode? Render(DikeEvent one)
+    {
+        try
+        {
+            return ResultJson.ToNode(one.Data, Types[one.Type]);
+        }
+        catch (Exception error)
+        {
+            throw new AppCodeException(null, Outcome.NotApplied, error);
+        }
+    }
 }

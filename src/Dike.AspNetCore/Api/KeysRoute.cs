@@ -22,8 +22,9 @@ internal sealed class KeysRoute : ApiRoute
         machine.Require(query is { Contract.IsQuery: true, Result: not null }, $"ExposeKeys needs a query with a result, and {name} is none");
         machine.Require(machine.Key.HasKey, "ExposeKeys reads the keys that the caller names, so the template of KeyFrom needs {key}");
         machine.Require(
-            !query.Filled.Any(one => one.Template.HasKey), "all keys of ExposeKeys get the same arguments, so ArgumentFrom cannot use {key}");
-        machine.RequireDistinct(query.Parameters.Select(one => one.Name).Append(RouteKey.Name), $"parameters of ExposeKeys. Rename that of {name}");
+            !query.Templates.Any(template => template.HasKey), "all keys of ExposeKeys get the same arguments, so ArgumentFrom cannot use {key}");
+        machine.RequireDistinct(
+            query.Parameters.Select(one => one.UrlName).Append(RouteKey.Name), $"parameters of ExposeKeys. Rename that of {name}");
     }
 
     public override ApiMethod Method { get; }

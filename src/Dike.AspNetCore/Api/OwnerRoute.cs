@@ -24,7 +24,7 @@ internal sealed class OwnerRoute : ApiRoute
         machine.Require(
             Method is null or { Contract.IsQuery: true, Result: not null }, $"a look-up needs a query with a result, and {query} is none");
         machine.RequireDistinct(
-            Members.Select(one => one.Name).Concat(Method?.Parameters.Select(one => one.Name) ?? []),
+            Members.Select(one => one.Name).Concat(Method?.Parameters.Select(one => one.UrlName) ?? []),
             $"parameters of a look-up. Rename that of {query}");
         machine.Require(machine.Key.EndsWithKey, "a look-up gives a key, so the template of KeyFrom must end with {key}. Map it in another call");
         machine.Require(

@@ -33,7 +33,8 @@ internal sealed class PageRoute : ApiRoute
         _names = [Limit, Cursor, .. ofOffsets, .. index?.Names ?? [Prefix]];
         machine.Require(machine.Contract.Scope == StateScope.Key, "only a machine with a state for each key has pages");
         machine.Require(Method is null or { Contract.IsQuery: true, Result: not null }, $"a page needs a query with a result, and {query} is none");
-        machine.RequireDistinct(_names.Concat(Method?.Parameters.Select(one => one.Name) ?? []), $"parameters of a page. Rename that of {query}");
+        machine.RequireDistinct(
+            _names.Concat(Method?.Parameters.Select(one => one.UrlName) ?? []), $"parameters of a page. Rename that of {query}");
         machine.Require(machine.Key.EndsWithKey, "a page lists keys, so the template of KeyFrom must end with {key}. Map the page in another call");
         machine.Require(
             !Templates.Any(template => template != machine.Key && template.HasKey), "a page has no {key} for ArgumentFrom. Map it in another call");

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
@@ -27,13 +28,13 @@ internal sealed class RouteAudit(ApiMachine machine, DikeApiBuilder api)
             }
         }
 
-        if (!endpoint.Metadata.OfType<IDisableValidationMetadata>().Any())
+        bool validates = !endpoint.Metadata.OfType<IDisableValidationMetadata>().Any();
+        if (validates && !RuntimeFeature.IsDynamicCodeSupported && route.Method is { } method
+            && machine.Rules.FindLost(method.AllParameters.Where(one => !one.Rules.IsSkipped).Select(one => one.Type), method.Arguments, machine.Json)
+                is { } member)
         {
-            foreach ((string rule, string place) in route.Method?.Rules.Unsupported ?? [])
-            {
-                Refuse(rule, $"the validation {rule} of {place} is not applied. "
-                    + "Dike applies only the standard attributes, on stored values of a fitting type. Check this rule in the handler");
-            }
+            Refuse(member, $"Native AOT has removed the validation of {member}. "
+                + "Keep it with [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(...))] on a method of the app");
         }
 
         bool IsKeyOfPage(string parameter) => route is PageRoute or KeysRoute or OwnerRoute && RequestTemplate.IsKey(parameter);

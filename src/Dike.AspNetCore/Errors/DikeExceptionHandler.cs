@@ -42,10 +42,14 @@ internal sealed class DikeExceptionHandler(
     public ErrorResponse? Describe(HttpContext http, Exception exception)
     {
         var error = ErrorResponse.Of(exception, IsOfApi(http) ? _apiOptions : _options, environment.IsDevelopment());
-        if (exception is InvalidRequestException && MayBeRepeat(http))
+        if (exception is InvalidRequestException or AppCodeException { Place: not null } && MayBeRepeat(http))
         {
             // The first request with this key may have come before a deploy made the rules stricter.
             error?.Problem.Extensions["outcome"] = nameof(Outcome.Unknown);
+            if (error?.Problem.Detail == ErrorText.Words(Outcome.NotApplied))
+            {
+                error!.Problem.Detail = "This request was not applied. An earlier one with its idempotency key may have been.";
+            }
         }
 
         if (HttpMethods.IsGet(http.Request.Method) && error?.Problem.Detail == ErrorText.Words(Outcome.NotApplied))
@@ -195,6 +199,6 @@ internal sealed class DikeExceptionHandler(
             : status == StatusCodes.Status500InternalServerError ? LogLevel.Error
             : LogLevel.Warning;
         string reason = PlainText.Escape(exception.Message);
-        WebLog.CallFailed(logger, level, status, reason);
+        WebLog.CallFailed(logger, level, status, reason, (exception as AppCodeException)?.InnerException);
     }
 }

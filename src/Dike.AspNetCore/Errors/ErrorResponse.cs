@@ -18,6 +18,7 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
             DikeCanceledException error => new(Describe(DikeErrorCode.Canceled, error.Outcome, isTransient: false), null),
             IdempotencyHeaderException error => new(Describe(error), null),
             InvalidRequestException error => new(Describe(error), null),
+            AppCodeException error => new(Describe(error), null),
             ArgumentException { ParamName: { } place } error when PageErrors.IsMarked(error) =>
                 new(Describe(new InvalidRequestException(place, error.Message)), null),
             _ => null,
@@ -104,6 +105,24 @@ internal sealed record ErrorResponse(ProblemDetails Problem, int? RetryAfterSeco
         problem.Extensions["code"] = "InvalidRequest";
         problem.Extensions["outcome"] = nameof(Outcome.NotApplied);
         problem.Extensions["place"] = error.Place;
+        return problem;
+    }
+
+    private static ProblemDetails Describe(AppCodeException error)
+    {
+        var problem = new ProblemDetails
+        {
+            Type = "urn:dike:error:AppCodeFailed",
+            Status = Status500InternalServerError,
+            Title = error.Place is null ? "The answer cannot be written." : "The arguments cannot be read.",
+            Detail = ErrorText.Words(error.Outcome),
+            Extensions = { ["code"] = "AppCodeFailed", ["outcome"] = error.Outcome.ToString() },
+        };
+        if (error.Place is not null)
+        {
+            problem.Extensions["place"] = error.Place;
+        }
+
         return problem;
     }
 

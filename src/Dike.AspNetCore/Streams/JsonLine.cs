@@ -9,6 +9,9 @@ namespace Dike.AspNetCore.Streams;
 /// <summary>Writes JSON without line ends, escaped as ASP.NET Core does it.</summary>
 internal static class JsonLine
 {
+    /// <summary>The depth of a result, around which a page has a few more levels.</summary>
+    public const int MaxValueDepth = (3 * WireType.MaxDepth) - 8;
+
     private static readonly JsonWriterOptions Options =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 3 * WireType.MaxDepth };
 

@@ -55,7 +55,7 @@ internal sealed class StreamPump(HttpContext http)
             // A browser reconnects after a stream that just ends.
         }
         catch (Exception error) when (error is DikeException { IsTransient: true }
-            || (_hasStarted && error is DikeException or InvalidRequestException))
+            || (_hasStarted && error is DikeException or InvalidRequestException or AppCodeException))
         {
             // A browser never reconnects after an error status, so an outage gets none.
             Write(new StreamFrame(Problem, null, JsonLine.Of(ProblemOf(error))));

@@ -1,11 +1,12 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Dike;
 
 /// <summary>A machine's contract together with the way to make its typed client. Made by generated code, one static instance per machine.</summary>
 /// <typeparam name="TClient">The generated interface.</typeparam>
 [EditorBrowsable(EditorBrowsableState.Advanced)]
-public sealed class ClientContract<TClient>
+public sealed class ClientContract<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicMethods)] TClient>
     where TClient : class
 {
     /// <summary>Makes a client contract.</summary>
@@ -17,6 +18,7 @@ public sealed class ClientContract<TClient>
         ArgumentNullException.ThrowIfNull(create);
         Machine = machine;
         Create = create;
+        machine.Client ??= new GeneratedClient(typeof(TClient), create);
     }
 
     /// <summary>The machine's contract.</summary>

@@ -126,6 +126,9 @@ public sealed class MachineContract
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Func<MigrationStep[]>? MigrationMethods { get; init; }
 
+    /// <summary>The client for one key. It is the first <see cref="ClientContract{TClient}"/> that generated code makes of a contract.</summary>
+    internal GeneratedClient? Client { get; set; }
+
     /// <summary>This build as a client knows it.</summary>
     internal MachineSchema Schema => field ??= SchemaWith(MigrationMethods?.Invoke() ?? [], [], []);
 

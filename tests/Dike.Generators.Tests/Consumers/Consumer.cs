@@ -98,6 +98,13 @@ internal sealed class Consumer
             ParsedWith(options, project));
     }
 
+    /// <summary>The project with another generator, whose interceptors are in this namespace.</summary>
+    public static Consumer Intercepted(CSharpCompilation project, string space, ISourceGenerator other)
+    {
+        CSharpParseOptions options = ParseOptions.WithFeatures([new("InterceptorsNamespaces", space)]);
+        return Run(Driver().AddGenerators([other]).WithUpdatedParseOptions(options), ParsedWith(options, project));
+    }
+
     /// <summary>The project with what is generated for it, as analyzers see it.</summary>
     public static Compilation Generated(CSharpCompilation project)
     {

@@ -45,13 +45,14 @@ public sealed class MapDikeTests
         [
             "'plan':'Pro'", "'rights':'Read, Write'", "'rights':'0'", "'payment':{'$type':'Cash','amount':'0.1000000000000000000000000010'}",
             "'big':'18446744073709551615'", "'real':0.1", "'bytes':'AQI='", "'span':'2.01:00:00'", "'set':[1,2]", "'map':{'1':'é'}",
-            "'gaps':[null,'']", "'pairs':[[{'value':'k'},null]]", "'named':{'row':1,'seat':'A'}", "'pair':[1,null]", "'any':{'X':[null]}",
+            "'gaps':[null,'']", "'sku':{'value':'k'}",
+            "'pairs':[[{'value':'k'},null]]", "'named':{'row':1,'seat':'A'}", "'pair':[1,null]", "'any':{'X':[null]}",
         ];
         (string Sent, string Got)[] cases =
         [
-            .. same.Select(one => (one, one)), ("'plan':'Gold'", "'plan':'Pro'"), ("'sku':'k'", "'sku':{'value':'k'}"),
+            .. same.Select(one => (one, one)), ("'plan':'Gold'", "'plan':'Pro'"), ("'set':[1,1]", "'set':[1]"),
             ("'at':'2025-01-31T09:30:00.123456789+02:00'", "'at':'2025-01-31T09:30:00.1234567+02:00'"),
-            ("'lines':[{'title':'x','price':1.50}]", "'lines':[{'name':'x','note':null,'parts':null,'price':'1.50'}]"),
+            ("'lines':[{'title':'x','price':1.50}]", "'lines':[{'name':'x','price':'1.50','note':null,'parts':null}]"),
         ];
 
         await Assert.AllAsync(cases, async one =>
@@ -66,15 +67,15 @@ public sealed class MapDikeTests
         [
             ("plan", "7"), ("plan", "null"), ("rights", "'Read, 8'"), ("payment", "{}"), ("payment.number", "{'$type':'Card','number':5}"),
             ("big", "-1"), ("big", $"'{new string('0', 1001)}'"), ("real", "'NaN'"), ("real", "1e999"), ("bytes", "'*'"), ("sku", "true"),
-            ("at", "'2025-01-31T09:30:00'"), ("span", "'48:00:00'"), ("set", "[1,1]"), ("map", "{'1':'a','01':'b'}"), ("map[1]", "{'1':null}"),
-            ("named.seat", "{'row':1,'seat':null}"), ("pair", "[1]"), ("label.text", "{}"), ("lines[0]", "[null]"), ("gaps[0]", @"['\ud800']"),
-            ("lines[0].price", "[{'name':'x'}]"), ("lines[0].title", "[{'name':'x','title':'y'}]"), ("other", "1"), ("lines", "{}"),
-            ("any", @"['\ud800']"),
+            ("at", "'2025-01-31T09:30:00'"), ("span", "'48:00:00'"), ("map.01", "{'1':'a','01':'b'}"), ("map[].value", "{'1':null}"),
+            ("named.item2", "{'row':1,'seat':null}"), ("pair", "[1]"), ("label.text", "{}"), ("lines[]", "[null]"), ("gaps[0]", @"['\ud800']"),
+            ("lines[0].price", "[{'name':'x'}]"), ("lines[0].name", "[{'name':'x','title':'y'}]"), ("other", "1"), ("lines", "{}"),
+            ("sku.value", "{}"), ("any", @"['\ud800']"),
         ];
         (string Place, string Url, string? Body)[] cases =
         [
             .. members.Select(one => ("value." + one.Place, Echo, $"{{'value':{{'{one.Place.Split('.', '[')[0]}':{one.Json}}}}}")),
-            ("body", Deposit, "{"), ("body", Deposit, "null"), ("body", Deposit, "{'cents':1,'cents':2}"), ("body", Deposit, @"{'\ud800':1}"),
+            ("body", Deposit, "{"), ("body", Deposit, "null"), ("cents", Deposit, "{'cents':1,'cents':2}"), ("body", Deposit, @"{'\ud800':1}"),
             ("body", Echo, $"{{'value':{{'any':{new string('[', 63)}{new string(']', 63)}}}}}"), ("value", Echo, "{'value':null}"),
             ("cents", Deposit, ""), ("cents", Deposit, "{'cents':1.5}"), ("city", "/purses/a/open?city=Oslo", ""),
             ("key", $"/purses/{new string('é', 257)}/open", ""), ("top", "/purses/a/spell?top=1&top=2", null),
@@ -130,7 +131,7 @@ public sealed class MapDikeTests
             ("RequireAuthorization", api => api.Expose("Balance")), ("nothing is exposed", _ => { }), ("'Seize' is", api => api.Expose("Seize")),
             ("two routes", api => api.Expose("Echo", "EchoBack")), ("needs a query", api => api.ExposePages("Deposit")),
             ("'ByAge'", api => api.ExposeIndex("ByAge")), ("share the id", api => api.Expose("Open").CallOptions = new() { IdempotencyKey = "k" }),
-            ("named 'other'", api => api.ClientName = "other"), ("Login}.Hash", api => api.Expose("Owner")),
+            ("named 'other'", api => api.ClientName = "other"),
         ];
 
         await Assert.AllAsync(cases, async one => Assert.Contains(

@@ -81,7 +81,7 @@ public sealed class RouteBindingTests
             ("names 'buyer'", api => api.ArgumentFrom("buyer", "{user:id}").Expose("Sign")),
             ("cannot fill", api => api.ArgumentFrom("party", "{user:id}").Expose("Plan")),
             ("ignores {tenant}", api => api.Expose("Read")), ("ignores {tenant}", api => api.ExposeEvents()),
-            ("ignores {tenant}", api => api.ExposePages()), ("Even of Split(ways)", api => api.KeyFrom("{tenant}").Expose("Split")),
+            ("ignores {tenant}", api => api.ExposePages()),
         ];
 
         await Assert.AllAsync(cases, async one => Assert.Contains(
@@ -97,9 +97,10 @@ public sealed class RouteBindingTests
     public async Task WhatARouteIgnores_IsAccepted_ByItsName()
     {
         await using PurseApp app = await JarApp.StartAsync(
-            web => web.MapDike<Jar>("/{version}", api => api.Expose("Split").SuppressWarning("version").SuppressWarning("Even")).AllowAnonymous());
+            web => web.MapDike<Jar>("/{version}", api => api.Expose("Split").SuppressWarning("version")).AllowAnonymous());
 
-        Assert.Equal("204", await app.SendAsync("/v1/a/split", "{'ways':3}"));
+        Assert.Equal("204", await app.SendAsync("/v1/a/split", "{'ways':4}"));
+        Assert.Matches("^400 .*'errors':.'ways'", await app.SendAsync("/v1/a/split", "{'ways':3}"));
     }
 
     [Fact]

@@ -45,8 +45,8 @@ public sealed class ValidationTests
         Assert.Equal("204", await app.SendAsync("/jars/a/plan", "{'party':{}}"));
         Assert.Equal("204", await app.SendAsync("/jars/a/plan", $"{{'party':{{{Valid}}}}}"));
         Assert.Contains(
-            "'errors':{'party.guests[0].age':['The field Age must be between 18 and 120.'],"
-                + "'party.guests[0].email':['The Email field is required.'],'party.title':['The title: 2 to 5 | é']}",
+            "'errors':{'party.title':['The title: 2 to 5 | é'],'party.guests[0].email':['The Email field is required.'],"
+                + "'party.guests[0].age':['The field Age must be between 18 and 120.']}",
             await app.SendAsync("/jars/a/plan", "{'party':{'title':'','guests':[{'email':'','age':0}]}}"),
             StringComparison.Ordinal);
     }

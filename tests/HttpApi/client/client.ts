@@ -33,17 +33,22 @@ async function checkTypes(api: Client<paths>) {
   const amount = "0.1000000000000000000000000001";
   const echo = await api.POST("/purses/{key}/echo-back", { params, body: { value: { payment: { $type: "Cash", amount }, gaps: [null] } } });
   assert.equal(echo.data?.payment?.$type === "Cash" && echo.data.payment.amount, amount);
+  const shapes = { named: { row: 1, seat: "A" }, pair: [1, null], pairs: [[{ value: "k" }, "v"]], rights: "Read, Write", big: "7" };
+  const shown = (await api.POST("/purses/{key}/echo-back", { params, body: { value: shapes } })).data;
+  assert.deepEqual({ ...shown, ...shapes }, shown);
   assert.equal((await api.GET("/purses/{key}/spell", { params: { ...params, query: { numbers: [1, 2], plan: "Free" } } })).data, "3|||Free");
   assert.deepEqual((await api.GET("/purses")).data?.items, [params.path.key]);
   const found = await api.GET("/purses/by-city", { params: { query: { city: "Oslo", "cents.from": `${first}` } } });
   assert.equal(found.data?.items[0].value, `${first}`);
 }
 
-/** Native AOT can read no attributes, so this shows that the rules need none. */
+/** Shows that Native AOT keeps the attributes. */
 async function checkRules(nodes: Client<paths>[]) {
   const jar = (key: string) => ({ path: { tenant: "acme", key } });
   const tip = await nodes[0].POST("/jars/{tenant}/{key}/tip", { params: jar("a"), body: { amount: -500 } });
   assert.deepEqual(tip.error?.errors, { amount: ["The field amount must be between 1 and 100."] });
+  const split = await nodes[0].POST("/jars/{tenant}/{key}/split", { params: jar("a"), body: { ways: 3 } });
+  assert.equal(split.error?.place, "ways");
 
   const party = { title: "x", guests: [{ email: "ann" }], gift: { $type: "Voucher" as const, code: "abc" }, price: "10" };
   const plan = await nodes[0].POST("/jars/{tenant}/{key}/plan", { params: jar("a"), body: { party } });
