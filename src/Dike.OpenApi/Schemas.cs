@@ -21,7 +21,7 @@ internal static class Schemas
         Required = required.Select(one => one.Name).ToHashSet(),
     };
 
-    public static OpenApiSchema OrNull(IOpenApiSchema schema)
+    public static IOpenApiSchema OrNull(IOpenApiSchema schema)
     {
         // A schema without a type takes any value.
         if (schema is OpenApiSchema { Type: null, Enum: null, AnyOf: null, OneOf: null })
@@ -31,7 +31,7 @@ internal static class Schemas
 
         if (schema is not OpenApiSchema { Enum: null, AnyOf: null } inline)
         {
-            return new() { OneOf = [schema, new OpenApiSchema { Type = JsonSchemaType.Null }] };
+            return new OpenApiSchema { OneOf = [schema, new OpenApiSchema { Type = JsonSchemaType.Null }] };
         }
 
         inline.Type |= JsonSchemaType.Null;

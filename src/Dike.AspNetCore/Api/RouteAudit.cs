@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Dike.AspNetCore.Binding;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Metadata;
 using Microsoft.AspNetCore.Routing;
@@ -28,16 +29,26 @@ internal sealed class RouteAudit(ApiMachine machine, DikeApiBuilder api)
             }
         }
 
-        bool validates = !endpoint.Metadata.OfType<IDisableValidationMetadata>().Any();
-        if (validates && !RuntimeFeature.IsDynamicCodeSupported && route.Method is { } method
-            && machine.Rules.FindLost(method.AllParameters.Where(one => !one.Rules.IsSkipped).Select(one => one.Type), method.Arguments, machine.Json)
-                is { } member)
+        bool mayLoseRules = !RuntimeFeature.IsDynamicCodeSupported && !endpoint.Metadata.OfType<IDisableValidationMetadata>().Any();
+        if (mayLoseRules && route.Method is { } method && FindLostRule(method) is { } member)
         {
             Refuse(member, $"Native AOT has removed the validation of {member}. "
                 + "Keep it with [DynamicDependency(DynamicallyAccessedMemberTypes.All, typeof(...))] on a method of the app");
         }
 
         bool IsKeyOfPage(string parameter) => route is PageRoute or KeysRoute or OwnerRoute && RequestTemplate.IsKey(parameter);
+    }
+
+    /// <summary>A parameter or member that has an attribute in the source, and none by reflection.</summary>
+    private string? FindLostRule(ApiMethod method)
+    {
+        ApiParameter[] validated = Array.FindAll(method.AllParameters, one => !one.Rules.IsSkipped);
+        IEnumerable<string> bare =
+            from parameter in validated
+            where parameter.Rules.Attributes.Length == 0
+            select method.Arguments.Members[parameter.Declared.Position].Place;
+        return bare.FirstOrDefault(place => machine.Json.RulesAt(place).Any())
+            ?? machine.Rules.FindLost(validated.Select(one => one.Type), method.Arguments, machine.Json);
     }
 
     private void Refuse(string subject, string problem) => api.RefuseUnlessSuppressed(machine, subject, problem);

@@ -7,7 +7,7 @@ using Dike.Workflows;
 
 namespace Dike.AspNetCore.Binding;
 
-/// <summary>The methods of a machine that declare one handler: its overrides, the method that they override, and a workflow that it starts.</summary>
+/// <summary>The methods of a machine that declare one handler: the method with its overrides and interfaces, and a workflow that it starts.</summary>
 internal sealed class HandlerDeclarations
 {
     private const BindingFlags Declared =
@@ -16,6 +16,7 @@ internal sealed class HandlerDeclarations
     private readonly MethodInfo[] _handlers;
     private readonly MethodInfo[] _workflows;
 
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "The app refuses to start if the rule of an interface is lost.")]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The type parameter of MapDike keeps the methods.")]
     public HandlerDeclarations(ApiMachine machine, MethodContract method, ParameterInfo[] parameters)
     {
@@ -25,6 +26,7 @@ internal sealed class HandlerDeclarations
             all.AddRange(level.GetMethods(Declared));
         }
 
+        all.AddRange(machine.Type.GetInterfaces().SelectMany(type => type.GetMethods()));
         string name = machine.CodeNameOf(method);
         bool starts = machine.IsOfWorkflow(method)
             && (method.Name == GeneratedCommands.Start || method.Name.StartsWith(GeneratedCommands.SignalOrStartPrefix, StringComparison.Ordinal));

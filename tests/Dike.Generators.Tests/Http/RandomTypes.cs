@@ -94,14 +94,14 @@ internal sealed class RandomTypes
         bool isRecord = _random.Next(2) == 0;
         bool validates = _random.Next(3) == 0;
         string defaulted = _random.Next(2) == 0 && taken.Length > 0 ? " = " + taken[^1].Kind.Default : "";
-        string parameters = string.Join(", ", taken.Select(one => $"{RuleOf(one.Kind)} {one.Kind.Type} {one.Name}")) + defaulted;
+        string parameters = string.Join(", ", taken.Select(one => $"{(isRecord ? RuleOf(one.Kind) : "")} {one.Kind.Type} {one.Name}")) + defaulted;
         string header = isRecord ? $"record {name}({parameters})" : $"class {name}";
         _source.AppendLine("public sealed " + header + (validates ? " : IValidatableObject {" : " {"));
         if (!isRecord)
         {
             string body = string.Concat(taken.Select(one => $"this.{one.Name} = {CodeOf(one.Kind, one.Name)}; "));
             _source.AppendLine("public " + name + $"({parameters}) {{ {body}}}");
-            _source.AppendJoin('\n', taken.Select(one => $"public {one.Kind.Type} {one.Name} {{ get; }}")).AppendLine();
+            _source.AppendJoin('\n', taken.Select(one => $"{RuleOf(one.Kind)} public {one.Kind.Type} {one.Name} {{ get; }}")).AppendLine();
         }
 
         if (validates)
@@ -134,7 +134,9 @@ internal sealed class RandomTypes
             8 => (known, $"[JsonIgnore] public {declared} {{ get; set; }} = {kind.Default};"),
             9 => (known with { JsonName = "x-" + name }, $"{rule} [JsonPropertyName(\"x-{name}\")] public {declared} {{ get; set; }}"),
             10 => (known, $"[JsonInclude] public {declared} {{ get; private set; }}"),
-            _ => (known, $"{rule} [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public {declared} {{ get; set; }}"),
+            11 when kind.Nested is null =>
+                (known, $"[JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] public {declared} {{ get; set; }}"),
+            _ => (known, $"{rule} public {declared} {{ get; set; }}"),
         };
     }
 
