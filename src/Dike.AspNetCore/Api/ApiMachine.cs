@@ -89,8 +89,19 @@ internal sealed class ApiMachine
     public string KeyOf(HttpContext http)
     {
         string key = Key.Fill(http);
-        return KeyRing.Invalid(key) is { } fault ? throw new InvalidRequestException(RouteKey.Name, fault) : key;
+        if (KeyRing.Invalid(key) is not { } fault)
+        {
+            return key;
+        }
+
+        bool isOfUser = string.Concat(Key.UserValues(http)) is { Length: > 0 } ofUser && KeyRing.Invalid(ofUser) is not null;
+        throw new InvalidRequestException(RouteKey.Name, fault, isOfUser ? StatusCodes.Status403Forbidden : Key.StatusOfMisfit);
     }
+
+    /// <summary>The status for a value of a look-up's member that does not fit.</summary>
+    public int StatusOfMisfit(string member) =>
+        (Arguments.GetValueOrDefault(member) ?? Arguments.GetValueOrDefault(member.Split('.')[^1]))?.StatusOfMisfit
+        ?? StatusCodes.Status400BadRequest;
 
     public ICallChannel Channel(string key) => _client.Get(_untyped, key, _options);
 

@@ -60,7 +60,7 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
         {
             Exception shown = error switch
             {
-                InvalidArgumentException invalid => new InvalidRequestException(invalid.Place, invalid.Message),
+                InvalidArgumentException invalid => new InvalidRequestException(invalid.Place, invalid.Message, StatusOf(invalid)),
                 ArgumentsTooLargeException => new InvalidRequestException(BodyArguments.Place, error.Message, StatusCodes.Status413PayloadTooLarge),
                 _ => error,
             };
@@ -83,6 +83,8 @@ internal abstract class ApiRoute(ApiMachine machine, string verb, string pattern
     /// <summary>The policy to ask about each key that the route finds, or null if its answer cannot depend on the key.</summary>
     protected async ValueTask<KeyPolicy?> KeyPolicyAsync(HttpContext http) =>
         PolicyMayReadKey ? await KeyPolicy.OfAsync(http).ConfigureAwait(false) : null;
+
+    private int StatusOf(InvalidArgumentException error) => Filters.Any() ? machine.StatusOfMisfit(error.Place) : StatusCodes.Status400BadRequest;
 
     private async Task RequireBuiltKeyAsync(HttpContext http)
     {

@@ -48,6 +48,9 @@ internal sealed class RequestTemplate
     /// <summary>Whether it takes a value from the signed-in user, which the caller cannot choose.</summary>
     public bool DependsOnUser => Sources.Except(RouteParameters).Any(source => source is not (UserIssuer or IssuerClaim));
 
+    /// <summary>The status for a value that does not fit. No other request would help a caller if it comes from the user alone.</summary>
+    public int StatusOfMisfit => Sources.Length > 0 && !RouteParameters.Any() ? StatusCodes.Status403Forbidden : StatusCodes.Status400BadRequest;
+
     /// <summary>Whether it takes a value that identifies a user only among those of one issuer.</summary>
     public bool NamesUser => Sources.Any(source => source is UserId or UserName or $"{ClaimPrefix}sub" or $"{ClaimPrefix}{ClaimTypes.NameIdentifier}"
         || source == ClaimPrefix + _options.UserIdClaim);

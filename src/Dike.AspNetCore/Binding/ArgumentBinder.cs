@@ -79,6 +79,8 @@ internal sealed class ArgumentBinder
         return Finish(http, values);
     }
 
+    private static int StatusOf(ApiParameter parameter) => parameter.Template?.StatusOfMisfit ?? StatusCodes.Status400BadRequest;
+
     private static object? Parse(ApiParameter parameter, StringValues texts)
     {
         try
@@ -87,7 +89,8 @@ internal sealed class ArgumentBinder
         }
         catch (JsonException error)
         {
-            throw BindingErrors.OfUrl(parameter.Part.Name, error, isPlain: parameter.Plain is not null);
+            InvalidRequestException invalid = BindingErrors.OfUrl(parameter.Part.Name, error, isPlain: parameter.Plain is not null);
+            throw new InvalidRequestException(invalid.Place, invalid.Message, StatusOf(parameter));
         }
         catch (Exception error)
         {
@@ -140,11 +143,14 @@ internal sealed class ArgumentBinder
     private void Validate(HttpContext http, object?[] values)
     {
         var walk = new RuleWalk(_machine.Rules, http.RequestServices);
+        int status = StatusCodes.Status400BadRequest;
         try
         {
             foreach (ApiParameter parameter in _validated)
             {
+                int before = walk.Faults.Count;
                 walk.Argument(parameter.Part.Name, parameter.Rules, parameter.Type, values[parameter.Declared.Position]);
+                status = walk.Faults.Count > before ? Math.Max(status, StatusOf(parameter)) : status;
             }
         }
         catch (Exception error)
@@ -154,7 +160,7 @@ internal sealed class ArgumentBinder
 
         if (walk.Faults is [var first, ..])
         {
-            throw new InvalidRequestException(first.Place, $"Argument {first.Place}: {first.Message}") { Faults = walk.Faults };
+            throw new InvalidRequestException(first.Place, $"Argument {first.Place}: {first.Message}", status) { Faults = walk.Faults };
         }
     }
 }

@@ -58,7 +58,8 @@ public sealed class RouteBindingTests
         Assert.Equal("200 '||0'", await app.SendAsync("/me/read", null, Ann));
         Assert.Matches("^400 .*'place':'giver'", await app.SendAsync("/me/sign", "{'giver':'bob'}", Ann, red));
         Assert.Matches("^400 .*'place':'giver'", await app.SendAsync("/me/is-from?giver=bob", null, Ann));
-        Assert.Matches("^400 .*'place':'giver'", await app.SendAsync("/me/sign", "", ("User", "much-too-long"), red));
+        Assert.Matches("^403 .*'place':'giver'", await app.SendAsync("/me/sign", "", ("User", "much-too-long"), red));
+        Assert.Matches("^403 .*'place':'key'", await app.SendAsync("/me/sign", "", ("User", new string('a', 600)), red));
         Assert.Matches("^401 .*NotApplied", await app.SendAsync("/me/read"));
         Assert.Matches("^403 .*claim:team", await app.SendAsync("/me/sign", "", Ann));
         Assert.Matches("^403 .*claim:team", await app.SendAsync("/me/sign", "", Ann, red, ("Claim", "team=blue")));
