@@ -23,7 +23,11 @@ internal sealed class ApiMethod
     };
 
     public static readonly Decode<byte[]> Decode = static (ref reader) =>
-        MemoryMarshal.CreateReadOnlySpan(ref reader.GetSpanReference((int)reader.Remaining), (int)reader.Remaining).ToArray();
+    {
+        byte[] bytes = MemoryMarshal.CreateReadOnlySpan(ref reader.GetSpanReference((int)reader.Remaining), (int)reader.Remaining).ToArray();
+        reader.Advance(bytes.Length);
+        return bytes;
+    };
 
     private readonly ApiMachine _machine;
     private readonly bool _canVary;

@@ -66,7 +66,18 @@ internal sealed partial class UrlValue : BoundConverter
     /// <exception cref="JsonException">The text is no such value.</exception>
     public object Parse(string text) => _parse(text) ?? throw new JsonException("It must not be null.");
 
-    public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => Parse(reader.GetString()!);
+    public override object Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        try
+        {
+            return Parse(reader.GetString()!);
+        }
+        catch (JsonException error)
+        {
+            // The serializer gives the place of the item only to an exception without one.
+            throw new JsonException(error.Message);
+        }
+    }
 
     public override void Write(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
         throw new NotSupportedException("No result is in a URL.");

@@ -68,6 +68,7 @@ public sealed class MinimalApiTests
         await using WebApplication plain = await StartAsync(app, "MapPlain", ofPlain, services => Run(app, "Validate", services));
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         List<int> statuses = [];
+        List<string> differences = [];
         foreach (int type in Enumerable.Range(0, Types * BodiesOfType).Select(index => index % Types))
         {
             var body = new JsonObject { ["value"] = types.BodyOf(type, names) };
@@ -76,11 +77,15 @@ public sealed class MinimalApiTests
             (int actual, string answer) = await PostAsync(http, $"{dike.Urls.Single()}/k/echo{type}", body);
 
             bool isSame = actual == status && (status == 200 ? answer == expected : answer.Contains("\"NotApplied\"", StringComparison.Ordinal));
-            Assert.True(isSame, $"T{type} got {body.ToJsonString()}\nMinimal API: {status} {expected}\nMapDike: {actual} {answer}\n{types.Source}");
-            Assert.Equal(status == 200 ? calls + 1 : calls, client.Calls.Count);
+            if (!isSame || client.Calls.Count != (status == 200 ? calls + 1 : calls))
+            {
+                differences.Add($"T{type} got {body.ToJsonString()}\n  Minimal API: {status} {expected}\n  MapDike: {actual} {answer}");
+            }
+
             statuses.Add(status);
         }
 
+        Assert.True(differences.Count == 0, string.Join('\n', differences.Append(types.Source)));
         Assert.All([200, 400], status => Assert.InRange(statuses.Count(one => one == status), Types, statuses.Count));
     }
 

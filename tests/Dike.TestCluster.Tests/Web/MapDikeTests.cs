@@ -66,7 +66,7 @@ public sealed class MapDikeTests
         (string Place, string Json)[] members =
         [
             ("plan", "7"), ("plan", "null"), ("rights", "'Read, 8'"), ("payment", "{}"), ("payment.number", "{'$type':'Card','number':5}"),
-            ("big", "-1"), ("big", $"'{new string('0', 1001)}'"), ("real", "'NaN'"), ("real", "1e999"), ("bytes", "'*'"), ("sku", "true"),
+            ("big", "-1"), ("real", "'NaN'"), ("real", "1e999"), ("bytes", "'*'"), ("sku", "true"),
             ("at", "'2025-01-31T09:30:00'"), ("span", "'48:00:00'"), ("map.01", "{'1':'a','01':'b'}"), ("map[].value", "{'1':null}"),
             ("named.item2", "{'row':1,'seat':null}"), ("pair", "[1]"), ("label.text", "{}"), ("lines[]", "[null]"), ("gaps[0]", @"['\ud800']"),
             ("lines[0].price", "[{'name':'x'}]"), ("lines[0].name", "[{'name':'x','title':'y'}]"), ("other", "1"), ("lines", "{}"),

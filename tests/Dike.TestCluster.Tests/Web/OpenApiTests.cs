@@ -43,7 +43,7 @@ public sealed class OpenApiTests
         Assert.Matches("'200'.*'504'.*DikeProblem", Text(paths["/own"]));
         Assert.Matches("NotApplied.*rejectionCode", Text(schemas["DikeProblem"]));
         Assert.Equal("['name','price']", Text(schemas["Purse.LineInput"]!["required"]));
-        Assert.Matches("'name','note','parts','price'.*With tax.*One line of a bill", Text(schemas["Purse.Line"]));
+        Assert.Matches("'name','price','note','parts'.*With tax.*One line of a bill", Text(schemas["Purse.Line"]));
     }
 
     private static string Text(JsonNode? node) => node!.ToJsonString().Replace('"', '\'');

@@ -113,6 +113,7 @@ public sealed class UserTypeTests
 
         await Assert.AllAsync(cases, async one =>
             Assert.Matches($"^200 .*{Regex.Escape(one.Got)}", await app.SendAsync("/c/a/echo", $"{{'odds':{{{one.Sent}}}}}")));
+        Assert.Matches("^400 .*'place':'odds.huge'", await app.SendAsync("/c/a/echo", $"{{'odds':{{'huge':{new string('1', 1001)}}}}}"));
         Assert.Matches(
             @"^400 .*'place':'odds.tuples\[0].at\[1]'", await app.SendAsync("/c/a/echo", "{'odds':{'tuples':[{'id':1,'at':[2,true]}]}}"));
     }
