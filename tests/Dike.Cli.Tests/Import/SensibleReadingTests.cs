@@ -62,6 +62,7 @@ public sealed class SensibleReadingTests : ImportTest
     [InlineData("Pay: key,amount / ann,15 / bob,20 / North,35 / cy,1 / di,3 / South,4 / ed,9", "(?s)2 faults.*Line 4: .* sum.*Line 7: .* sum")]
     [InlineData("Pay: key,amount / Overall,35 / bob,20 / ann,15", "Line 2: .* sum of the rows below")]
     [InlineData("Tip: key;money / ann;1.000,10 / bob;0,2 / Beide;1.000,30", "Line 4: .* sum")]
+    [InlineData("Pay: [{'key':'ann','amount':15},{'amount':'20','key':'bob'},{'key':'Total','amount':35}]", "Line 1, object 3: .* sum")]
     [InlineData("Tip: key,money / ann,1.5 / Page 1 of 1,", "Line 3: it looks like a page footer")]
     [InlineData("Tip: key,money / ann,1.5 / 'Printed Mar 31, 2025', / bob,2", "Line 3: it looks like a footer")]
     [InlineData("Tip: key,money / ann,1.5 / Acme Trading Ltd,", "Line 3: it looks like a footer")]

@@ -9,7 +9,9 @@ internal readonly record struct CsvLine(long Number, string[] Cells, bool Follow
 /// </summary>
 internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellReader cells, ColumnMatcher matcher, Func<string[], bool> isValid)
 {
-    private const string Advice = "Delete it. If it is data, give --all-rows (AllRows).";
+    public const string Advice = "Delete it. If it is data, give --all-rows (AllRows).";
+    public const string Sums = Totals + ", because it has the sum of the rows above it";
+
     private const string Totals = "a row of totals";
     private const string Footer = "a row of totals, or a footer";
     private const int MostFooterLines = 20;
@@ -34,15 +36,16 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
         Queue<CsvLine> ahead = [];
         foreach (CsvLine line in lines)
         {
-            while (ahead.Count >= MostFooterLines || (ahead.Count > 0 && LengthOf(line) + LengthOf(ahead.Peek()) > LongestFooter))
+            // A long line is a row. It does not wait, so that memory holds only one of them.
+            ahead.Enqueue(line);
+            int waiting = LengthOf(line) > LongestFooter ? 0 : MostFooterLines;
+            while (ahead.Count > waiting)
             {
                 if (ahead.Dequeue() is var earlier && IsData(earlier, isAtEnd: false))
                 {
                     yield return earlier;
                 }
             }
-
-            ahead.Enqueue(line);
         }
 
         CsvLine[] rest = [.. ahead];
@@ -148,13 +151,12 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
             return null;
         }
 
-        const string Kind = Totals + ", because it has the sum of the rows above it";
         if (_totals.IsLabelledSum(HasKey(raw) ? label : "", raw, numbers))
         {
-            return new(Kind, MayBeSkipped: isAtEnd && (!HasKey(raw) || RowLabels.Whole().IsMatch(label) || _totals.IsUnusualPhrase(label)));
+            return new(Sums, MayBeSkipped: isAtEnd && (!HasKey(raw) || RowLabels.Whole().IsMatch(label) || _totals.IsUnusualPhrase(label)));
         }
 
-        return isAtEnd && _totals.IsOnlySums(label, numbers, FilledOf(raw) - 1) ? new(Kind, MayBeSkipped: false) : null;
+        return isAtEnd && _totals.IsOnlySums(label, numbers, FilledOf(raw) - 1) ? new(Sums, MayBeSkipped: false) : null;
     }
 
     /// <summary>A note has one cell, or is a name and a value such as <c>Exported:,2025-03-31</c>.</summary>

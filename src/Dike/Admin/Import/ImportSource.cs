@@ -81,7 +81,7 @@ internal sealed class ImportSource
         var matcher = new ColumnMatcher(_target, _options, faults, skipped);
         if (_text.IsJson && _options.Format == DikeImportFormat.Detect)
         {
-            return new JsonRows(_text, matcher, faults, skipped);
+            return new JsonRows(_text, matcher, faults, skipped) { TakesAllRows = _options.AllRows };
         }
 
         // A line that is a valid row with any option must not be skipped without it.

@@ -8,11 +8,15 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
 {
     private ColumnMap? _columns;
 
+    /// <inheritdoc cref="FalseRows.TakesAllRows"/>
+    public required bool TakesAllRows { get; init; }
+
     public string RejectsHeader(string readings) => "";
 
     public IEnumerable<SourceRow> Read()
     {
         using StreamReader reader = source.Open();
+        var totals = new JsonTotals(matcher);
         long items = 0;
         foreach ((long line, string text) in source.HasJsonItems ? new JsonItems(reader, source.Limits, faults).Read() : LinesOf(reader))
         {
@@ -31,6 +35,11 @@ internal sealed class JsonRows(SourceText source, ColumnMatcher matcher, ImportF
             }
             else if (Parse(line, text) is { } row)
             {
+                if (!TakesAllRows && totals.Add(row))
+                {
+                    faults.Add(line, null, $"it looks like {FalseRows.Sums}. {FalseRows.Advice}");
+                }
+
                 yield return row;
             }
 

@@ -15,9 +15,18 @@ internal readonly partial record struct NumberText(string? ByPoint, string? ByCo
     public static NumberText Of(string text)
     {
         text = WithLeadingSign(text);
-        if (!text.AsSpan().TrimStart('-').ContainsAnyExceptInRange('0', '9'))
+        ReadOnlySpan<char> unsigned = text.AsSpan().TrimStart('-');
+        int mark = unsigned.IndexOfAnyExceptInRange('0', '9');
+        if (mark < 0)
         {
             return new(text, text);
+        }
+
+        // Most fractions cannot be a group of thousands, and need no pattern.
+        ReadOnlySpan<char> fraction = unsigned[(mark + 1)..];
+        if (unsigned[mark] == '.' && fraction.Length is not (0 or 3) && !fraction.ContainsAnyExceptInRange('0', '9'))
+        {
+            return new(text, null);
         }
 
         return new(Ungroup(text), Ungroup(string.Create(text.Length, text, SwapMarks)));
