@@ -45,6 +45,15 @@ public sealed class RuleNotesTests
     }
 
     [Fact]
+    public void RuleOnAnInterface_IsApplied()
+    {
+        const string Role = "public interface IPut { void Put([Range(1, 2)] int item); }";
+        const string Class = "[StateMachine] public partial class M : IPut { [Command] public void Put(int item) { } }";
+
+        Assert.Equal("item", Assert.Single(Check(MachineProbe.Of(Consumer.Of(Using + Role + Class).Load(), "M"), "3")).Place);
+    }
+
+    [Fact]
     public void RulesThatNeedCode_AreListed_UnlessTheyAreSkipped()
     {
         MachineProbe build = Load("""

@@ -57,7 +57,7 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
             return $"its member {hidden.Name} is not public";
         }
 
-        INamedTypeSymbol[] levels = [.. MachineLevels.Of(type).Concat(MachineLevels.ForeignOf(type))];
+        INamedTypeSymbol[] levels = [.. MachineLevels.AllOf(type)];
         INamedTypeSymbol[] wholes = Array.ConvertAll(levels, level => WholeTypes.Of(level, compilation));
         foreach (ObjectMember member in members)
         {

@@ -19,9 +19,11 @@ internal sealed class RuleNotes(MachineShape machine)
     {
         foreach (HandlerShape handler in machine.Handlers.Where(one => one is { Problem: HandlerProblem.None, IsInternal: false }))
         {
+            IMethodSymbol[] methods = [handler.Method, .. DeclaredAttributes.DeclarationsOfMethod(machine.Type, handler.Method)];
             foreach (IParameterSymbol parameter in handler.WireParameters)
             {
-                Add($"{handler.WireName}({parameter.Name})", parameter.Type, [.. OverridesOf(parameter), .. WorkflowInputs(handler, parameter.Name)]);
+                IEnumerable<ISymbol> declared = methods.Select(method => method.Parameters[parameter.Ordinal]);
+                Add($"{handler.WireName}({parameter.Name})", parameter.Type, [.. declared, .. WorkflowInputs(handler, parameter.Name)]);
             }
         }
 
@@ -92,14 +94,6 @@ internal sealed class RuleNotes(MachineShape machine)
     private static string Word(string text) =>
         "=" + string.Concat(text.Select(letter => letter is > ' ' and <= '~' and not '\\' ? letter.ToString() : $"\\u{(int)letter:X4}"));
 
-    private static IEnumerable<IMethodSymbol> ChainOf(IMethodSymbol? method)
-    {
-        for (; method is not null; method = method.OverriddenMethod)
-        {
-            yield return method;
-        }
-    }
-
     /// <summary>As in reflection, the attribute of an override replaces one of the same class on what it overrides.</summary>
     private static IEnumerable<AttributeData> AttributesOf(ISymbol[] declarations) =>
         from declaration in declarations
@@ -108,23 +102,10 @@ internal sealed class RuleNotes(MachineShape machine)
         where !overrides.Any(other => SymbolEqualityComparer.Default.Equals(other.AttributeClass, attribute.AttributeClass))
         select attribute;
 
-    private static bool Overrides(ISymbol one, ISymbol other) => (one, other) switch
-    {
-        (IParameterSymbol, IParameterSymbol) =>
-            ChainOf(one.ContainingSymbol as IMethodSymbol).Skip(1).Contains(other.ContainingSymbol, SymbolEqualityComparer.Default),
-        (IPropertySymbol { OverriddenProperty: { } overridden }, _) =>
-            SymbolEqualityComparer.Default.Equals(overridden, other) || Overrides(overridden, other),
-        _ => false,
-    };
+    private static bool Overrides(ISymbol one, ISymbol other) =>
+        DeclaredAttributes.OverriddenBy(OwnerOf(one)).Contains(OwnerOf(other), SymbolEqualityComparer.Default);
 
-    /// <summary>The parameter in the method that runs, and in each method which that overrides. Any of them may carry the handler's mark.</summary>
-    private IEnumerable<ISymbol> OverridesOf(IParameterSymbol parameter)
-    {
-        var handler = (IMethodSymbol)parameter.ContainingSymbol;
-        IMethodSymbol? running = LevelsOf(machine.Type).SelectMany(level => level.GetMembers(handler.Name)).OfType<IMethodSymbol>()
-            .FirstOrDefault(method => ChainOf(method).Contains(handler, SymbolEqualityComparer.Default));
-        return ChainOf(running ?? handler).Select(method => method.Parameters[parameter.Ordinal]);
-    }
+    private static ISymbol OwnerOf(ISymbol declaration) => declaration is IParameterSymbol ? declaration.ContainingSymbol : declaration;
 
     /// <summary>The generated start of a workflow has the parameters of its method, without their attributes.</summary>
     private IEnumerable<ISymbol> WorkflowInputs(HandlerShape handler, string name) =>
