@@ -15,16 +15,23 @@ internal static class UniqueParser
     public static EquatableArray<UniqueModel> Parse(MachineShape machine, IReadOnlyList<StateMember> state) => new(
         from rule in UniqueShape.Find(machine)
         where rule.Problem is null
-        let comparison = rule.IgnoresCase ? SchemaNote.IgnoreCase : SchemaNote.Exact
+        let comparison = rule.Options.IgnoresCase ? SchemaNote.IgnoreCase : SchemaNote.Exact
         select new UniqueModel(
             rule.Name,
-            string.Join(" ", rule.Members.Select(member => $"{member.Path}:{Describe(member.Type)}").Prepend(comparison)),
+            string.Join(" ", rule.Members.Select(member => Describe(member, rule.Options)).Prepend(comparison)),
             rule.Members.All(member => MachineParser.IsPublic(member.Type)),
             new(MembersOf(rule, state))));
 
     public static string? FindFault(MachineShape machine) => UniqueShape.Find(machine).Find(rule => rule.Problem is not null) is { } faulty
         ? $"its unique rule '{faulty.Name}' cannot be kept: {faulty.Problem}"
         : null;
+
+    private static string Describe(UniqueMemberShape member, UniqueOptions options)
+    {
+        string folds = options.Folded.Contains(member.Path) ? "~" : "";
+        string counts = options.Counted.Contains(member.Path) ? "?" : "";
+        return $"{member.Path}{folds}{counts}:{Describe(member.Type)}";
+    }
 
     private static string Describe(ITypeSymbol type) => type is INamedTypeSymbol { EnumUnderlyingType: { } number }
         ? $"{number.Name}:{string.Join(",", ValuesOf(type).OrderBy(value => value, StringComparer.Ordinal))}"

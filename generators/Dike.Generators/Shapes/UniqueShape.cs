@@ -21,7 +21,7 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
     private const int MostRules = 8;
     private const int LongestName = 64;
 
-    public bool IgnoresCase => Attribute.NamedArguments.Any(argument => argument is { Key: "IgnoreCase", Value.Value: true });
+    public UniqueOptions Options => UniqueOptions.Of(Attribute);
 
     /// <summary>The name as the look-ups have it.</summary>
     public static string TitleOf(string name) => char.ToUpperInvariant(name[0]) + name.Substring(1);
@@ -40,7 +40,8 @@ internal sealed record UniqueShape(AttributeData Attribute, string Name, Immutab
                     : [];
                 List<UniqueMemberShape> members = [];
                 string? problem = FindProblem(machine, name, paths, rules)
-                    ?? paths.Select(path => AddMember(machine, path, members)).FirstOrDefault(found => found is not null);
+                    ?? paths.Select(path => AddMember(machine, path, members)).FirstOrDefault(found => found is not null)
+                    ?? UniqueOptions.Of(attribute).FindProblem(members);
                 rules.Add(new UniqueShape(attribute, name, [.. members], problem));
             }
         }

@@ -97,13 +97,13 @@ internal sealed class OwnerRoute : ApiRoute
     private string? FixedValue(HttpContext http, string member) => TemplateOf(member)?.Fill(http)
         ?? http.Request.RouteValues.FirstOrDefault(one => IndexFilter.Gives(one.Key, member)).Value?.ToString();
 
-    private object ValueOf(HttpContext http, string name, UniqueMember member)
+    private object? ValueOf(HttpContext http, string name, UniqueMember member)
     {
         string text = FixedValue(http, name) ?? UrlArguments.One(http.Request, name)
             ?? throw new InvalidRequestException(name, $"The parameter {name} is missing.");
         try
         {
-            return Parse(member, text);
+            return text.Length == 0 && member.CountsEmpty ? null : Parse(member, text);
         }
         catch (Exception error) when (error is FormatException or OverflowException)
         {

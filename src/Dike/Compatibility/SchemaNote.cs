@@ -92,7 +92,10 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// </summary>
     public const string Index = "index";
 
-    /// <summary>A unique rule, at the place of its name: <see cref="IgnoreCase"/> or <see cref="Exact"/>, then its members.</summary>
+    /// <summary>
+    /// A unique rule, at the place of its name: <see cref="IgnoreCase"/> or <see cref="Exact"/>, then its members. In <c>_parent~?:String</c>, the
+    /// tilde ignores case, and the question mark counts an empty member.
+    /// </summary>
     public const string Unique = "unique";
     public const string IgnoreCase = "ignore-case";
     public const string Exact = "exact";

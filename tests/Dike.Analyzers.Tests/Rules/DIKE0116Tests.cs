@@ -27,6 +27,9 @@ public sealed class DIKE0116Tests
         [DikeUnique("Many", nameof(Tags))] // DIKE0116 one key for each value
         [DikeUnique("Real", nameof(Weight))] // DIKE0116 use a string
         [DikeUnique("Age", nameof(Age))] // DIKE0116 rename the rule or that method
+        [DikeUnique("Stray", nameof(Age), CountEmpty = ["age"])] // DIKE0116 CountEmpty names 'age', which is none of its members
+        [DikeUnique("Number", nameof(Age), IgnoreCaseOf = [nameof(Age)])] // DIKE0116 which is no string
+        [DikeUnique("Both", nameof(Age), IgnoreCase = true, IgnoreCaseOf = [nameof(Age)])] // DIKE0116 remove one of the two
         partial class N
         {
             Id Id { get; set; } string[] Tags { get; set; } = []; double Weight { get; set; } int Age { get; set; }

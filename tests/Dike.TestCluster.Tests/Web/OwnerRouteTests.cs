@@ -30,6 +30,28 @@ public sealed class OwnerRouteTests
         JsonNode operation = (await app.GetAsync("/openapi/v1.json"))["paths"]!["/t/{tenant}/owner-of-door"]!["get"]!;
         Assert.Equal(["tenant", "day", "number"], operation["parameters"]!.AsArray().Select(parameter => $"{parameter!["name"]}"));
     }
+
+    [Fact]
+    public async Task EmptyParameter_FindsAMemberThatCountsEmpty()
+    {
+        await using PurseApp app = await JarApp.StartAsync(
+            web => web.MapDike<Pigeonhole>("/holes", api => api.ExposeUnique("Place")).AllowAnonymous(),
+            configure: options => options.AddStateMachine<Pigeonhole>());
+        await app.Cluster.Client.Pigeonhole("loose").PutAsync(null, 7);
+
+        Assert.Equal("200 {'key':'loose'}", await app.SendAsync("/holes/owner-of-place?row=&number=7"));
+        Assert.StartsWith("404", await app.SendAsync("/holes/owner-of-place?row=0&number=7"), StringComparison.Ordinal);
+    }
+}
+
+[StateMachine, DikeUnique("Place", nameof(_row), nameof(_number), CountEmpty = [nameof(_row)])]
+public sealed partial class Pigeonhole
+{
+    private int? _row;
+    private int _number;
+
+    [Command]
+    public void Put(int? row, int number) => (_row, _number) = (row, number);
 }
 
 [StateMachine, DikeUnique("Tag", nameof(_tag), IgnoreCase = true), DikeUnique("Door", nameof(_day), nameof(_number))]

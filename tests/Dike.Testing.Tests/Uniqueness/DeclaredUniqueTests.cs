@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using Dike.Testing.Tests.Handlers;
 using Dike.Uniqueness;
 
@@ -278,6 +279,7 @@ public sealed class DeclaredUniqueTests
     {
         var rule = new UniqueRule("Card", "ignore-case _name:String _number:Int32 _at:DateTimeOffset");
 
+        Assert.Equal(XxHash3.HashToUInt64("Card ignore-case _name:String _number:Int32 _at:DateTimeOffset"u8), rule.Id);
         Assert.Equal("370f1ce9e98b46c9cfb8a19c3e497614", rule.HashOf(["Ann", 7, new DateTimeOffset(2025, 1, 1, 2, 0, 0, TimeSpan.FromHours(2))]));
     }
 

@@ -12,14 +12,18 @@ namespace Dike;
 /// <param name="Path">The names that lead to it from the state, joined by dots.</param>
 /// <param name="Scalar">Its type, or an enum's integer.</param>
 /// <param name="Values">An enum's values as <c>Name=1</c>; null for another type.</param>
-internal sealed record UniqueMember(string Path, string Scalar, string[]? Values);
+internal sealed record UniqueMember(string Path, string Scalar, string[]? Values)
+{
+    public bool IgnoresCase { get; init; }
+
+    /// <summary>See <see cref="DikeUniqueAttribute.CountEmpty"/>.</summary>
+    public bool CountsEmpty { get; init; }
+}
 
 /// <summary>A <see cref="DikeUniqueAttribute"/> as one build declares it. The hashes of its values are stored, so they must never change.</summary>
 internal sealed class UniqueRule
 {
     public const int HashLength = 32;
-
-    private readonly bool _ignoresCase;
 
     /// <param name="name">The rule's name.</param>
     /// <param name="text">The value of its <see cref="SchemaNote.Unique"/> note.</param>
@@ -27,14 +31,13 @@ internal sealed class UniqueRule
     {
         string[] words = text.Split(' ');
         Name = name;
-        _ignoresCase = words[0] == SchemaNote.IgnoreCase;
-        Members =
-        [
-            .. from member in words.Skip(1)
-               let parts = member.Split(':')
-               select new UniqueMember(parts[0], parts[1], parts.ElementAtOrDefault(2)?.Split(',')),
-        ];
-        string members = string.Join(' ', Members.Select(member => $"{member.Path}:{member.Scalar}"));
+        string[][] fields = [.. words.Skip(1).Select(member => member.Split(':'))];
+        Members = Array.ConvertAll(fields, parts => new UniqueMember(parts[0].TrimEnd('~', '?'), parts[1], parts.ElementAtOrDefault(2)?.Split(','))
+        {
+            IgnoresCase = words[0] == SchemaNote.IgnoreCase || parts[0].Contains('~', StringComparison.Ordinal),
+            CountsEmpty = parts[0].Contains('?', StringComparison.Ordinal),
+        });
+        string members = string.Join(' ', fields.Select(parts => $"{parts[0]}:{parts[1]}"));
         Id = XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{name} {words[0]} {members}"));
     }
 
@@ -51,29 +54,30 @@ internal sealed class UniqueRule
     public static UniqueRule[] AllIn(string notes, string machine) =>
         [.. SchemaNote.AllIn(notes, machine).Where(one => one.Kind == SchemaNote.Unique).Select(one => new UniqueRule(one.Place, one.Value))];
 
-    /// <summary>The hash of the members' values, or null if one of them is null or empty.</summary>
+    /// <summary>The hash of the members' values, or null if one of them is empty and does not count so.</summary>
     public string? HashOf(ReadOnlySpan<object?> values)
     {
-        var all = new StringBuilder();
-        foreach (object? value in values)
+        // A value may be as long as a command, so the members are hashed in place.
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        for (int place = 0; place < values.Length; place++)
         {
-            string text = TextOf(value);
-            if (text.Length == 0)
+            string text = TextOf(values[place], Members[place]);
+            if (text.Length == 0 && !Members[place].CountsEmpty)
             {
                 return null;
             }
 
-            all.Append(CultureInfo.InvariantCulture, $"{text.Length}:").Append(text);
+            hash.AppendData(MemoryMarshal.AsBytes(string.Create(CultureInfo.InvariantCulture, $"{text.Length}:").AsSpan()));
+            hash.AppendData(MemoryMarshal.AsBytes(text.AsSpan()));
         }
 
-        byte[] hash = SHA256.HashData(MemoryMarshal.AsBytes(all.ToString().AsSpan()));
-        return Convert.ToHexStringLower(hash, 0, HashLength / 2);
+        return Convert.ToHexStringLower(hash.GetHashAndReset(), 0, HashLength / 2);
     }
 
-    private string TextOf(object? value) => value switch
+    private static string TextOf(object? value, UniqueMember member) => value switch
     {
         null => "",
-        string text => _ignoresCase ? CaseFolding.Fold(text) : text,
+        string text => member.IgnoresCase ? CaseFolding.Fold(text) : text,
         Guid id => id == Guid.Empty ? "" : id.ToString("N"),
         Enum named => named.ToString("D"),
         DateTimeOffset time => time.UtcTicks.ToString(CultureInfo.InvariantCulture),
