@@ -47,6 +47,8 @@ internal static class Purity
         "src/Dike/Client/RouteCache.cs",
         "src/Dike/Client/PendingCall.cs",
         "src/Dike/Client/Session.cs",
+        "src/Dike/Client/Unique/ClaimRules.cs",
+        "src/Dike/Client/Unique/ValueClaim.cs",
     ];
 
     /// <summary>Members that go through a collection without an order and do the same to each item, independent of the others.</summary>

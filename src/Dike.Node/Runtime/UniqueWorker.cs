@@ -63,20 +63,15 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
     private static DeclaredValue ValueOf(UniqueCalls calls, RingRoute ring, UniqueValue value) =>
         new(calls, ring, new ValueName(ring.Name, value.Rule, value.Hash));
 
+    private static string[] KeysOf(IEnumerable<UniqueValue> values) => [.. values.Select(value => value.Key)];
+
     private static async Task<StoredResult> BackfillAsync(UniqueCalls calls, RingRoute ring, BackfillCall call)
     {
         var question = new UniqueQuestion(UniqueTopic.Values, call.Rule.Name) { After = call.After };
         ValuePage page = await ValuePage.ReadAsync(calls, ring, call.Group.Partition, question).ConfigureAwait(false);
-        List<bool> shared = await calls.ForEachAsync(page.Values.GroupBy(value => value.Hash), async (own, same) =>
-        {
-            bool isShared = false;
-            foreach (UniqueValue value in same)
-            {
-                isShared |= await ValueOf(own.Renew(), ring, value).AdoptAsync(value.Key).ConfigureAwait(false);
-            }
-
-            return isShared;
-        }).ConfigureAwait(false);
+        List<bool> shared = await calls
+            .ForEachAsync(page.Values.GroupBy(value => value.Hash), (own, same) => ValueOf(own, ring, same.First()).AdoptAsync(KeysOf(same)))
+            .ConfigureAwait(false);
         return StoredResult.Done(Slot.None, Payloads.Encode(new BackfillPage(page.Last, page.Values.Length, shared.Contains(true)).Write));
     }
 
@@ -84,7 +79,8 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
     {
         int count = 0;
         string example = "";
-        await foreach (IReadOnlyList<string> keys in UniqueSweep.FindDuplicatesAsync(calls, ring, rule, trims: true).ConfigureAwait(false))
+        await calls.Shell.Readiness.WaitAsync(calls, ring, rule.Name, rule.Id).ConfigureAwait(false);
+        await foreach (string[] keys in new DuplicateSearch(calls, ring, rule.Name).AuditAsync().ConfigureAwait(false))
         {
             if (count++ == 0)
             {
@@ -99,9 +95,9 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
 
     private static async Task<StoredResult> ReleaseAsync(UniqueCalls calls, RingRoute ring, UniqueValue[] values)
     {
-        await calls.ForEachAsync(values.DistinctBy(value => (value.Rule, value.Hash)), async (own, value) =>
+        await calls.ForEachAsync(values.GroupBy(value => (value.Rule, value.Hash)), async (own, same) =>
         {
-            await ValueOf(own, ring, value).ReleaseAsync().ConfigureAwait(false);
+            await ValueOf(own, ring, same.First()).ReleaseAsync(KeysOf(same)).ConfigureAwait(false);
             return true;
         }).ConfigureAwait(false);
         return Done();

@@ -56,6 +56,8 @@ internal sealed class ClientShell : IClientShell, IAsyncDisposable
 
     public RuleReadiness Readiness { get; }
 
+    public CrowdScans CrowdScans { get; } = new();
+
     /// <inheritdoc cref="ClientCore.Watching"/>
     public int Watching
     {

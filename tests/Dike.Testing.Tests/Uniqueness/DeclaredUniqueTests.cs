@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using Dike.Testing.Tests.Handlers;
+using Dike.Testing.Tests.Memory;
 using Dike.Uniqueness;
 
 namespace Dike.Testing.Tests.Uniqueness;
@@ -272,6 +273,28 @@ public sealed class DeclaredUniqueTests
 
         await Assert.ThrowsAsync<CommandRejectedException>(() => cluster.Client.Member("new").SetEmailAsync("49@b"));
         Assert.Equal("7", await cluster.Client.MemberPartitions().OwnerOfEmailAsync("7@b"));
+    }
+
+    [Fact]
+    public async Task Claim_OfALongValueIsSmall_AndAFullNodeTakesNone()
+    {
+        var heap = new FakeHeap();
+        DikeTestClusterOptions options = OptionsOf(partitions: 1, nodes: 1);
+        options.ConfigureNode = (node, _) => node.Heap = heap;
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options);
+        IDikeClient dike = cluster.Client;
+        await dike.Member("ann").SetEmailAsync(new string('a', 500_000));
+        await dike.Member("bob").SetEmailAsync("");
+        heap.LiveMiB = 72;
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(2));
+
+        await Assert.ThrowsAsync<DikeAbortedException>(() => dike.Member("bob").SetEmailAsync("b@b"));
+
+        Assert.Equal("", (await dike.Member("bob").ReadAsync()).Email);
+        Assert.Equal(1, await RegistrySize.OfAsync(dike));
+        Assert.All(
+            cluster.Cluster.Replicas.Where(replica => replica.Applier.Description.Ring == UniqueContract.Name),
+            replica => Assert.InRange(replica.Applier.States.StoredBytes, 0, 50_000));
     }
 
     [Fact]

@@ -118,6 +118,8 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         }
 
         BackfillPage page = Payloads.Decode(result.Value, BackfillPage.Read);
+        Invariant.Require(page.Last.Length == 0 || page.Last != pass.After, $"the backfill of '{pass.Rule.Name}' stands still");
+        Invariant.Require(term.ToLog is null, $"a page of '{pass.Rule.Name}' has ended while {term.ToLog} waits for the log");
         pass.After = page.Last;
         pass.Values += page.Values;
         pass.HasDuplicates |= page.HasDuplicates;

@@ -38,7 +38,7 @@ internal sealed record SweepCall(GroupDescription Group, string After) : UniqueC
 
 /// <param name="Last">The key after which the next page begins, or empty at the end.</param>
 /// <param name="Values">How many values the page had.</param>
-/// <param name="HasDuplicates">Whether another key holds one of them too.</param>
+/// <param name="HasDuplicates">Whether several keys may hold one of them.</param>
 internal sealed record BackfillPage(string Last, int Values, bool HasDuplicates)
 {
     public static BackfillPage Read(ref WireReader reader) => new(reader.String(KeyRing.MaxKeyBytes), reader.Int32(), reader.Bool());

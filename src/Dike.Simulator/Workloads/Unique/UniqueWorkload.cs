@@ -1,3 +1,4 @@
+using Dike.Client;
 using Dike.Node;
 using Dike.Node.Replicated;
 using Dike.Uniqueness;
@@ -77,12 +78,14 @@ internal sealed class UniqueWorkload : Workload
                 4 or 5 => SwapAsync(dike, key, Draw(Keys)),
                 6 or 7 => PeekAsync(run),
                 8 when !DropsRules => HandOverAsync(run, number),
+                8 => CrowdAsync(run, name),
                 _ => dike.Handle(key, new() { IdempotencyKey = number % 2 == 0 ? $"{number}" : null }).RenameAsync(name),
             }).ConfigureAwait(true);
             _acknowledged++;
         }
         catch (DikeException error) when (error is not (CommandFailedException or ContractMismatchException))
         {
+            run.Require(!error.Message.Contains(ClaimInvariant.Broken, StringComparison.Ordinal), error.Message);
             run.Cluster.Note($"Call {number}: {error.Message}");
         }
 
@@ -147,6 +150,20 @@ internal sealed class UniqueWorkload : Workload
             both.Handle(one).Rename(second);
             both.Handle(other).Rename(first);
         }).ConfigureAwait(true);
+    }
+
+    /// <summary>Gives a name to more keys than a claim lists, which only a build without the rules allows. The empty name thins them out.</summary>
+    private static Task CrowdAsync(SimulationContext run, string name)
+    {
+        const int Crowd = ValueClaim.MostKeys + 2;
+        int spared = name.Length == 0 ? run.Random.Next(3) : 0;
+        return run.Client.TransactAsync(all =>
+        {
+            for (int member = spared; member < Crowd; member++)
+            {
+                all.Handle($"crowd{member}").Rename(name);
+            }
+        });
     }
 
     /// <summary>Moves a name that no other caller knows, so each step must succeed and be seen at once.</summary>

@@ -4,12 +4,15 @@ using Dike.Wire;
 namespace Dike.Client;
 
 /// <summary>
-/// One value of a <see cref="DikeUniqueAttribute"/>. Its <see cref="ValueClaim"/> only says which keys to ask, and their states decide.
-/// So a key that is forgotten, erased or changed frees its value at once, whenever its claim is removed.
+/// One piece of work on one value of a <see cref="DikeUniqueAttribute"/>. It reads the <see cref="ValueClaim"/>, asks its keys, and carries out
+/// what <see cref="ClaimRules"/> decide. The keys' states count, so a key that is forgotten, erased or changed frees its value at once.
 /// </summary>
 internal sealed class DeclaredValue(UniqueCalls calls, RingRoute ring, ValueName name)
 {
-    private string Unsettled => $"A transaction on a value of '{name.Rule}' has not ended; see 'dike transactions'.";
+    /// <summary>More than the keys of a transaction, so among so many holders some keep the value.</summary>
+    private const int MostScanned = 1_024;
+
+    private bool _hasAwaitedScan;
 
     /// <summary>Claims the value for a key that a prepared transaction gives it to.</summary>
     /// <returns>False if another key holds it, and keeps it.</returns>
@@ -22,174 +25,187 @@ internal sealed class DeclaredValue(UniqueCalls calls, RingRoute ring, ValueName
                 continue;
             }
 
-            // An earlier leader has claimed it, or the transaction gives it to two keys.
-            if (claim.IsCrowded || claim.Stamp == stamp)
-            {
-                return claim.Keys.FirstOrDefault() == key;
-            }
-
-            (string Key, UniqueHolding Is)[] others = await AskAsync(claim.Keys.Where(other => other != key)).ConfigureAwait(false);
-            if (others.Any(other => other.Is.LockedBy == stamp ? other.Is.WillHold : other.Is.Holds && !MayChange(other.Is, claim)))
+            ClaimStep step = await DecideAsync(claim, TakeAsync).ConfigureAwait(false);
+            if (step is ClaimStep.Refuse)
             {
                 return false;
             }
 
-            if (others.Any(other => other.Is.LockedBy != stamp && MayChange(other.Is, claim)))
-            {
-                await calls.PauseAsync(Unsettled).ConfigureAwait(false);
-                continue;
-            }
-
-            // A key that hands the value over stays in the claim, because the transaction may still abort.
-            string[] keys = [key, .. HoldersIn(others)];
-            if (await calls.TrySwapAsync(name.Key, claim.Text, new ValueClaim(stamp, keys).Text).ConfigureAwait(false))
+            if (await TryCarryOutAsync(claim, step).ConfigureAwait(false))
             {
                 return true;
             }
         }
 
         return true;
+
+        async Task<ClaimStep> TakeAsync(ValueClaim known) =>
+            ClaimRules.Take(known, await AskAsync(ClaimRules.AskedToTake(known, key)).ConfigureAwait(false), key, stamp);
     }
 
-    /// <summary>Adds a key to the claim that held the value before the rule was in force.</summary>
-    /// <returns>Whether other keys hold it too.</returns>
-    public async Task<bool> AdoptAsync(string key)
+    /// <summary>Adds keys to the claim that held the value before the rule was in force.</summary>
+    /// <returns>Whether several keys may hold it.</returns>
+    public async Task<bool> AdoptAsync(string[] holders)
     {
-        while (!await calls.TryClaimAsync(name.Key, new ValueClaim(calls.NewStamp(), [key]).Text).ConfigureAwait(false))
+        string? firstStamp = null;
+        while (!await calls.TryClaimAsync(name.Key, ValueClaim.Of(calls.NewStamp(), holders).Text).ConfigureAwait(false))
         {
             if (await ReadAsync().ConfigureAwait(false) is not { } claim)
             {
                 continue;
             }
 
-            if (claim.IsCrowded || (claim.Keys is [var only] && only == key))
+            // A crowded claim needs only a new stamp, from any writer. So the partitions do not queue up for a value that all of them hold.
+            firstStamp ??= claim.Stamp;
+            if (claim.IsCrowded && claim.Stamp != firstStamp)
             {
-                return claim.IsCrowded;
+                return true;
             }
 
-            (string Key, UniqueHolding Is)[] all = await AskAsync(claim.Keys.Union([key])).ConfigureAwait(false);
-            string[] holders = HoldersIn(all);
-            if (all.Any(one => one.Is.IsGaining(claim.Stamp)))
+            AskedKey[] asked = await AskAsync(ClaimRules.AskedToAdopt(claim, holders)).ConfigureAwait(false);
+            ClaimStep step = ClaimRules.Adopt(claim, asked, holders, calls.NewStamp());
+            if (await TryCarryOutAsync(claim, step).ConfigureAwait(false))
             {
-                await calls.PauseAsync(Unsettled).ConfigureAwait(false);
-            }
-            else if (holders.Length == 0
-                || await calls.TrySwapAsync(name.Key, claim.Text, ValueClaim.Of(calls.NewStamp(), holders).Text).ConfigureAwait(false))
-            {
-                return holders.Length > 1;
+                return step is ClaimStep.Replace { Next.IsShared: true };
             }
         }
 
-        return false;
+        return holders.Length > 1;
     }
 
     /// <summary>The key that holds the value, or null.</summary>
     /// <exception cref="CommandRejectedException">Several do.</exception>
     public async Task<string?> OwnerAsync()
     {
-        ValueClaim? claim = await ReadAsync().ConfigureAwait(false);
+        string[] holders = await HoldersAsync(await ReadAsync().ConfigureAwait(false)).ConfigureAwait(false);
+        if (holders.Length > 1)
+        {
+            throw new CommandRejectedException(
+                UniqueContract.AmbiguousCode,
+                $"Several keys had this value before '{name.Rule}' was declared unique. Give all but one of them another value.",
+                CommandId.None,
+                "The look-up");
+        }
+
+        return holders.FirstOrDefault();
+    }
+
+    /// <summary>The keys that hold the value, once no transaction is about to change that. Of a crowd, only some.</summary>
+    public async Task<string[]> HoldersAsync(ValueClaim? claim)
+    {
         while (claim is not null)
         {
-            string[] holders = await HoldersAsync(claim).ConfigureAwait(false);
-            if (holders.Length > 1)
+            ClaimStep step = await DecideAsync(claim, FindAsync).ConfigureAwait(false);
+            if (step is ClaimStep.Found { Holders.Length: > 0 } found)
             {
-                throw new CommandRejectedException(
-                    UniqueContract.AmbiguousCode,
-                    $"Several keys had this value before '{name.Rule}' was declared unique. Give all but one of them another value.",
-                    CommandId.None,
-                    "The look-up");
+                return found.Holders;
             }
 
-            // The value may have moved to a key that the claim did not have yet.
-            ValueClaim? next = holders.Length == 0 ? await ReadAsync().ConfigureAwait(false) : null;
-            if (next is null || next.Stamp == claim.Stamp)
+            if (step is ClaimStep.Wait)
             {
-                return holders.FirstOrDefault();
+                await PauseAsync().ConfigureAwait(false);
             }
 
-            claim = next;
+            // Without a holder, the value may have moved to a key that the claim did not have yet.
+            ValueClaim? next = await ReadAsync().ConfigureAwait(false);
+            claim = step is ClaimStep.Found && next?.Stamp == claim.Stamp ? null : next;
         }
 
-        return null;
+        return [];
+
+        async Task<ClaimStep> FindAsync(ValueClaim known) => ClaimRules.Find(known, await AskAsync(known.Keys).ConfigureAwait(false));
     }
 
-    /// <summary>The keys that hold the value, once no transaction is about to change that.</summary>
-    public async Task<string[]> HoldersAsync(ValueClaim claim)
-    {
-        if (claim.IsCrowded)
-        {
-            return await ScanAsync().ConfigureAwait(false);
-        }
+    /// <summary>Takes keys that have lost the value out of its claim.</summary>
+    public async Task ReleaseAsync(string[] losers) =>
+        await TrimAsync(await ReadAsync().ConfigureAwait(false), losers).ConfigureAwait(false);
 
-        while (true)
-        {
-            (string Key, UniqueHolding Is)[] all = await AskAsync(claim.Keys).ConfigureAwait(false);
-            if (!all.Any(one => one.Is.IsLosing || one.Is.IsGaining(claim.Stamp)))
-            {
-                return HoldersIn(all);
-            }
-
-            await calls.PauseAsync(Unsettled).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Removes the claim after a key has lost the value. A crowded one is left to the sweep, because it takes a scan.</summary>
-    public async Task ReleaseAsync()
-    {
-        if (await ReadAsync().ConfigureAwait(false) is { IsCrowded: false } claim)
-        {
-            await TrimAsync(claim).ConfigureAwait(false);
-        }
-    }
-
-    /// <summary>Takes the keys that do not hold the value out of its claim.</summary>
+    /// <summary>Takes all keys that do not hold the value out of its claim.</summary>
     /// <returns>Those that do.</returns>
-    public async Task<string[]> TrimAsync(ValueClaim claim)
+    public Task<string[]> TrimAsync(ValueClaim claim) => TrimAsync(claim, claim.Keys);
+
+    /// <summary>Replaces a crowded claim by what a scan has found. If the claim has changed since, the next scan tries again.</summary>
+    public Task<bool> TrySettleAsync(ValueClaim claim, ValueClaim found) => TryCarryOutAsync(claim, ClaimRules.Settle(claim, found));
+
+    private async Task<string[]> TrimAsync(ValueClaim? claim, string[] suspects)
     {
-        string[] holders = await HoldersAsync(claim).ConfigureAwait(false);
-        UniqueCalls next = calls.Renew();
-        if (holders.Length == 0)
+        while (claim is not null && claim.Keys.Intersect(suspects).Any())
         {
-            await next.ReleaseAsync(name.Key, claim.Text).ConfigureAwait(false);
-        }
-        else if (ValueClaim.Of(calls.NewStamp(), holders) is var trimmed && trimmed.Keys.Length != claim.Keys.Length)
-        {
-            await next.TrySwapAsync(name.Key, claim.Text, trimmed.Text).ConfigureAwait(false);
+            AskedKey[] asked = await AskAsync(ClaimRules.AskedToTrim(claim, suspects)).ConfigureAwait(false);
+            if (await TryCarryOutAsync(claim, ClaimRules.Trim(claim, asked, calls.NewStamp())).ConfigureAwait(false))
+            {
+                return ClaimRules.HoldersIn(asked);
+            }
+
+            claim = await ReadAsync().ConfigureAwait(false);
         }
 
-        return holders;
+        return [];
     }
 
-    /// <summary>Whether the key's answer may be out of date for a caller, or is about to be for the claim.</summary>
-    private static bool MayChange(UniqueHolding holding, ValueClaim claim) =>
-        !holding.HasRule || holding.IsGaining(claim.Stamp) || holding is { IsLosing: true, IsInDoubt: true };
+    /// <summary>Gives any step but <see cref="ClaimStep.Scan"/>.</summary>
+    private async Task<ClaimStep> DecideAsync(ValueClaim claim, Func<ValueClaim, Task<ClaimStep>> decide)
+    {
+        ClaimStep step = await decide(claim).ConfigureAwait(false);
+        if (step is not ClaimStep.Scan)
+        {
+            return step;
+        }
 
-    private static string[] HoldersIn((string Key, UniqueHolding Is)[] all) => [.. all.Where(one => one.Is.Holds).Select(one => one.Key)];
+        if (!_hasAwaitedScan)
+        {
+            await calls.Shell.CrowdScans.WaitAsync(calls, ring, name.Rule).ConfigureAwait(false);
+            _hasAwaitedScan = true;
+            return new ClaimStep.Wait();
+        }
+
+        // The shared scan has not helped: this client may not write claims, or the transaction takes the value from all witnesses.
+        step = await decide(await ScanAsync(claim).ConfigureAwait(false)).ConfigureAwait(false);
+        return step is ClaimStep.Scan ? new ClaimStep.Wait() : step;
+    }
+
+    /// <returns>False if the claim must be read again.</returns>
+    private async Task<bool> TryCarryOutAsync(ValueClaim claim, ClaimStep step)
+    {
+        switch (step)
+        {
+            case ClaimStep.Keep:
+                return true;
+            case ClaimStep.Replace { Next.IsEmpty: true }:
+                return await calls.TryReleaseAsync(name.Key, claim.Text).ConfigureAwait(false);
+            case ClaimStep.Replace replace:
+                return await calls.TrySwapAsync(name.Key, claim.Text, replace.Next.Text).ConfigureAwait(false);
+            default:
+                ClaimInvariant.Require(step is ClaimStep.Wait, "an answer is carried out like a step");
+                await PauseAsync().ConfigureAwait(false);
+                return false;
+        }
+    }
+
+    private Task PauseAsync() => calls.PauseAsync($"A transaction on a value of '{name.Rule}' has not ended; see 'dike transactions'.");
 
     private async Task<ValueClaim?> ReadAsync() =>
         await calls.OwnerAsync(name.Key).ConfigureAwait(false) is { } text ? ValueClaim.Parse(text) : null;
 
-    private Task<(string Key, UniqueHolding Is)[]> AskAsync(IEnumerable<string> keys) => Task.WhenAll(keys.Select(async key =>
+    private Task<AskedKey[]> AskAsync(string[] keys) => Task.WhenAll(keys.Select(async key =>
     {
         var question = new UniqueQuestion(UniqueTopic.Holding, name.Rule) { Hash = name.Hash };
-        return (key, Payloads.Decode(await calls.AskAsync(ring, key, question).ConfigureAwait(false), UniqueHolding.Read));
+        return new AskedKey(key, Payloads.Decode(await calls.AskAsync(ring, key, question).ConfigureAwait(false), UniqueHolding.Read));
     }));
 
-    private async Task<string[]> ScanAsync()
+    /// <summary>The claim as it would be with all its holders.</summary>
+    private async Task<ValueClaim> ScanAsync(ValueClaim claim)
     {
         List<string> holders = [];
-        for (int partition = 0; partition < ring.Partitions.Length; partition++)
+        await foreach (ValuePage page in ValuePage.ReadAllAsync(calls, ring, name.Rule, name.Hash).ConfigureAwait(false))
         {
-            var question = new UniqueQuestion(UniqueTopic.Values, name.Rule) { Hash = name.Hash };
-            do
+            holders.AddRange(page.Values.Select(value => value.Key));
+            if (holders.Count > MostScanned)
             {
-                ValuePage page = await ValuePage.ReadAsync(calls.Renew(), ring, partition, question).ConfigureAwait(false);
-                holders.AddRange(page.Values.Select(value => value.Key));
-                question = question with { After = page.Last };
+                return claim with { Keys = [.. holders] };
             }
-            while (question.After.Length > 0);
         }
 
-        return [.. holders];
+        return new ValueClaim(claim.Stamp, [.. holders]);
     }
 }

@@ -34,7 +34,8 @@ public static class DikeUniqueChannel
         KeyedRequest request = own.RequestOf(Lookup, default);
         var calls = new UniqueCalls(own.Shell, request.Timeout, cancellationToken);
         RingRoute ring = await calls.RingAsync(request.Ring, request.Machine).ConfigureAwait(false);
-        await foreach (IReadOnlyList<string> keys in UniqueSweep.FindDuplicatesAsync(calls, ring, declared, trims: false).ConfigureAwait(false))
+        await own.Shell.Readiness.WaitAsync(calls, ring, declared.Name, declared.Id).ConfigureAwait(false);
+        await foreach (string[] keys in new DuplicateSearch(calls, ring, declared.Name).ListAsync().ConfigureAwait(false))
         {
             yield return keys;
         }

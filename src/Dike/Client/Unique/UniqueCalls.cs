@@ -18,6 +18,8 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
 
     public ClientShell Shell => shell;
 
+    public bool IsCanceled => token.IsCancellationRequested;
+
     private TimeSpan Left => timeout - shell.Platform.Time.GetElapsedTime(_start);
 
     /// <summary>The same with a whole timeout, for the next step of a long scan.</summary>
@@ -97,6 +99,10 @@ internal sealed class UniqueCalls(ClientShell shell, TimeSpan timeout, Cancellat
 
     /// <summary>Does nothing if the value has another owner.</summary>
     public Task ReleaseAsync(string value, string owner, string spelling = "") => TryAsync(Command(UniqueContract.Release, value, owner, spelling));
+
+    /// <returns>False if the value has another owner.</returns>
+    public async Task<bool> TryReleaseAsync(string value, string owner) =>
+        await TryAsync(Command(UniqueContract.Release, value, owner, "")).ConfigureAwait(false) is not null;
 
     /// <summary>Null if the value is free, or several owners have spellings of it.</summary>
     public async Task<string?> OwnerAsync(string value, string spelling = "") =>

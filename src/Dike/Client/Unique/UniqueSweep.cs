@@ -1,18 +1,15 @@
 namespace Dike.Client;
 
-/// <summary>Reads <c>dike.unique</c> for claims that no key needs any more, and for values that several keys hold.</summary>
+/// <summary>Reads <c>dike.unique</c> for claims that no key needs any more.</summary>
 internal static class UniqueSweep
 {
     /// <summary>Removes what is out of date in all partitions.</summary>
     public static async Task RunAsync(UniqueCalls calls)
     {
         RingRoute registry = await calls.RegistryAsync().ConfigureAwait(false);
-        for (int partition = 0; partition < registry.Partitions.Length; partition++)
+        await foreach (ScanPage<string?> page in RingWalk.PagesAsync<ScanPage<string?>>(calls, registry, ReadAsync).ConfigureAwait(false))
         {
-            for (string? after = ""; after is not null;)
-            {
-                after = await SweepPageAsync(calls.Renew(), partition, after).ConfigureAwait(false);
-            }
+            await SweepAsync(calls, page).ConfigureAwait(false);
         }
     }
 
@@ -20,8 +17,19 @@ internal static class UniqueSweep
     public static async Task<string?> SweepPageAsync(UniqueCalls calls, int partition, string after)
     {
         RingRoute registry = await calls.RegistryAsync().ConfigureAwait(false);
-        ScanPage<string?> page = await calls.ReadClaimsAsync(registry, partition, "", after).ConfigureAwait(false);
+        (ScanPage<string?> page, string? next) = await ReadAsync(calls, new WalkPlace(registry, partition, after)).ConfigureAwait(false);
+        await SweepAsync(calls, page).ConfigureAwait(false);
+        return next;
+    }
 
+    private static async Task<(ScanPage<string?> Page, string? After)> ReadAsync(UniqueCalls calls, WalkPlace place)
+    {
+        ScanPage<string?> page = await calls.ReadClaimsAsync(place.Ring, place.Partition, "", place.After).ConfigureAwait(false);
+        return (page, page.GoesOnAfter);
+    }
+
+    private static async Task SweepAsync(UniqueCalls calls, ScanPage<string?> page)
+    {
         // To prove that a ring is gone takes a while, so each ring of the page is looked up once.
         Dictionary<string, RingRoute?> rings = [];
         foreach (string name in page.Items.Select(claim => ValueName.Parse(claim.Key)?.Ring).OfType<string>().Distinct())
@@ -29,66 +37,40 @@ internal static class UniqueSweep
             rings[name] = await calls.Renew().RingUnlessDeletedAsync(name).ConfigureAwait(false);
         }
 
-        await calls.ForEachAsync(page.Items, async (own, claim) =>
-        {
-            await SweepAsync(own, claim.Key, claim.Item, rings).ConfigureAwait(false);
-            return true;
-        }).ConfigureAwait(false);
-        return page.GoesOnAfter;
-    }
+        List<CrowdedRule?> crowded = await calls
+            .ForEachAsync(page.Items, (own, claim) => SweepAsync(own, claim.Key, claim.Item, rings)).ConfigureAwait(false);
 
-    /// <summary>For each value of a rule that several keys hold, those keys.</summary>
-    /// <param name="calls">Sends the calls.</param>
-    /// <param name="ring">The ring of the keys.</param>
-    /// <param name="rule">The rule.</param>
-    /// <param name="trims">Whether it also takes the keys that have another value by now out of the claims.</param>
-    public static async IAsyncEnumerable<IReadOnlyList<string>> FindDuplicatesAsync(UniqueCalls calls, RingRoute ring, UniqueRule rule, bool trims)
-    {
-        await calls.Shell.Readiness.WaitAsync(calls, ring, rule.Name, rule.Id).ConfigureAwait(false);
-        RingRoute registry = await calls.RegistryAsync().ConfigureAwait(false);
-        string prefix = ValueName.PrefixOf(ring.Name, rule.Name);
-        for (int partition = 0; partition < registry.Partitions.Length; partition++)
+        // This settles the rule's claims on later pages too, so a sweep scans a ring once for each rule.
+        foreach (CrowdedRule rule in crowded.OfType<CrowdedRule>().DistinctBy(one => (one.Ring.Name, one.Name)))
         {
-            for (string? after = ""; after is not null;)
-            {
-                ScanPage<string?> page = await calls.Renew().ReadClaimsAsync(registry, partition, prefix, after).ConfigureAwait(false);
-                after = page.GoesOnAfter;
-                foreach ((string key, string? owner) in page.Items)
-                {
-                    if (ValueName.Parse(key) is not { } name || ValueClaim.Parse(owner!) is not { Keys.Length: not 1 } claim)
-                    {
-                        continue;
-                    }
-
-                    var value = new DeclaredValue(calls.Renew(), ring, name);
-                    string[] holders = await (trims ? value.TrimAsync(claim) : value.HoldersAsync(claim)).ConfigureAwait(false);
-                    if (holders.Length > 1)
-                    {
-                        yield return [.. holders.Order(StringComparer.Ordinal)];
-                    }
-                }
-            }
+            await new DuplicateSearch(calls.Renew(), rule.Ring, rule.Name).SettleCrowdsAsync().ConfigureAwait(false);
         }
     }
 
-    private static async Task SweepAsync(UniqueCalls calls, string key, string? owner, Dictionary<string, RingRoute?> rings)
+    /// <returns>The claim's rule, if only a scan can tell whether the claim is still needed.</returns>
+    private static async Task<CrowdedRule?> SweepAsync(UniqueCalls calls, string key, string? owner, Dictionary<string, RingRoute?> rings)
     {
         if (owner is null)
         {
-            return;
+            return null;
         }
 
         if (ValueName.Parse(key) is not { } name)
         {
             await new ManualClaims(calls).SweepAsync(key, owner).ConfigureAwait(false);
+            return null;
         }
-        else if ((calls.Shell.Ring(name.Ring) ?? rings[name.Ring]) is { } ring)
-        {
-            await new DeclaredValue(calls, ring, name).TrimAsync(ValueClaim.Parse(owner)).ConfigureAwait(false);
-        }
-        else
+
+        if ((calls.Shell.Ring(name.Ring) ?? rings[name.Ring]) is not { } ring)
         {
             await calls.ReleaseAsync(key, owner).ConfigureAwait(false);
+            return null;
         }
+
+        var claim = ValueClaim.Parse(owner);
+        string[] holders = await new DeclaredValue(calls, ring, name).TrimAsync(claim).ConfigureAwait(false);
+        return claim.IsCrowded && holders.Length == 0 ? new CrowdedRule(ring, name.Rule) : null;
     }
+
+    private sealed record CrowdedRule(RingRoute Ring, string Name);
 }
