@@ -129,6 +129,29 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Admin.PurgeAsync();
     }
 
+    [Theory]
+    [InlineData("other")]
+    [InlineData(nameof(Guest))]
+    [InlineData(null)]
+    public async Task Purge_ThatMeetsASplitOrANewRing_StartsAgain(string? splitRing)
+    {
+        await StartAsync();
+        await Client.Admin.CreateRingAsync(nameof(Guest), 1, 1, "other");
+        await Client.Guest("ann").SayAsync("secret");
+        await Client.Admin.PauseEffectsAsync();
+        await Client.Guest("ann").DepartAsync();
+        Task purge = Client.Admin.PurgeAsync(TimeSpan.FromSeconds(30));
+        await Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
+
+        await (splitRing is null ? Client.Admin.CreateRingAsync(nameof(Guest), 1, 1, "new") : Client.Admin.Cluster.SplitRingAsync(splitRing, 4));
+        Assert.False(purge.IsCompleted);
+        await Client.Admin.ResumeEffectsAsync();
+
+        await purge;
+        await Cluster.Nodes[0].KillAsync();
+        Assert.Empty(DiskSearch.Find(Cluster.Nodes[0].Node, "secret"));
+    }
+
     [Fact]
     public async Task Erase_RequestUnderWay_ArrivesAndItsReplyIsDropped()
     {

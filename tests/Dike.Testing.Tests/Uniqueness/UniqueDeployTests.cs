@@ -66,6 +66,20 @@ public sealed class UniqueDeployTests
         Assert.Equal("ann", await dike.BadgePartitions().OwnerOfNameAsync("first"));
     });
 
+    [Fact]
+    public Task Purge_DuringAHalfFinishedDeploy_NamesIt_AndSucceedsAfterIt() => DeployScript.RunAsync(3, async run =>
+    {
+        await run.RollAsync(Build<LooseBadge>, run.Nodes);
+        await run.Client.Badge("ann").SetAsync("first");
+        await run.RollAsync(Build<Badge>, run.Nodes[0]);
+
+        var error = await Assert.ThrowsAsync<DikeUnavailableException>(() => run.Client.Admin.PurgeAsync(TimeSpan.FromSeconds(5)));
+        await run.RollAsync(Build<Badge>, run.Nodes[1..]);
+        await run.Client.Admin.PurgeAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Matches("On node 'node-1'.*Finish the deploy or roll it back", error.Message);
+    });
+
     private static bool HasWarning(DeployScript run) => run.Cluster.Replicas.Where(one => one.IsLeader)
         .SelectMany(one => one.FindWarnings(0)).Any(warning => warning?.StartsWith("Duplicates", StringComparison.Ordinal) == true);
 

@@ -47,6 +47,10 @@ internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
         return refusal is null ? answer : answer with { Code = PurgeOrder.RefusedCode, Message = refusal };
     }
 
+    private static string? DeployOf(in GroupSummary replica) => replica.Deploy is { } deploy
+        ? $"{deploy.Text}. Finish the deploy or roll it back; see 'dike status'."
+        : null;
+
     private Attempt Find(ClusterOrder order)
     {
         Attempt attempt = _attempts.Find(one => one.Id == order.Slot) ?? new(order.Slot, setup.Scaling!.BeginPurge!(order.IsForced));
@@ -87,8 +91,8 @@ internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
             }
 
             wait ??= barrier == long.MaxValue
-                ? $"Ring '{host.Description.Ring}' has just been created, split or deleted. Purge again."
-                : $"Group {group} has yet to save a snapshot. {host.SnapshotFailure ?? replica.Fault ?? replica.Deploy?.Text}".TrimEnd();
+                ? $"Ring '{host.Description.Ring}' has just been created, split or deleted."
+                : $"Group {group} has yet to save a snapshot. {host.SnapshotFailure ?? replica.Fault ?? DeployOf(replica)}".TrimEnd();
             if (replica.Applied.Value >= barrier && !host.IsBlocked && taking++ < SnapshotsAtOnce)
             {
                 host.Step(static (core, _, moment, outputs) => core.TakeSnapshot(isForced: true, moment, outputs), 0, now);

@@ -19,33 +19,32 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
     private readonly ToolChannel _tools = ToolChannel.Of(admin);
     private readonly PurgeProgress _progress = new(progress);
     private long _start;
+    private bool _hasSweptClaims;
 
     public async Task RunAsync()
     {
         _start = _tools.Time.GetTimestamp();
-        ClusterStatus after = await SettledAsync(0).ConfigureAwait(false);
-        ClusterStatus before;
-        if (after.Partitions.Any(one => one.Ring == UniqueContract.Name))
+        ClusterStatus before = await SettledAsync(0).ConfigureAwait(false);
+        while (true)
         {
-            await ReleaseUniqueValuesAsync().ConfigureAwait(false);
-        }
+            long? version = await TryRoundAsync(before).ConfigureAwait(false);
+            if (version is null)
+            {
+                await PauseAsync("", "A ring or a node has changed, so the purge starts again.", GroupPollMs).ConfigureAwait(false);
+            }
 
-        // A replica that moves can bring an old snapshot to a node that is done.
-        do
-        {
+            // A replica that moves can bring an old snapshot to a node that is done.
+            ClusterStatus after = await SettledAsync(version ?? before.Version).ConfigureAwait(false);
+            if (version is not null && PlacementOf(before).SequenceEqual(PlacementOf(after)))
+            {
+                return;
+            }
+
             before = after;
-
-            // Without barriers, a node only says whether it is able to purge, and which rings were deleted.
-            CallResult[] probes = await PurgeNodesAsync(before, [], hasSharedFiles: false).ConfigureAwait(false);
-            ImmutableArray<(int, long)> barriers = await PurgeGroupsAsync(before, probes.SelectMany(DeletionsIn)).ConfigureAwait(false);
-
-            // No node rewrites its shared files while a peer could still send it old records.
-            await PurgeNodesAsync(before, barriers, hasSharedFiles: false).ConfigureAwait(false);
-            CallResult[] ends = await PurgeNodesAsync(before, barriers, hasSharedFiles: true).ConfigureAwait(false);
-            after = await SettledAsync(ends.Max(end => end.Slot)).ConfigureAwait(false);
         }
-        while (!PlacementOf(before).SequenceEqual(PlacementOf(after)));
     }
+
+    private static bool IsSplitting(ClusterStatus status) => status.Split is { Phase: not (DikeSplitPhase.Done or DikeSplitPhase.Cancelled) };
 
     private static IEnumerable<(int, long)> PlacementOf(ClusterStatus status) =>
         status.Partitions.Select(one => (one.Group, one.Configuration)).Concat(status.Nodes.Select(node => (node.Id, -1L)));
@@ -55,6 +54,52 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
 
     private static DikeUnavailableException Unavailable(string reason, Exception? inner = null) =>
         new($"{Incomplete} {reason}", CommandId.None, Outcome.Unknown, inner);
+
+    /// <returns>The newest version of the cluster map that a node had at its end, or null if the status has become outdated.</returns>
+    private async Task<long?> TryRoundAsync(ClusterStatus status)
+    {
+        try
+        {
+            if (!_hasSweptClaims && status.Partitions.Any(one => one.Ring == UniqueContract.Name))
+            {
+                await ReleaseUniqueValuesAsync().ConfigureAwait(false);
+                _hasSweptClaims = true;
+            }
+
+            // Without barriers, a node only says whether it is able to purge, and which rings were deleted.
+            CallResult[] probes = await PurgeNodesAsync(status, [], hasSharedFiles: false).ConfigureAwait(false);
+            ImmutableArray<(int, long)> barriers = await PurgeGroupsAsync(status, probes.SelectMany(DeletionsIn)).ConfigureAwait(false);
+
+            // No node rewrites its shared files while a peer could still send it old records.
+            await PurgeNodesAsync(status, barriers, hasSharedFiles: false).ConfigureAwait(false);
+            CallResult[] ends = await PurgeNodesAsync(status, barriers, hasSharedFiles: true).ConfigureAwait(false);
+            return ends.Max(end => end.Slot);
+        }
+        catch (DikeUnavailableException)
+        {
+            if (_tools.Time.GetElapsedTime(_start) > maxWait || !await IsOutdatedAsync(status).ConfigureAwait(false))
+            {
+                throw;
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Whether a change of the cluster may explain a failed round. Even a cancelled split makes the calls of its ring wait.</summary>
+    private async Task<bool> IsOutdatedAsync(ClusterStatus status)
+    {
+        try
+        {
+            ClusterStatus now = await admin.Cluster.GetStatusAsync(cancellationToken).ConfigureAwait(false);
+            return now.Split != status.Split || !PlacementOf(now).SequenceEqual(PlacementOf(status));
+        }
+        catch (DikeException)
+        {
+            // The round's own error names the node or partition.
+            return false;
+        }
+    }
 
     /// <summary>A claim has its key and the hash of its value, and may outlast the key.</summary>
     private async Task ReleaseUniqueValuesAsync()
@@ -84,12 +129,13 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
                 throw Unavailable($"{down}Start it, or remove it and destroy its disk. Then purge again.");
             }
 
-            if (down.Length == 0 && status.Version >= version && !status.Partitions.Any(one => one.IsMoving))
+            if (down.Length == 0 && status.Version >= version && !status.Partitions.Any(one => one.IsMoving) && !IsSplitting(status))
             {
                 return status;
             }
 
-            await PauseAsync("", down.Length > 0 ? down.TrimEnd() : "Replicas are moving between nodes.", GroupPollMs).ConfigureAwait(false);
+            string change = IsSplitting(status) ? $"Ring '{status.Split!.Ring}' is being split." : "Replicas are moving between nodes.";
+            await PauseAsync("", down.Length > 0 ? down.TrimEnd() : change, GroupPollMs).ConfigureAwait(false);
         }
     }
 
@@ -106,8 +152,10 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         PurgeOrder[] settled = await StepAllAsync(at => started[at] with { Action = PurgeAction.Sweep }).ConfigureAwait(false);
         PurgeOrder[] listed = await _tools.ForEachAsync(all, ListAsync).ConfigureAwait(false);
 
+        // The children of a split have the same notes.
+        ulong[] notes = [.. listed.SelectMany(one => one.Tags).Distinct()];
+
         // A deleted ring has taken its notes along, so all its keys count as erased. Only once, because a new ring may have its name.
-        ulong[] notes = [.. listed.SelectMany(one => one.Tags)];
         (ulong Ring, ulong Deletion)[] unswept = [.. deleted.ExceptBy(notes, one => one.Deletion)];
 
         // Twice, because a message can leave its sender after its receiver was swept.
@@ -178,6 +226,7 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
         {
             string subject = $"On node '{node.Name}':";
             var request = new ClusterRequest(order with { Node = node.Name }) { Timeout = _tools.Settings.Timeout };
+            long knownVersion = status.Version;
             while (true)
             {
                 CallResult answer = await CallAsync(request, subject).ConfigureAwait(false);
@@ -186,9 +235,27 @@ internal sealed class PurgeRun(IDikeAdmin admin, TimeSpan maxWait, IProgress<str
                     return answer;
                 }
 
+                // A new partition has no barrier and never gets one, so the node would wait for good.
+                if (answer.Slot > knownVersion)
+                {
+                    knownVersion = await RequireSameGroupsAsync(status).ConfigureAwait(false);
+                }
+
                 await PauseAsync($"{subject} ", Encoding.UTF8.GetString(answer.Value.Span), NodePollMs).ConfigureAwait(false);
             }
         });
+    }
+
+    /// <returns>The version of the cluster map that still has the groups of the status.</returns>
+    private async Task<long> RequireSameGroupsAsync(ClusterStatus status)
+    {
+        ClusterStatus now = await admin.Cluster.GetStatusAsync(cancellationToken).ConfigureAwait(false);
+        if (!now.Partitions.Select(one => one.Group).SequenceEqual(status.Partitions.Select(one => one.Group)))
+        {
+            throw Unavailable("A ring was created, split or deleted. Purge again.");
+        }
+
+        return now.Version;
     }
 
     private async Task<CallResult> CallAsync(CallRequest request, string subject)
