@@ -17,4 +17,11 @@ internal interface IHeap
 
     /// <summary>Requests a full collection, which may end later or be ignored.</summary>
     void Collect();
+
+    /// <summary>The live data, after a full collection that it waits for.</summary>
+    long MeasureLive()
+    {
+        Collect();
+        return LastFull.Live;
+    }
 }

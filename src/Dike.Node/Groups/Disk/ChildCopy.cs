@@ -19,6 +19,9 @@ internal sealed class ChildCopy(GroupId group, ISnapshotStore store, MachineType
     /// <summary>If not, it takes everything and stores nothing.</summary>
     public required bool IsWanted { get; init; }
 
+    /// <summary>The size of its snapshot so far, which its state takes at least once it is loaded.</summary>
+    public long Bytes => _content.Bytes;
+
     private GroupLayers? Layers => machine.Disk?.Of(group.Value);
 
     /// <summary>Drops what an earlier attempt has saved, which the journal does not name.</summary>

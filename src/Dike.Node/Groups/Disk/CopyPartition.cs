@@ -26,6 +26,8 @@ internal sealed record PartitionCopied(long Split, ImmutableArray<(GroupId Group
 internal sealed record CopyPartition(
     long Split, SnapshotInfo Parent, MachineType Machine, SplitPlace Place, int FirstGroup, LogConfiguration Founding) : SnapshotRequest
 {
+    private const int RecordsPerCheck = 256;
+
     public override bool IsLong => true;
 
     /// <summary>The size in which other replicas ask for blocks. The parent's file does not show it if it has only one.</summary>
@@ -33,6 +35,9 @@ internal sealed record CopyPartition(
 
     /// <summary>The children that the journal names already, because a crash has cut its records short. They stay as they are.</summary>
     public ImmutableArray<int> Kept { get; init; } = [];
+
+    /// <summary>Whether the heap can take so many more bytes. A copy must stop in time, because a full heap fails any thread.</summary>
+    public required Func<long, bool> HasRoom { get; init; }
 
     public override SnapshotAnswer Run(GroupId group, ISnapshotStore store)
     {
@@ -46,9 +51,11 @@ internal sealed record CopyPartition(
             Seal seal = Write(SnapshotContent.Of(parent), group, children);
             foreach (ChildCopy child in children.Where(child => child.IsWanted))
             {
+                RequireRoom(child.Bytes);
                 saved.Add((child.Group, child.Save(new Slot(seal.Slot), Founding)));
             }
 
+            RequireRoom(0);
             return new PartitionCopied(Split, [.. saved], null);
         }
         catch (Exception error) when (error is DiskFullException or LogDamagedException or InvalidFrameException or OutOfMemoryException)
@@ -56,6 +63,14 @@ internal sealed record CopyPartition(
             saved.ForEach(child => child.Saved.State!.Tables.Release());
             Array.ForEach(children, child => child.Discard());
             return new PartitionCopied(Split, [], error.Message);
+        }
+    }
+
+    private void RequireRoom(long bytes)
+    {
+        if (!HasRoom(bytes))
+        {
+            throw new InsufficientMemoryException("the copies would fill its memory. Raise its heap limit, or split into fewer partitions");
         }
     }
 
@@ -79,7 +94,11 @@ internal sealed record CopyPartition(
             DivideRecords(group, children);
         }
 
-        split.Write([.. children.Select(child => child.ToChild())], Founding, () => Array.ForEach(children, child => child.Flush()));
+        split.Write([.. children.Select(child => child.ToChild())], Founding, () =>
+        {
+            Array.ForEach(children, child => child.Flush());
+            RequireRoom(0);
+        });
         return split.Seal;
     }
 
@@ -88,8 +107,13 @@ internal sealed record CopyPartition(
         using LayerLease records = Machine.Disk?.Of(group.Value).Open(Parent.Slot, Parent.ContentHash)
             ?? throw new InvalidFrameException("its records are gone");
         Array.ForEach(children, child => child.BeginRecords());
-        foreach (PackedRecord record in records.Layer.Scan([], [RecordSpace.End]))
+        foreach ((int number, PackedRecord record) in records.Layer.Scan([], [RecordSpace.End]).Index())
         {
+            if (number % RecordsPerCheck == 0)
+            {
+                RequireRoom(0);
+            }
+
             if (record.Key.Span[0] == RecordSpace.States)
             {
                 children[Place.ChildOf(PackedKey.Utf8Of(record.Key.Span[1..]))].Add(record);

@@ -12,7 +12,8 @@ internal sealed class ErasedKeyRecords() : RecordKind<(long Time, ulong Tag)>(Sn
 
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
     {
-        Add(table, [Read(ref reader)], slot);
+        (long time, ulong tag) = Read(ref reader);
+        table.ErasedKeys.Add(tag, time);
         return true;
     }
 
@@ -28,11 +29,5 @@ internal sealed class ErasedKeyRecords() : RecordKind<(long Time, ulong Tag)>(Sn
 
     protected override (long Time, ulong Tag) Read(ref WireReader reader) => (reader.Int64(), reader.UInt64());
 
-    protected override void Add(RecordTable table, IEnumerable<(long Time, ulong Tag)> records, Slot applied)
-    {
-        foreach ((long time, ulong tag) in records)
-        {
-            table.ErasedKeys.Add(tag, time);
-        }
-    }
+    protected override void Add(RecordTable table, IEnumerable<(long Time, ulong Tag)> records, Slot applied) => table.ErasedKeys.Load(records);
 }

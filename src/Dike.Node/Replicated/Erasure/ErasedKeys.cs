@@ -15,56 +15,72 @@ internal sealed class ErasedKeys
     /// <summary>An expiry reads the whole outbox, so it waits this much longer and takes many keys at once.</summary>
     private const long DelayTicks = TimeSpan.TicksPerHour;
 
-    private const int EntryBytes = 96;
+    /// <summary>One sort by time serves this fraction of the keys, or all of a small table.</summary>
+    private const int OldestShare = 8;
 
-    private readonly Dictionary<ulong, long> _times = [];
-    private readonly SortedSet<(long Time, ulong Tag)> _byTime = [];
+    private const int LeastOldest = 256;
+
+    private readonly TagTable _times = new();
+
+    // In order, all keys up to the last one here, from _nextOldest on. Some may have been removed or renewed since.
+    private (long Time, ulong Tag)[] _oldest = [];
+    private int _nextOldest;
 
     public int Count => _times.Count;
 
     /// <summary>An estimate. Not replicated.</summary>
-    public long MemoryBytes => (long)Count * EntryBytes;
+    public long MemoryBytes => _times.MemoryBytes;
 
     /// <summary>A copy, oldest first.</summary>
-    public (long Time, ulong Tag)[] ToArray() => [.. _byTime];
+    public (long Time, ulong Tag)[] ToArray()
+    {
+        (long Time, ulong Tag)[] all = [.. _times.Sorted().Select(static entry => (entry.Value, entry.Key))];
+        Array.Sort(all);
+        return all;
+    }
 
-    public bool Contains(ulong tag) => _times.ContainsKey(tag);
+    public bool Contains(ulong tag) => _times.Find(tag) is not null;
+
+    /// <summary>Fills the empty table from a snapshot.</summary>
+    public void Load(IEnumerable<(long Time, ulong Tag)> keys)
+    {
+        _times.Load(keys.Select(static key => KeyValuePair.Create(key.Tag, key.Time)));
+        _oldest = [];
+        Invariant.Require(Count <= MaxCount, $"{Count} erased keys");
+    }
 
     /// <summary>Adds or renews a key. A full table drops its oldest.</summary>
     public void Add(ulong tag, long time)
     {
-        Remove(tag);
-        if (Count == MaxCount)
+        if (Count == MaxCount && !Contains(tag))
         {
-            Remove(_byTime.Min.Tag);
+            Remove(Oldest().Tag);
         }
 
-        _times.Add(tag, time);
-        _byTime.Add((time, tag));
-        Invariant.Require(Count == _byTime.Count && Count <= MaxCount, $"{Count} erased keys, {_byTime.Count} by time");
+        _times.Set(tag, time);
+        if (_oldest.Length > 0 && (time, tag).CompareTo(_oldest[^1]) <= 0)
+        {
+            _oldest = [];
+        }
+
+        Invariant.Require(Count <= MaxCount, $"{Count} erased keys");
     }
 
-    public void Remove(ulong tag)
-    {
-        if (_times.Remove(tag, out long time))
-        {
-            _byTime.Remove((time, tag));
-        }
-    }
+    public void Remove(ulong tag) => _times.Remove(tag);
 
     /// <summary>Drops the old keys. One that still has a message is renewed instead, or a retry of its dead letter would create it.</summary>
     public void Expire(long logTime, OutboxTable outbox, string ring)
     {
-        if (Count == 0 || logTime - _byTime.Min.Time < KeepTicks + DelayTicks)
+        if (Count == 0 || logTime - Oldest().Time < KeepTicks + DelayTicks)
         {
             return;
         }
 
         IEnumerable<OutboxItem> messages = outbox.DeadLetters.All.Concat(outbox.Inbox.All).Where(item => item.Sender is not null);
         HashSet<ulong> addressed = [.. messages.Select(item => KeyTag.Of(ring, item.Key))];
-        while (Count > 0 && logTime - _byTime.Min.Time >= KeepTicks)
+        while (Count > 0 && logTime - Oldest().Time >= KeepTicks)
         {
-            ulong tag = _byTime.Min.Tag;
+            ulong tag = Oldest().Tag;
             if (addressed.Contains(tag))
             {
                 Add(tag, logTime);
@@ -74,5 +90,21 @@ internal sealed class ErasedKeys
                 Remove(tag);
             }
         }
+    }
+
+    private (long Time, ulong Tag) Oldest()
+    {
+        while (_nextOldest < _oldest.Length && _times.Find(_oldest[_nextOldest].Tag) != _oldest[_nextOldest].Time)
+        {
+            _nextOldest++;
+        }
+
+        if (_nextOldest >= _oldest.Length)
+        {
+            _oldest = ToArray()[..Math.Min(Count, Math.Max(LeastOldest, Count / OldestShare))];
+            _nextOldest = 0;
+        }
+
+        return _oldest[_nextOldest];
     }
 }

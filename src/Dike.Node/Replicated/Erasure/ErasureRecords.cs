@@ -14,22 +14,22 @@ internal sealed class ErasureRecords() : RecordKind<KeyValuePair<ulong, long>>(S
     public override bool Restore(RecordTable table, string key, ref WireReader reader, ReadOnlySpan<byte> item, Slot slot)
     {
         (ulong tag, long oldSlot) = Read(ref reader);
-        table.Erasures[tag] = oldSlot;
+        table.Erasures.Set(tag, oldSlot);
         ErasureRules.EraseResults([tag], table);
-        table.Erasures[tag] = slot.Value;
+        table.Erasures.Set(tag, slot.Value);
         return true;
     }
 
     /// <summary>The note of a swept deletion stays behind, because a backup has no deleted rings.</summary>
     protected override (IEnumerable<KeyValuePair<ulong, long>> Records, int Count) ForBackup(RecordTable table)
     {
-        KeyValuePair<ulong, long>[] notes = [.. table.Erasures.Where(note => note.Value < long.MaxValue)];
+        KeyValuePair<ulong, long>[] notes = [.. table.Erasures.Sorted().Where(note => note.Value < long.MaxValue)];
         return (notes, notes.Length);
     }
 
     protected override int Count(RecordTable table) => table.Erasures.Count;
 
-    protected override IEnumerable<KeyValuePair<ulong, long>> All(RecordTable table) => table.Erasures.ToArray();
+    protected override IEnumerable<KeyValuePair<ulong, long>> All(RecordTable table) => table.Erasures.Sorted();
 
     protected override void Write(WireWriter writer, KeyValuePair<ulong, long> record, bool hasMessages)
     {
@@ -39,11 +39,5 @@ internal sealed class ErasureRecords() : RecordKind<KeyValuePair<ulong, long>>(S
 
     protected override KeyValuePair<ulong, long> Read(ref WireReader reader) => new(reader.UInt64(), reader.Int64());
 
-    protected override void Add(RecordTable table, IEnumerable<KeyValuePair<ulong, long>> records, Slot applied)
-    {
-        foreach ((ulong tag, long slot) in records)
-        {
-            table.Erasures[tag] = slot;
-        }
-    }
+    protected override void Add(RecordTable table, IEnumerable<KeyValuePair<ulong, long>> records, Slot applied) => table.Erasures.Load(records);
 }

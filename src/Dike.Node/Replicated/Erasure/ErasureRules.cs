@@ -26,7 +26,7 @@ internal static class ErasureRules
         // The note comes last, because it spares results of later slots. A restored result has its slot from another log.
         table.Erasures.Remove(tag);
         EraseResults([tag], table);
-        table.Erasures[tag] = table.States.Applying.Value;
+        table.Erasures.Set(tag, table.States.Applying.Value);
 
         // A transaction may have created the key again.
         if (table.Level >= FeatureLevels.ErasedKeys && !table.States.Contains(request.Key))
@@ -60,7 +60,7 @@ internal static class ErasureRules
         // A key may be used again after its erasure. Only the slot of a plain command tells that its result is newer:
         // a transaction's result may be in another group, or repeat an earlier vote.
         bool IsDue(StoredResult result) => !result.IsDeferred && result.Owners.Where(tags.Contains)
-            .Any(tag => tag != result.Owner || result.Slot <= table.Erasures.GetValueOrDefault(tag, long.MaxValue));
+            .Any(tag => tag != result.Owner || result.Slot <= (table.Erasures.Find(tag) ?? long.MaxValue));
     }
 
     /// <summary>Notes in a new result the keys whose data it may hold.</summary>

@@ -20,13 +20,13 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
         switch (Order.Action)
         {
             case PurgeAction.List:
-                page = [.. table.Erasures.Keys.Where(tag => tag > Order.Tags.LastOrDefault()).Take(PurgeOrder.MaxTags)];
+                page = [.. table.Erasures.After(Order.Tags.LastOrDefault()).Take(PurgeOrder.MaxTags).Select(note => note.Key)];
                 break;
             case PurgeAction.Sweep when Sweep(table, context.Applier.Description.Ring) is var (code, obstacle):
                 return StoredResult.Rejected(context.At.Slot, code, obstacle);
             case PurgeAction.Release:
-                Array.ForEach([.. table.Erasures.Where(note => note.Value <= Order.Slot)], note => table.Erasures.Remove(note.Key));
-                Array.ForEach([.. Order.Tags], deletion => table.Erasures[deletion] = long.MaxValue);
+                table.Erasures.RemoveThrough(Order.Slot);
+                Array.ForEach([.. Order.Tags], deletion => table.Erasures.Set(deletion, long.MaxValue));
                 table.Sessions.Idempotency.DropOwnerIndex();
                 break;
         }

@@ -20,6 +20,9 @@ internal sealed class EventQueue
 
     public long Bytes { get; private set; }
 
+    /// <summary>How many are only the places of erased events.</summary>
+    public int Places { get; private set; }
+
     public StoredEvent this[int index] => At(_first + index).Event;
 
     public void Add(in StoredEvent added)
@@ -36,6 +39,7 @@ internal sealed class EventQueue
         // The events of a key share one string.
         At(number) = hasEvents ? (added with { Key = At(last).Event.Key }, last, _deletions) : (added, -1, _deletions);
         _deletions += added.IsDeletion ? 1 : 0;
+        Places += added.IsErased ? 1 : 0;
         (last, Count, Bytes) = (number, Count + 1, Bytes + added.Bytes);
     }
 
@@ -48,6 +52,7 @@ internal sealed class EventQueue
         }
 
         At(_first) = default;
+        Places -= removed.IsErased ? 1 : 0;
         (_first, Count, Bytes) = (_first + 1, Count - 1, Bytes - removed.Bytes);
         if (_first % ChunkLength == 0)
         {
@@ -67,6 +72,7 @@ internal sealed class EventQueue
             Bytes -= erased.Bytes;
             erased = erased.ToPlace();
             Bytes += erased.Bytes;
+            Places++;
         }
     }
 

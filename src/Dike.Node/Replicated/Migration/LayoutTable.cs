@@ -20,6 +20,9 @@ internal sealed class LayoutTable(RecordTable table)
     /// <summary>In the order of their ids.</summary>
     public IReadOnlyDictionary<ulong, string> All => _texts;
 
+    /// <summary>The memory of the texts. Not replicated.</summary>
+    public long Bytes { get; private set; }
+
     /// <summary>The layout of a call that is made now.</summary>
     public static ulong IdOf(uint method, ReadOnlySpan<byte> arguments)
     {
@@ -36,6 +39,7 @@ internal sealed class LayoutTable(RecordTable table)
     public ulong Add(string text)
     {
         ulong id = IdOf(Encoding.UTF8.GetBytes(text));
+        Bytes += sizeof(char) * (text.Length - _texts.GetValueOrDefault(id, "").Length);
         _texts[id] = text;
         return id;
     }
@@ -79,6 +83,7 @@ internal sealed class LayoutTable(RecordTable table)
         named.UnionWith(table.Sessions.Idempotency.Layouts(forBackup: false));
         foreach (ulong id in _texts.Keys.Except(named).Except(prepared.Select(one => one.Layout)).ToArray())
         {
+            Bytes -= sizeof(char) * _texts[id].Length;
             _texts.Remove(id);
         }
     }

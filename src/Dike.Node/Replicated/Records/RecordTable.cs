@@ -45,7 +45,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public EventLog Events { get; } = new();
 
     /// <summary>The slot of each erasure by its <see cref="KeyTag"/>, until a purge has told the other groups.</summary>
-    public SortedDictionary<ulong, long> Erasures { get; } = [];
+    public TagTable Erasures { get; } = new();
 
     public ErasedKeys ErasedKeys { get; } = new();
 
@@ -70,7 +70,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     /// <summary>An estimate. Not replicated.</summary>
     public long MemoryBytes =>
         States.MemoryBytes + Timers.MemoryBytes + Outbox.Bytes + Events.Retained.Bytes + Sessions.Bytes + ErasedKeys.MemoryBytes
-        + (Disk is null ? Sessions.Idempotency.Bytes : 0);
+        + Erasures.MemoryBytes + (Disk is null ? Sessions.Idempotency.Bytes : 0);
 
     /// <summary>The records that space snapshots out. None without a level, because older releases must have the same ones due.</summary>
     public long ScheduledRecords =>

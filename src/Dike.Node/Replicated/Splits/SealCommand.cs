@@ -37,8 +37,7 @@ internal sealed record SealGroup(long Split, long After, long Index) : SealComma
 
         // A replay by other code may leave work. It must still seal, because other replicas may have made their copies.
         bool isSpoiled = !SealRules.IsDrained(applier);
-        bool wasRecovered = LogHistory.RecoveriesIn(applier.Configuration.Id.Value) > 0 || applier.Tables.Lineage is { MayHaveLostEvents: true };
-        applier.Tables.Seal = new Seal(Split, context.At.Slot.Value, applier.LogTime, Index, wasRecovered, isSpoiled);
+        applier.Tables.Seal = new Seal(Split, context.At.Slot.Value, applier.LogTime, Index, SealRules.MayHaveLostEvents(applier), isSpoiled);
         return true;
     }
 

@@ -11,6 +11,10 @@ internal static class SealRules
     /// </summary>
     public static bool IsDrained(Applier applier) => applier.Transactions.IsIdle && applier.Outbox.Messages.Count == 0;
 
+    /// <summary>Whether the group or an ancestor was recovered by force.</summary>
+    public static bool MayHaveLostEvents(Applier applier) =>
+        LogHistory.RecoveriesIn(applier.Configuration.Id.Value) > 0 || applier.Tables.Lineage is { MayHaveLostEvents: true };
+
     /// <summary>Applies an entry of a sealed group as one that does nothing.</summary>
     /// <returns>False if the entry is applied as usual instead.</returns>
     public static bool TryPass(in LogEntry entry, in SystemContext context)

@@ -75,7 +75,7 @@ internal sealed class SnapshotSplit
             }
             else if (count > 0 && section == SnapshotSection.Events && Seal.MayHaveLostEvents)
             {
-                DivideEvents(reader, count, writers);
+                DivideEvents(reader, count, writers, flush);
             }
             else if (count >= 0)
             {
@@ -214,8 +214,9 @@ internal sealed class SnapshotSplit
     }
 
     /// <summary>After a forced recovery a cursor counts only if its event is there, so each child keeps the places of its siblings' events.</summary>
-    private void DivideEvents(ContentReader reader, int items, ContentWriter[] writers)
+    private void DivideEvents(ContentReader reader, int items, ContentWriter[] writers, Action flush)
     {
+        const int FlushItems = 256;
         Array.ForEach(writers, writer => writer.Section(SnapshotSection.Events, items));
         for (; items > 0; items--)
         {
@@ -226,6 +227,11 @@ internal sealed class SnapshotSplit
             {
                 (child == home ? whole : whole.ToPlace()).Write(writer.Item);
                 writer.EndItem();
+            }
+
+            if (items % FlushItems == 0)
+            {
+                flush();
             }
         }
     }

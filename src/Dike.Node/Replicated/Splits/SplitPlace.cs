@@ -11,6 +11,22 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
     /// <summary>In place of a child: each one gets the record.</summary>
     public const int All = -1;
 
+    /// <summary>The memory of a mark of received messages, or of a transaction's tombstone.</summary>
+    private const int MarkBytes = 64;
+
+    /// <summary>An estimate of the memory that the records take which go to <see cref="All"/> children. Not replicated.</summary>
+    public static long SharedBytes(Applier parent)
+    {
+        RecordTable table = parent.Tables;
+        IdempotencyTable results = table.Sessions.Idempotency;
+        EventQueue events = table.Events.Retained;
+        long places = SealRules.MayHaveLostEvents(parent) ? events.Count : events.Places;
+        long marks = table.Outbox.Head.Marks.Count + table.Transactions.Tombstones.Count;
+        long ofCalls = table.Sessions.Bytes + (table.Disk is null ? results.Bytes : results.LocalBytes) + table.Layouts.Bytes;
+        long ofErasures = table.ErasedKeys.MemoryBytes + table.Erasures.MemoryBytes;
+        return ofCalls + ofErasures + (places * StoredEvent.PlaceBytes) + (marks * MarkBytes);
+    }
+
     /// <summary>The child that gets a key, from 0.</summary>
     /// <exception cref="InvalidFrameException">The key is not the parent's.</exception>
     public int ChildOf(ReadOnlySpan<byte> utf8Key)
@@ -34,6 +50,7 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
             SnapshotSection.Events => StoredEvent.Read(ref reader) is { IsErased: false } stored ? ChildOf(stored.Key) : All,
 
             // These have no key, or only its hash. A retry, a late message or a purge looks for them in the child of its own key.
+            // SharedBytes must count each of them that can grow.
             SnapshotSection.Horizon or SnapshotSection.Sessions or SnapshotSection.Releases => All,
             SnapshotSection.Transactions or SnapshotSection.Idempotency or SnapshotSection.Layouts => All,
             SnapshotSection.Erasures or SnapshotSection.ErasedKeys => All,

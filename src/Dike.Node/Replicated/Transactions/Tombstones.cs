@@ -17,6 +17,8 @@ internal sealed class Tombstones
     /// <summary>Those that are not in front of their coordinator's, in order.</summary>
     public IReadOnlyCollection<TransactionId> Finished => _finished;
 
+    public int Count => _decidedBelow.Count + _finished.Count;
+
     public bool Contains(TransactionId id) => IsBelow(id) || _finished.BinarySearch(id) >= 0;
 
     public void Add(TransactionId id)

@@ -87,6 +87,12 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
         }
     }
 
+    /// <summary>
+    /// Whether the heap can take so many more live bytes, for work that allocates faster than ticks come. Safe from any thread but the shard's.
+    /// It waits for a collection if the heap, with its garbage, would be full. It says no a step earlier, so that the node refuses no call.
+    /// </summary>
+    public bool HasRoom(long bytes) => heap.Allocated + bytes < FullBytes || heap.MeasureLive() + bytes < FullBytes - Percent(StepPercent);
+
     private bool IsDue(long allocated, long restedMs) => PressureOf(allocated) > Pressure && allocated - Live >= Percent(StepPercent)
         ? restedMs >= RestWhileGrowing * _durationMs
         : Pressure != MemoryPressure.None && restedMs >= (Pressure == MemoryPressure.High ? RestWhileHigh : RestWhileFull) * _durationMs;

@@ -90,6 +90,9 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long MemoryBytes { get; } = core.Applier.Tables.MemoryBytes;
 
+    /// <inheritdoc cref="SplitPlace.SharedBytes"/>
+    public long SharedBytes { get; } = SplitPlace.SharedBytes(core.Applier);
+
     public long SnapshotBytes { get; } = core.Snapshot?.Bytes ?? 0;
 
     public long RecordBytes { get; } = core.Applier.Tables.DiskBytes;

@@ -1,6 +1,7 @@
 using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Planning;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Scaling;
@@ -91,6 +92,7 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
         };
         if (next is not null)
         {
+            Invariant.Require(next.Id == split.Id && next.Phase > split.Phase, $"split {split.Id} goes from {split.Phase} to {next.Phase}");
             writer.Split(map.Version, next, static _ => { }, now);
         }
     }

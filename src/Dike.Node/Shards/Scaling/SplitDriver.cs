@@ -213,6 +213,7 @@ internal sealed class SplitDriver(ShardSetup setup, GroupTable groups, GroupOpen
         {
             BlockBytes = setup.GroupOptions.SnapshotBlockBytes,
             Kept = [.. kept],
+            HasRoom = bytes => setup.Heap?.HasRoom(bytes) != false,
             IsUrgent = true,
         };
         setup.Snapshots.Run(host.Description.Group, request);

@@ -7,6 +7,9 @@ namespace Dike.Node.Shards.Scaling;
 /// <summary>Finds what only a node knows to be in the way of a split. Owned by the shard.</summary>
 internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
 {
+    /// <summary>An estimate of what an open replica takes besides its records.</summary>
+    private const long EmptyReplicaBytes = 64 << 10;
+
     private string Node => setup.Identity.Name;
 
     /// <summary>Why the split must be cancelled, with the remedy; or null.</summary>
@@ -60,7 +63,7 @@ internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
         };
     }
 
-    /// <summary>The states exist twice until the switch, and every child has all sessions and idempotency keys of its parent.</summary>
+    /// <summary>The states exist twice until the switch, and every child has the <see cref="GroupSummary.SharedBytes"/> of its parent.</summary>
     private string? FindLackOfMemory(RingSplit split, GroupHost[] parents)
     {
         if (setup.Heap is not { } heap)
@@ -68,12 +71,21 @@ internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
             return null;
         }
 
-        long needed = parents.Select(host => host.Summary)
-            .Sum(one => one.MemoryBytes + ((split.Factor() - 1) * (one.SessionBytes + one.IdempotencyBytesInMemory)));
-        long free = heap.FullBytes - Math.Max(heap.Pressure == MemoryPressure.None ? 0 : heap.Live, groups.All.Sum(host => host.Summary.MemoryBytes));
-        return needed <= free
-            ? null
-            : Invariant($"The copies would take {needed >> 20} MiB of memory on node '{Node}', which has {Math.Max(free, 0) >> 20} MiB left. ")
-                + "Raise its heap limit, keep the keys on disk with UseRocksDb, or split into fewer partitions.";
+        // Each parent's own memory has one copy of what it shares. The parents are copied in turn, with an open block for each child.
+        long shared = (split.Factor() - 1) * parents.Sum(host => host.Summary.SharedBytes);
+        long buffers = (long)split.Factor() * setup.GroupOptions.SnapshotBlockBytes;
+        long needed = parents.Sum(host => host.Summary.MemoryBytes + (split.Factor() * EmptyReplicaBytes)) + shared + buffers;
+        long used = Math.Max(heap.Pressure == MemoryPressure.None ? 0 : heap.Live, groups.All.Sum(host => host.Summary.MemoryBytes));
+        long free = Math.Max(heap.FullBytes - used, 0);
+        if (needed <= free)
+        {
+            return null;
+        }
+
+        string lack = Invariant($"The copies would take {needed >> 20} MiB of memory on node '{Node}', which has {free >> 20} MiB left.");
+        return shared < needed / 2
+            ? $"{lack} Raise its heap limit, keep the keys on disk with UseRocksDb, or split into fewer partitions."
+            : $"{lack} Most of that is what every new partition gets: sessions, idempotency keys and the records of erased keys. "
+                + "Split into fewer partitions, raise the heap limit, or wait until these have expired. 'dike purge' removes some.";
     }
 }

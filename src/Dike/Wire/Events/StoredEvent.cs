@@ -15,8 +15,11 @@ internal readonly record struct StoredEvent(long Sequence, ulong Salt, long Time
     /// <summary>The <see cref="Type"/> of the entry, without data, that follows the last event of a deleted key.</summary>
     public const uint DeletionType = uint.MaxValue;
 
+    /// <summary>The <see cref="Bytes"/> without a key and data.</summary>
+    public const int PlaceBytes = 200;
+
     /// <summary>About how much memory it takes. It decides what is trimmed, so it is part of the format.</summary>
-    public int Bytes => 200 + Data.Length + (sizeof(char) * Key.Length);
+    public int Bytes => PlaceBytes + Data.Length + (sizeof(char) * Key.Length);
 
     /// <summary>Whether it only marks the place of an erased event, so that cursors which point there stay valid.</summary>
     public bool IsErased => Key.Length == 0;
