@@ -53,6 +53,19 @@ public sealed class IndexLoopTests : SplitCluster
     }
 
     [Fact]
+    public async Task Rejection_FailsALoop_OnlyForAKeyThatItHasNotMet()
+    {
+        await FillAsync(100, partitions: 2, nodes: 1);
+        IAsyncEnumerable<string> loop = Client.WarePartitions().ByPrice().Descending().PriceAsync().Select(one => one.Key);
+
+        Assert.Equal(Enumerable.Reverse(_wares), await MeetAsync(loop, (key, _) => Client.Ware(key).SetAsync(0)));
+
+        await Task.WhenAll(_wares[1..].Select(key => Client.Ware(key).SetAsync(100)));
+        var failed = await Assert.ThrowsAsync<PartitionsFailedException>(() => MeetAsync(loop, (_, _) => Task.CompletedTask));
+        Assert.Contains($"key '{_wares[0]}'", failed.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Loop_OutlastsASplitAndAChangeOfLeader()
     {
         await FillAsync(200, partitions: 1, nodes: 3);

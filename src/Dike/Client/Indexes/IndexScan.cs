@@ -60,13 +60,15 @@ internal sealed class IndexScan<T>(
     public async IAsyncEnumerator<T> GetAsyncEnumerator(CancellationToken cancellationToken = default)
     {
         var keys = new LoopKeys();
-        IndexRange whole = RangeOfLoop();
+
+        // It must hear of a key whose query rejects, or it would search for that key.
+        IndexRange whole = SkipsRejected ? ListingRejected(query.Range) : query.Range;
         IndexRange? left = whole;
         long metBeforePass = 0;
         for (int count = FirstPageKeys; left is not null; count = Math.Min(4 * count, MostPageKeys))
         {
             PageMerge<IndexItem<T>> found =
-                await RunAsync(calls => ReadAsync(calls, left, count, SkipsRejected), cancellationToken).ConfigureAwait(false);
+                await RunAsync(calls => ReadForLoopAsync(calls, left, count, keys), cancellationToken).ConfigureAwait(false);
             left = found.Missing > 0 ? null : left.Past(found.Items[^1].Entry.ToArray());
             bool isOnlyPage = count == FirstPageKeys && left is null;
             foreach (IndexItem<T> match in found.Items)
@@ -97,16 +99,26 @@ internal sealed class IndexScan<T>(
 
     public Task<long> CountAsync() => RunAsync(calls => calls.CountAsync(query.Range), default);
 
-    /// <summary>A loop must hear of a key whose query rejects, or it would search for that key.</summary>
-    private IndexRange RangeOfLoop()
-    {
-        if (!SkipsRejected)
-        {
-            return query.Range;
-        }
+    private IndexRange ListingRejected(IndexRange range) =>
+        range with { Selection = (range.Selection ?? query.Selecting().Range.Selection!) with { ListsRejected = true } };
 
-        IndexRange range = query.Selecting().Range;
-        return range with { Selection = range.Selection! with { ListsRejected = true } };
+    /// <summary>A key that the loop has already met must not fail it, although its query may reject by now.</summary>
+    private async Task<PageMerge<IndexItem<T>>> ReadForLoopAsync(IndexCalls calls, IndexRange range, int count, LoopKeys keys)
+    {
+        try
+        {
+            return await ReadAsync(calls, range, count, SkipsRejected).ConfigureAwait(false);
+        }
+        catch (PartitionsFailedException failed) when (keys.Met > 0 && failed.Errors.Values.All(error => error is CommandRejectedException))
+        {
+            PageMerge<IndexItem<T>> found = await ReadAsync(calls, ListingRejected(range), count, skipsRejected: true).ConfigureAwait(false);
+            if (found.Items.Exists(match => match.IsRejected && keys.Awaits(match.Entry.Span)))
+            {
+                throw;
+            }
+
+            return found;
+        }
     }
 
     /// <summary>A key may have moved to where the loop had already been.</summary>

@@ -38,8 +38,8 @@ internal sealed class LoopKeys
         return isNew;
     }
 
-    /// <summary>Whether the entry's key is listed, and has not been met.</summary>
-    public bool Awaits(ReadOnlySpan<byte> entry) => IsListed && _keys.Contains(IdOf(entry));
+    /// <summary>Whether the loop would take this entry.</summary>
+    public bool Awaits(ReadOnlySpan<byte> entry) => IsListed == _keys.Contains(IdOf(entry));
 
     /// <summary>Takes all matches, unless more than <paramref name="most"/> of them are still to be met.</summary>
     public async Task ListAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> entries, int most)
