@@ -43,7 +43,7 @@ internal static class MachineParser
             StateShapeOf(state, snapshot, book),
             undo,
             new(handlerParser.Parse(machine.Handlers).Concat(machine.ValidEvents.Select(handlerParser.Parse))),
-            new(state.Select((member, index) => ToModel(member, type, book) with { Id = index + 1, Ranking = Array.IndexOf(ranked, member) + 1, IsCheckedInPlace = IsChecked(member) })),
+            new(state.Select((member, index) => ToModel(member, index, machine, book, ranked, undo))),
             snapshot is null ? null : ToModel(snapshot, machine.Types, book),
             codecs,
             new(book.Deferred),
@@ -67,8 +67,6 @@ internal static class MachineParser
             NeedsTrialImport = valid && undo == UndoKind.Export && TrialImports.AreNeeded(machine),
             ExportMayVary = valid && TrialImports.MayVary(machine),
         };
-
-        bool IsChecked(StateMember member) => undo != UndoKind.Export && UndoKinds.IsCheckedInPlace(member, machine.Types);
     }
 
     /// <summary>For a machine whose client would have the names of another one's: it gets names that nobody else has, so that the rest compiles.</summary>
@@ -147,6 +145,15 @@ internal static class MachineParser
 
     private static SnapshotModel ToModel(SnapshotShape snapshot, TypeClassifier types, CodecBook book) =>
         new(book.NameOf(snapshot.Type), TypeNames.ExcludesNull(snapshot.Type), SkippedConstructors.Below([snapshot.Type], types).Any(part => part.Form == TypeForm.Converted));
+
+    private static StateMemberModel ToModel(
+        StateMember member, int index, MachineShape machine, CodecBook book, StateMember[] ranked, UndoKind undo) =>
+        ToModel(member, machine.Type, book) with
+        {
+            Id = index + 1,
+            Ranking = Array.IndexOf(ranked, member) + 1,
+            IsCheckedInPlace = undo != UndoKind.Export && UndoKinds.IsCheckedInPlace(member, machine.Types),
+        };
 
     private static StateMemberModel ToModel(StateMember member, INamedTypeSymbol machine, CodecBook book) => new(
         TypeNames.Identifier(member.Name),
