@@ -13,6 +13,8 @@ internal sealed class CellText(DikeImportOptions options, char? separator, Func<
     /// <summary>Bounds the work on a cell that is no string. It has room for all flags of an enum.</summary>
     private const int LongestValue = 10_000;
 
+    private char? _currency;
+
     public bool IsPostgres => options.Format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText;
 
     /// <summary>For the items of a PostgreSQL array, whose numbers have one form in any file.</summary>
@@ -94,6 +96,8 @@ internal sealed class CellText(DikeImportOptions options, char? separator, Func<
         ? trimmed
         : throw new FormatException($"'{ErrorText.ShortKey(text)}' is too long for this type.");
 
+    private static bool IsCurrency(char sign) => char.GetUnicodeCategory(sign) == UnicodeCategory.CurrencySymbol;
+
     /// <summary>Spreadsheets write true and false in the language of their user.</summary>
     private static string Boolean(string text) => text.ToUpperInvariant() switch
     {
@@ -124,11 +128,38 @@ internal sealed class CellText(DikeImportOptions options, char? separator, Func<
         if (number is null)
         {
             string form = options.DecimalSeparator is { } mark ? $" with '{mark}' as decimal separator" : "";
-            string advice = text.Any(one => one == '%' || char.GetUnicodeCategory(one) == UnicodeCategory.CurrencySymbol) ? " Remove its unit." : "";
+            string advice = text.Any(one => one == '%' || IsCurrency(one)) ? " Remove its unit." : "";
             throw new FormatException($"expected a number{form}, but got '{ErrorText.ShortKey(text)}'.{advice}");
         }
 
+        if (!IsPostgres && NumberText.MayHaveCurrency(text))
+        {
+            CheckCurrency(scalar, text);
+        }
+
         return NumberText.IsWhole(scalar) ? NumberText.AsWhole(number) : number;
+    }
+
+    /// <summary>A sign says nothing if its whole column has the same. But a whole number may count cents.</summary>
+    private void CheckCurrency(string scalar, string text)
+    {
+        foreach (char sign in text.Where(IsCurrency))
+        {
+            if (NumberText.IsWhole(scalar))
+            {
+                throw new FormatException($"'{text}' has a currency sign, but the parameter is a whole number, which may count cents. Remove it.");
+            }
+
+            if (_currency is null)
+            {
+                _currency = sign;
+                options.OnSkip?.Invoke(PlainText.Escape($"Read '{ErrorText.ShortKey(text)}' and the rest of its column without the sign {sign}."));
+            }
+            else if (_currency != sign)
+            {
+                throw new FormatException($"'{text}' has another currency than the earlier cells of its column, which have {_currency}.");
+            }
+        }
     }
 
     private string? Choose(string scalar, string text)

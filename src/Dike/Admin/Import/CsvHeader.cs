@@ -80,7 +80,14 @@ internal sealed class CsvHeader
         bool isLabelled = isProse || (first.Length <= RowLabels.Longest && RowLabels.Note().IsMatch(first));
         bool isRow = splits.Where(cells => cells.Length > 1 || !line.AsSpan().ContainsAny(CsvSyntax.Separators))
             .Any(cells => isValid([.. cells.Concat(Enumerable.Repeat("", Cells.Length)).Take(Cells.Length)]));
-        return isRow ? isSetApart && isLabelled : isSetApart || isLabelled;
+        return isRow ? isSetApart && isLabelled : isSetApart || isLabelled || NamesGroups(line);
+    }
+
+    /// <summary>Cells that a sheet has merged above several columns leave gaps between their names.</summary>
+    private bool NamesGroups(string line)
+    {
+        string[] cells = Syntax.Split(line);
+        return !line.Any(char.IsDigit) && cells.Count(CsvSyntax.IsBlank) * 2 >= cells.Length;
     }
 
     private bool IsOneCell(string line, bool isSetApart, ColumnMatcher matcher, ColumnMap columns)

@@ -127,6 +127,11 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
             return new(_totals.Rows == 0 ? "a line below the header" : "a line below the table", MayBeSkipped: true);
         }
 
+        if (_totals.Rows == 0 && !HasKey(raw) && _totals.HasOnlyUnits(raw))
+        {
+            return new("a row of units", MayBeSkipped: true);
+        }
+
         if (!_quotesOrProtectsAll && RowLabels.Total().IsMatch(label))
         {
             return new(Totals, MayBeSkipped: true);

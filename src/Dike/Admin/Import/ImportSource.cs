@@ -85,7 +85,7 @@ internal sealed class ImportSource
         }
 
         // A line that is a valid row with any option must not be skipped without it.
-        DikeImportOptions lenient = _options with { TimeZone = TimeZoneInfo.Utc, DayFirst = null, DecimalSeparator = null };
+        DikeImportOptions lenient = _options with { TimeZone = TimeZoneInfo.Utc, DayFirst = null, DecimalSeparator = null, OnSkip = null };
         RowEncoder[] probes = [ProbeOf((_, one, _) => one), ProbeOf((_, _, other) => other)];
         return new CsvRows(_text, matcher, _options, faults, skipped, row => Array.Exists(probes, probe => probe.Fits(row)));
 

@@ -12,9 +12,11 @@ internal readonly partial record struct NumberText(string? ByPoint, string? ByCo
 
     public static bool IsWhole(string scalar) => !WebJson.IsReal(scalar) && scalar != "Decimal";
 
+    public static bool MayHaveCurrency(string text) => text.Contains('$', StringComparison.Ordinal) || !Ascii.IsValid(text);
+
     public static NumberText Of(string text)
     {
-        text = WithLeadingSign(text);
+        text = WithLeadingSign(MayHaveCurrency(text) ? Currency().Replace(text, "") : text);
         ReadOnlySpan<char> unsigned = text.AsSpan().TrimStart('-');
         int mark = unsigned.IndexOfAnyExceptInRange('0', '9');
         if (mark < 0)
@@ -95,6 +97,9 @@ internal readonly partial record struct NumberText(string? ByPoint, string? ByCo
 
     [GeneratedRegex(@"^-?[0-9]([.,][0-9]+)?E\+[1-9][0-9]$")]
     private static partial Regex Scientific();
+
+    [GeneratedRegex(@"(?<=^[-(\u2212]?)\p{Sc}\s?|\s?\p{Sc}(?=[-)]?\z)")]
+    private static partial Regex Currency();
 
     /// <summary>The last form of the whole part is India's, as in 12,34,567.</summary>
     [GeneratedRegex(

@@ -21,7 +21,7 @@ internal static partial class RowLabels
     [GeneratedRegex(@"\b(page|seite|p[aá]gina|side|sida|strona) [0-9]+ ?(of|von|sur|de|di|van|af|av|z|/) ?[0-9]+\b", AnyCase)]
     public static partial Regex Page();
 
-    [GeneratedRegex("^[-=+:_*]{2,}$")]
+    [GeneratedRegex("^[-=+:_*`]{2,}$")]
     public static partial Regex Rule();
 
     /// <summary>What reports say about themselves, above or below the table.</summary>

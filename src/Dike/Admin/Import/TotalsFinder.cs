@@ -40,6 +40,10 @@ internal sealed class TotalsFinder(int[] numeric)
     /// <summary>Whether a key has words, and no earlier key has looked like it.</summary>
     public bool IsUnusualPhrase(string key) => Rows > 0 && ShapeOf(key) is var shape && shape.HasFlag(Shape.Space) && _shapes[(int)shape] == 0;
 
+    /// <summary>Whether a line has no digit, although it has something in a column of numbers.</summary>
+    public bool HasOnlyUnits(string[] cells) => !Array.Exists(cells, cell => cell.Any(char.IsDigit))
+        && Array.Exists(numeric, column => column < cells.Length && !CsvSyntax.IsBlank(cells[column]));
+
     public double[] NumbersOf(string[] cells) => ColumnSums.NumbersOf(cells, numeric);
 
     public void Add(long line, string key, double[] numbers)
