@@ -131,7 +131,7 @@ internal sealed partial class WorkflowMembers(WorkflowShape workflow, StepShape[
 
     private void WriteQueries()
     {
-        const string Status = $"{Engine}.StatusOf(this, context.Key)";
+        const string Status = $"{Engine}.StatusOf(this, context)";
         Query(GeneratedCommands.StatusQuery, "Where the workflow stands, and what it waits for.", $"public {Space}.WorkflowStatus", Status);
         const string Steps = $"{Engine}.StepsOf(this)";
         Query(GeneratedCommands.StepsQuery, "The workflow's steps since it last started.", $"public {Array}<{Space}.WorkflowStep>", Steps);

@@ -61,7 +61,7 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
         "code " + string.Join(" or ", stamps.Select(stamp => WorkflowPins.Shorten(stamp?.Code ?? was.Pin)));
 
     private static string Refuse(string code, string advice) => $"refuse outside Development, if a workflow is running on {code}: {advice} "
-        + "A failed one counts while its compensation is open. 'dike workflows list' shows the code of each instance.";
+        + "A failed one counts until it has compensated. 'dike workflows list' shows the code of each instance.";
 
     private static string Doubt(string code, BuiltWorkflow method) =>
         $"a workflow is running on {code}, and its recorded steps do not match {method.Name}, or cannot be compared with it.";
@@ -83,7 +83,8 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
     {
         BuiltWorkflow successor = SuccessorOf(was);
         bool hasSameSource = lost[0]?.Matching(successor.Outline).Any() == true;
-        string continues = Continue(successor, hasSameSource ? [was.Pin] : [.. lost.Select(stamp => stamp?.Code ?? was.Pin)]);
+        string[] codes = hasSameSource ? [was.Pin] : [.. lost.Select(stamp => stamp?.Code ?? was.Pin)];
+        string continues = Continue(successor, codes);
         if (successor.Name != was.Name && was.IsRetired)
         {
             return $"This build lacks {was.Name}. Keep it until 'dike workflows unused' says that it can go, or {continues}";
@@ -103,8 +104,9 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
 
         BuiltWorkflow? copy = newer.Where(method => method.IsRetired && (method == successor || !older.Any(one => one.Name == method.Name)))
             .FirstOrDefault(method => method.Outline is not null);
+        string[] changes = stamp.FindChanges(outline);
         string advice = copy is null
-            ? $"{was.Name} has changed{WorkflowPins.List(stamp.FindChanges(outline))}. {WorkflowPins.Patch}{WorkflowPins.KeepRetired}"
+            ? $"{was.Name} has changed{WorkflowPins.List(changes)}. {WorkflowPins.AdviseOnEdit(changes, codes, WorkflowPins.Patch)}"
             : $"The retired {copy.Name} differs from it{WorkflowPins.List(stamp.FindChanges(copy.Outline!))}. {WorkflowPins.RestoreCopy}";
         return $"{advice}Only if running instances should get the changes, {continues}";
     }

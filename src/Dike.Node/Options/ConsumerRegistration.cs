@@ -68,5 +68,6 @@ internal static class ConsumerRegistration
         }
     }
 
-    private static string TextOf(TimeSpan time) => FormattableString.Invariant($"{(int)Math.Clamp(time.TotalMilliseconds, 1, int.MaxValue)}ms");
+    private static string TextOf(TimeSpan time) =>
+        FormattableString.Invariant($"{(int)Math.Clamp(Math.Ceiling(time.TotalMilliseconds), 1, int.MaxValue)}ms");
 }

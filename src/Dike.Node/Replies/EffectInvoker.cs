@@ -87,7 +87,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         }
 
         return attempt is EffectAttempt effect
-            ? FinalOutcomes.OfSuccess(effect.Policy, () => effect.Policy.Handler.EncodeSuccess(effect.Id, done!), MaxResultBytes)
+            ? FinalOutcomes.OfSuccess(effect, () => effect.Policy.Handler.EncodeSuccess(effect.Id, done!), MaxResultBytes)
             : new AttemptOutcome(null, IsFinal: true) { Elapsed = _platform.Time.GetElapsedTime(start) };
     }
 
@@ -202,10 +202,12 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         long nowMs = _platform.MonotonicMs;
         long? giveUpAtMs = (attempt as EffectAttempt)?.GiveUpAt(startMs);
 
-        // The clock counts whole milliseconds, so one more keeps the retry from coming early.
-        long? waitMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms } ? Math.Min((long)ms + 1, MaxRetryAfterMs) : null;
+        // The clock rounds down to whole milliseconds, so one more keeps the retry from coming early.
+        long? retryAtMs = error is RetryEffectException { After.TotalMilliseconds: > 0 and var ms }
+            ? nowMs + (long)Math.Min(Math.Ceiling(ms) + 1, MaxRetryAfterMs)
+            : null;
         bool isLast = attempt.Phase == AttemptPhase.Last || attempt.Number == attempt.MaxAttempts;
-        bool isFinal = attempt is EffectAttempt && (isLast || error is PermanentEffectException || nowMs + (waitMs ?? 0) >= giveUpAtMs);
+        bool isFinal = attempt is EffectAttempt && (isLast || error is PermanentEffectException || (retryAtMs ?? nowMs) >= giveUpAtMs);
         (AttemptPolicy, Type, bool) kind = (attempt.Policy, error.GetType(), isFinal || attempt is ConsumerBatch { Parks: true });
         if (_nextLineMs.GetOrAdd(kind, nowMs) is var due && nowMs >= due && _nextLineMs.TryUpdate(kind, nowMs + HandlerFailureLog.IntervalMs, due))
         {
@@ -221,6 +223,6 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
             return FinalOutcomes.OfFailure(effect.Policy, effect.Id, text, mayHaveHappened: !isDeclined, MaxResultBytes, code);
         }
 
-        return new AttemptOutcome(text, IsFinal: false) { RetryAfterMs = waitMs, GiveUpAtMs = giveUpAtMs };
+        return new AttemptOutcome(text, IsFinal: false) { RetryAtMs = retryAtMs, GiveUpAtMs = giveUpAtMs };
     }
 }

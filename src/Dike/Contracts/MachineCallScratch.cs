@@ -27,8 +27,14 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
     /// <summary>The node's own settings of the machine, for queries.</summary>
     public Func<string?>? OwnSettings { get; init; }
 
-    public QueryContext QueryContext =>
-        _queryContext ??= new(Query.Key, Query.Partition, new DateTimeOffset(Query.UtcTicks, TimeSpan.Zero)) { Settings = OwnSettings?.Invoke() };
+    /// <inheritdoc cref="Dike.QueryContext.FindHeldOutcomes"/>
+    public Func<string, HeldOutcome[]>? FindHeldOutcomes { get; set; }
+
+    public QueryContext QueryContext => _queryContext ??= new(Query.Key, Query.Partition, new DateTimeOffset(Query.UtcTicks, TimeSpan.Zero))
+    {
+        Settings = OwnSettings?.Invoke(),
+        FindHeldOutcomes = FindHeldOutcomes,
+    };
 
     /// <summary>What the handler has logged; null if nothing.</summary>
     public List<HandlerLine>? Lines => _context?.Lines ?? _queryContext?.Lines;

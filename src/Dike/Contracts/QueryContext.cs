@@ -30,6 +30,9 @@ public sealed class QueryContext
     /// <summary>In the form of <see cref="HandlerSettings"/>; null if there are none.</summary>
     internal string? Settings { init => _settings = value; }
 
+    /// <summary>Finds the outcomes that a key's workflow has not got. Null outside a replica.</summary>
+    internal Func<string, HeldOutcome[]>? FindHeldOutcomes { get; init; }
+
     /// <summary>Makes a context for a unit test.</summary>
     /// <param name="key">The key.</param>
     /// <param name="time">The time. Default: the Unix epoch.</param>

@@ -116,5 +116,8 @@ internal static class FeatureLevels
     /// <summary>The deletion of a key that has retained events is noted among them.</summary>
     public const int EventDeletions = 8;
 
+    /// <summary>A workflow hears of it if its group refuses a command that continues it. A retry can raise its limit of steps.</summary>
+    public const int HeardRefusals = 8;
+
     public const int Newest = KeptSignals;
 }

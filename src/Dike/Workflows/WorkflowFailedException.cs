@@ -15,7 +15,7 @@ public sealed class WorkflowFailedException : Exception
     /// <summary>Its status.</summary>
     public WorkflowStatus Status { get; }
 
-    /// <summary>The code with which <c>flow.Fail</c> has ended it, or null.</summary>
+    /// <summary>The code with which <c>flow.Fail</c> has ended it, or with which Dike has refused its state; otherwise null.</summary>
     public string? Code => CodedError.CodeIn(Status.Error);
 
     private static string MessageOf(WorkflowStatus status) => status.Phase switch

@@ -1,10 +1,10 @@
 namespace Dike.Workflows;
 
-/// <summary>Thrown inside a workflow when an effect gives up, or a command or another workflow rejects or fails.</summary>
+/// <summary>Thrown inside a workflow when an effect gives up, a command or another workflow rejects or fails, or Dike refuses its state.</summary>
 public sealed class WorkflowStepException : Exception
 {
-    internal WorkflowStepException(StoredStep step)
-        : base($"The step {step} has failed: {(step.Code is null || step.Code == step.Error ? "" : step.Code + ": ")}{step.Error}")
+    internal WorkflowStepException(StoredStep step, string? message = null)
+        : base(message ?? $"The step {step} has failed: {(step.Code is null || step.Code == step.Error ? "" : step.Code + ": ")}{step.Error}")
     {
         Code = step.Code;
         Error = step.Error!;

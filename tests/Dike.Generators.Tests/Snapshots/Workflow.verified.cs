@@ -106,7 +106,7 @@ partial class M
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::Dike.QueryAttribute("WorkflowStatus")]
     public global::Dike.Workflows.WorkflowStatus Status(global::Dike.QueryContext context) =>
-        DikeWorkflow.Engine.StatusOf(this, context.Key);
+        DikeWorkflow.Engine.StatusOf(this, context);
 
     /// <summary>The workflow's steps since it last started.</summary>
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
@@ -118,7 +118,7 @@ partial class M
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     [global::Dike.QueryAttribute("WorkflowResult")]
     public (global::Dike.Workflows.WorkflowStatus Status, string? Value) Result(global::Dike.QueryContext context) =>
-        (DikeWorkflow.Engine.StatusOf(this, context.Key), (string?)DikeWorkflow.Engine.ResultOf(this));
+        (DikeWorkflow.Engine.StatusOf(this, context), (string?)DikeWorkflow.Engine.ResultOf(this));
 
     [global::System.CodeDom.Compiler.GeneratedCodeAttribute("Dike.Generators", "0.2")]
     static global::System.Func<global::M, string, string?>? global::Dike.IStateMachine<global::M>.FindRefusal =>

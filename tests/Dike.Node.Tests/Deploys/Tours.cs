@@ -295,6 +295,38 @@ internal sealed partial class UnclaimedSale
     internal sealed record Line(long Cents, string Note = "none");
 }
 
+/// <summary>Has those types and a new first step, and keeps the old steps in a copy.</summary>
+[StateMachine("Sale"), Awaits<Boarding>]
+internal sealed partial class RetiringSale
+{
+    [Workflow]
+    private static async WorkflowTask Sell(WorkflowContext<RetiringSale> flow) => await flow.Delay(TimeSpan.Zero);
+
+    [Workflow(Retired = true, Continues = "*")]
+    private static async WorkflowTask SellAsBefore(WorkflowContext<RetiringSale> flow)
+    {
+        await flow.Start().Charge(new Bill([new Line(1000 + 70)]));
+        try
+        {
+            await flow.Signal<Boarding>();
+        }
+        finally
+        {
+            await flow.Start().Refund();
+        }
+    }
+
+    [Effect]
+    private static Task<Bill> Charge(Bill bill) => Task.FromResult(bill);
+
+    [Effect]
+    private static Task Refund() => throw new PermanentEffectException("closed");
+
+    internal sealed record Bill(ImmutableArray<Line> Lines);
+
+    internal sealed record Line(long Cents, string Note = "none");
+}
+
 /// <summary>Has those types, and says that its values were checked.</summary>
 [StateMachine("Sale"), Awaits<Boarding>]
 internal sealed partial class CheckedSale

@@ -63,7 +63,7 @@ public sealed class WorkflowDeployTests
     });
 
     [Fact]
-    public Task FailedInstance_HoldsUpNoDeploy_AndIsRetriedOnTheFix() => WithTripAsync(1, async run =>
+    public Task FailedInstance_IsRetriedOnTheFix() => WithTripAsync(1, async run =>
     {
         var failure = await Assert.ThrowsAsync<WorkflowFailedException>(() => BoardAsync(run.Client, "old", guests: 0));
         Assert.Matches(@"docs/guides/workflows\.(md|html)#failures$", failure.HelpLink);
@@ -71,6 +71,20 @@ public sealed class WorkflowDeployTests
         await run.Client.Trip("old").RetryAsync();
 
         Assert.Equal(110, await run.Client.Trip("old").WaitForGoAsync());
+    });
+
+    [Fact]
+    public Task FailedInstance_ThatHasPaid_HoldsUpABuildThatCouldNotRetryIt() => WithTripAsync(3, async run =>
+    {
+        await Assert.ThrowsAsync<WorkflowFailedException>(() => BoardAsync(run.Client, "old", guests: 0));
+        await run.WaitAsync(1);
+        Assert.Matches("Trip 'old' has failed.*could not retry it: step 1 was effect Pay.*Retired = true", await RefusalAsync<DelayedTrip>(run));
+
+        await run.RollAsync(Build<RetiringTrip>, run.Nodes);
+        await run.Client.Trip("old").CancelAsync();
+        await run.WaitAsync(1);
+        await run.RollAsync(Build<DelayedTrip>, run.Nodes);
+        Assert.Equal(WorkflowPhase.Cancelled, (await run.Client.Trip("old").StatusAsync()).Phase);
     });
 
     [Fact]

@@ -105,6 +105,18 @@ public sealed class WorkflowEditTests
     });
 
     [Fact]
+    public Task ArgumentWithANewMember_GetsAdviceThatWorks() => WithSaleAsync(async run =>
+    {
+        string code = (await run.Client.Sale("sale").StatusAsync()).Code[..8];
+        string refusal = await RefusalAsync<UnclaimedSale, Sale>(run);
+
+        Assert.Matches($@"^[^\[]*would share the change in: the type Line[^\[]*\[Workflow\(Retired = true, Continues = ""{code}""\)\]", refusal);
+        Assert.DoesNotContain("Patched", refusal, StringComparison.Ordinal);
+        await DeployAsync<RetiringSale>(run);
+        Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
+    });
+
+    [Fact]
     public Task ArgumentWithANewMember_InARoundFromBeforeLevel7_NeedsAWord() => RunAsync(
         3,
         async run =>

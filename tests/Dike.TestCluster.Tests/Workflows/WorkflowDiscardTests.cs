@@ -27,8 +27,8 @@ public sealed class WorkflowDiscardTests : Background.BackgroundCluster<Chore>
     [InlineData(Snag.DeadChildOutcome)]
     public async Task Discard_FailsTheStep(Snag snag)
     {
-        // Without room for timers, the command that reaches a delay becomes a dead letter.
-        await StartAsync(nodes: 3, node => node.Limits.MaxTimers = 0);
+        // At level 7 and without room for timers, the command that reaches a delay becomes a dead letter.
+        await StartAsync(nodes: 3, node => (node.Limits.MaxTimers, node.Cluster.MaxFeatureLevel) = (0, 7));
         IChore chore = Cluster.Client.Chore("parent");
         await chore.StartRunAsync(snag);
         await WaitAsync(3);

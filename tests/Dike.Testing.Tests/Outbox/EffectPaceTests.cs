@@ -8,6 +8,7 @@ public sealed class EffectPaceTests
 {
     [Theory]
     [InlineData(0.2, 0.2)]
+    [InlineData(0.2009, 0.2009)]
     [InlineData(30, 30)]
     [InlineData(3_600, 3_600)]
     [InlineData(0, 0.75)]

@@ -56,4 +56,38 @@ public sealed class HistoryFormatTests
         Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
         Assert.Equal(8, HistoryCodec.LevelOf([.. golden]));
     }
+
+    [Fact]
+    public void RefusalAndExtraSteps_HaveTheGoldenBytes()
+    {
+        const string RefusalsAndStarts = "04 e8030000 01000000 00000000 02 0100000078 00000000 00000000";
+        const string RulesOfLevel8 = "03 0000000000000000 0400000000000000 00 00 00 00";
+        const string Rollback = "0800000000000000 ffffffff 070000007265667573616c 01000000 00";
+        var history = new WorkflowHistory
+        {
+            Rules = WorkflowRules.YieldingLosers,
+            Secret = new IdSecret(4),
+            Phase = WorkflowPhase.Running,
+            Pin = "a",
+            Seed = 5,
+            StartedAt = 6,
+            ChangedAt = 7,
+            ExtraSteps = 1_000,
+        };
+        history.Steps.Add(new StoredStep("u") { IsAwaited = true, DueAt = 8, Digest = [9] });
+        history.Events.Add(new StoredRefusal(RefusalKind.Rollback, "x").ToEvent(8, 1));
+        byte[] golden = Convert.FromHexString(string.Concat($"{RefusalsAndStarts} {RulesOfLevel8} 01 {Head} {Update} {Rollback}".Split(' ')));
+
+        Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
+        Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+        Assert.Equal(8, HistoryCodec.LevelOf([.. golden]));
+    }
+
+    [Fact]
+    public void Status_PrintsWhatItWaitsFor()
+    {
+        var status = new WorkflowStatus(WorkflowPhase.Running, null, ["delay", "effect Ship"], null, false, "a", null, null);
+
+        Assert.StartsWith("WorkflowStatus { Phase = Running, Progress = , WaitsFor = [delay, effect Ship], ", $"{status}", StringComparison.Ordinal);
+    }
 }

@@ -114,13 +114,13 @@ internal sealed partial class WorkflowMembers
         Field("long", "workflow instance");
         Field($"(long Instance, {Space}.WorkflowStatus Status)", "workflow previous");
         string members = $"long Instance, {Space}.WorkflowStatus Status";
-        string body = $"{Engine}.OutcomeOf<object>(this, context.Key, instance) is var (id, status, _) ? (id, status) : default";
+        string body = $"{Engine}.OutcomeOf<object>(this, context, instance) is var (id, status, _) ? (id, status) : default";
         if (workflow.Result is { } result)
         {
             string value = TypeNames.ForClient(result).TrimEnd('?') + "?";
             Field(TypeNames.ForClient(result), "result previous");
             members += $", {value} Value";
-            body = $"{Engine}.OutcomeOf<{value}>(this, context.Key, instance)";
+            body = $"{Engine}.OutcomeOf<{value}>(this, context, instance)";
         }
 
         Summary("The id and the outcome so far of the key's current instance. An id can also name the instance before it.");

@@ -125,7 +125,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
             }
         }
 
-        _dueMs = (now.MonotonicMs + outcome.RetryAfterMs) ?? _dueMs;
+        _dueMs = outcome.RetryAtMs ?? _dueMs;
     }
 
     public void Stop(GroupOutputs outputs)

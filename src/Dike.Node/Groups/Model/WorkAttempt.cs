@@ -50,8 +50,8 @@ internal enum AttemptPhase
 /// <param name="Result">The arguments of the result command. Null if there is none, or they cannot be written.</param>
 internal sealed record AttemptOutcome(string? Error, bool IsFinal, byte[]? Result = null)
 {
-    /// <summary>The wait that a <see cref="RetryEffectException"/> has asked for, or null.</summary>
-    public long? RetryAfterMs { get; init; }
+    /// <summary>The monotonic time that a <see cref="RetryEffectException"/> has asked for, or null.</summary>
+    public long? RetryAtMs { get; init; }
 
     /// <summary>When an effect that has run and failed gives up, in monotonic time; otherwise null.</summary>
     public long? GiveUpAtMs { get; init; }

@@ -20,5 +20,8 @@ internal sealed class EffectAttempt(EffectPolicy policy, OutboxItem effect) : Wo
     /// <summary>Whether the group has <see cref="Dike.Wire.FeatureLevels.CertainFailures"/>.</summary>
     public bool MayFailCertainly { get; init; }
 
+    /// <summary>Whether a workflow waits for it, and so must hear of a success whose value cannot be stored.</summary>
+    public bool FailsIfUnstored { get; init; }
+
     public long GiveUpAt(long startMs) => Math.Max(GiveUpAtMs, (startMs + GraceMs) ?? GiveUpAtMs);
 }

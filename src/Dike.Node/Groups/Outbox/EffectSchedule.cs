@@ -94,7 +94,7 @@ internal sealed partial class EffectSchedule(Applier applier, Leadership leaders
         long giveUpAtMs = outcome.GiveUpAtMs ?? attempt.GiveUpAtMs;
         long latestMs = giveUpAtMs > now.MonotonicMs ? giveUpAtMs : now.MonotonicMs + TimeSpan.MillisecondsPerSecond;
         long usualMs = Math.Min(latestMs, now.MonotonicMs + attempt.Policy.DelayMs(run.Attempts, now.Entropy ^ (ulong)run.Sequence));
-        Enqueue(run, (now.MonotonicMs + outcome.RetryAfterMs) ?? usualMs);
+        Enqueue(run, outcome.RetryAtMs ?? usualMs);
     }
 
     /// <summary>Follows an operator's order.</summary>
@@ -269,6 +269,8 @@ internal sealed partial class EffectSchedule(Applier applier, Leadership leaders
             GiveUpAtMs = (leadership.IsCutOff ? null : run.GiveUpAtMs ?? (now.MonotonicMs + giveUpAfterMs - ageMs)) ?? long.MaxValue,
             GraceMs = run.GiveUpAtMs is null ? Math.Min(giveUpAfterMs ?? 0, MaxGraceMs) : null,
             MayFailCertainly = applier.Tables.Level >= FeatureLevels.CertainFailures,
+            FailsIfUnstored = applier.Tables.Level >= FeatureLevels.HeardRefusals
+                && queue.Policy.Handler.Result is { } result && WorkflowRefusals.Continues(result.Name, applier),
             Trace = run.Trace?.Value,
         });
     }

@@ -5,7 +5,16 @@ namespace Dike.Node.Groups;
 /// <summary>Makes the outcome that ends an effect, with the arguments of its result command.</summary>
 internal static class FinalOutcomes
 {
-    public static AttemptOutcome OfSuccess(EffectPolicy effect, Func<byte[]> encode, int maxBytes) => Of(effect, null, encode, maxBytes);
+    public static AttemptOutcome OfSuccess(EffectAttempt attempt, Func<byte[]> encode, int maxBytes)
+    {
+        AttemptOutcome outcome = Of(attempt.Policy, null, encode, maxBytes);
+        if (attempt.FailsIfUnstored && outcome.Error is { } unstored)
+        {
+            return OfFailure(attempt.Policy, attempt.Id, unstored, mayHaveHappened: true, maxBytes);
+        }
+
+        return outcome;
+    }
 
     public static AttemptOutcome OfFailure(
         EffectPolicy effect, Guid id, string error, bool mayHaveHappened, int maxBytes = int.MaxValue, string? code = null) =>

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Node.Replicated;
 using Dike.Wire;
 
@@ -10,10 +11,10 @@ internal sealed class OutboxLimit(Applier applier, GroupOptions options)
 
     public CallResult? Refuse(in IncomingCall call) => call.Call.Purpose switch
     {
-        CallPurpose.Messages when _throttle.IsFullOfOwnWork || !_throttle.Admits(call.Now.MonotonicMs) =>
+        CallPurpose.Messages when (_throttle.IsFullOfOwnWork && !IsAwaited(call.Command)) || !_throttle.Admits(call.Now.MonotonicMs) =>
             Growth.Refuse(call.Ticket, call.Call, OutboxIsFull()),
         CallPurpose.Application or CallPurpose.Transaction or CallPurpose.GroupWork
-            when _throttle.IsFullWithoutLoops && MayAdd(call.Call) && !call.IsRepeatAt(call.LogTime) =>
+            when _throttle.IsFullWithoutLoops && MayAdd(call.Call) && !EndsWork(call.Call) && !call.IsRepeatAt(call.LogTime) =>
             Growth.Refuse(call.Ticket, call.Call, OutboxIsFull()),
         _ => null,
     };
@@ -21,6 +22,25 @@ internal sealed class OutboxLimit(Applier applier, GroupOptions options)
     /// <summary>No handler may run before the log, so a command passes until it is seen to leave work. It may be the one that cancels some.</summary>
     private bool MayAdd(Call call) => call.Purpose != CallPurpose.Application
         || applier.Producers.Contains(call.Method, countsEvents: applier.Events.PinnedBytes > 0 || applier.Outbox.DeadLetters.Parked is not null);
+
+    /// <summary>A failed workflow has a dead letter, and only these commands remove it.</summary>
+    private bool EndsWork(Call call) => call.Purpose == CallPurpose.Application && applier.Type.HasWorkflow
+        && applier.Contract.Find(call.Method)?.Name is GeneratedCommands.Cancel or GeneratedCommands.Retry;
+
+    /// <summary>Whether work that has begun needs this delivery. Messages keep their order, so a reply may also be in the next one.</summary>
+    private bool IsAwaited(SystemCommand? command) => command is Delivery delivery
+        && (delivery.Letters.Any(IsAwaitedLetter) || applier.Outbox.Waits.All.Any(wait => wait.PeerRing == delivery.Ring));
+
+    /// <summary>A request never becomes a dead letter, so only other work is a reason to refuse it.</summary>
+    private bool IsAwaitedLetter(Letter letter)
+    {
+        if (letter.Ask is { } ask)
+        {
+            return ask.IsReply || !_throttle.IsFullOfLiveWork;
+        }
+
+        return applier.Contract.Find(letter.Step.Method)?.Name is { } name && WorkflowRefusals.Continues(name, applier);
+    }
 
     private string OutboxIsFull() => applier.Events.PinnedBytes > applier.Outbox.Bytes ? ConsumerIsBehind() : WorkIsPending();
 

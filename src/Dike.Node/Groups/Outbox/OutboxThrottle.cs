@@ -12,13 +12,19 @@ internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int 
 
     public bool IsFull => Bytes >= options.MaxOutboxBytes;
 
-    /// <summary>Whether it would be full without its messages. The rest drains without other groups, so refusing those cannot deadlock.</summary>
-    public bool IsFullOfOwnWork => Bytes - applier.Outbox.Messages.Bytes >= options.MaxOutboxBytes;
+    /// <summary>Whether it would be full without its outgoing messages, which drain only if other groups take them.</summary>
+    public bool IsFullOfOwnWork => OwnBytes >= options.MaxOutboxBytes;
+
+    /// <summary>Whether it would also be full without its dead letters, which never drain by themselves.</summary>
+    public bool IsFullOfLiveWork =>
+        applier.Outbox.Effects.Bytes + applier.Outbox.Inbox.Bytes + applier.Events.PinnedBytes >= options.MaxOutboxBytes;
 
     /// <summary>Whether it would be full without loops. The pauses bound those, and a client may be about to end them.</summary>
     public bool IsFullWithoutLoops => Bytes - applier.Outbox.LoopBytes >= options.MaxOutboxBytes;
 
     private long Bytes => applier.Outbox.BacklogBytes + applier.Events.PinnedBytes;
+
+    private long OwnBytes => Bytes - applier.Outbox.Messages.Bytes;
 
     /// <summary>Whether one more batch may pass. The pause grows with the fourth power of the fill.</summary>
     public bool Admits(long nowMs)

@@ -151,6 +151,9 @@ internal sealed class Applier
     /// <summary>Takes the unique values whose claims may no longer be needed, while a leader releases them. Not replicated.</summary>
     public List<UniqueValue>? LostValues { get; set; }
 
+    /// <summary>The last slot whose handler has itself rejected its command. The group can refuse a command after its handler, too.</summary>
+    public Slot RejectedByHandler { get; private set; }
+
     /// <summary>Told the slot of each entry before it is applied.</summary>
     public Action<Slot>? BeforeEntry { get; set; }
 
@@ -301,6 +304,7 @@ internal sealed class Applier
             OwnSettings = () => OwnSettings?.Invoke(),
             Erasure = new ErasureGuard(_tables, _description.Ring),
             HasPendingWork = key => Timers.Of(key).Any() || Outbox.OwnedBy(key).Length > 0,
+            FindHeldOutcomes = key => HeldOutcomes.Of(key, this),
         };
         TransactionRunner = new TransactionRunner(this, _runner);
         _evictor = new Evictor(_type, States, Transactions);
@@ -621,7 +625,13 @@ internal sealed class Applier
             ErasureRules.Tag(outcome.Result, entry, command, _description.Ring);
         }
 
-        return Commit(entry, outcome, runsNow, context);
+        StoredResult result = Commit(entry, outcome, runsNow, context);
+        if (_type.HasWorkflow && result.KeepsChanges)
+        {
+            WorkflowRefusals.FollowCancel(entry, this);
+        }
+
+        return result;
     }
 
     private static StoredResult ExecuteSystem(SystemCommand command, in LogEntry entry, in SystemContext context)
@@ -640,6 +650,14 @@ internal sealed class Applier
         if (outcome.Result.KeepsChanges)
         {
             NoteLost(_runner.LostValues);
+        }
+        else if (outcome.Tail?.Code is not null)
+        {
+            RejectedByHandler = context.At.Slot;
+        }
+        else if (held is null or Waiter && WorkflowRefusals.TakesOverCancel(entry, outcome.Result, context))
+        {
+            return new(StoredResult.Done(context.At.Slot, default), null, null);
         }
 
         return hasRun ? outcome : new(TransactionRunner.PrepareSingle(entry, held, context), null, null);

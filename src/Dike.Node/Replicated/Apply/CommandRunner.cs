@@ -100,6 +100,9 @@ internal sealed class CommandRunner
     /// <inheritdoc cref="CommandContext.HasPendingWork"/>
     public Func<string, bool>? HasPendingWork { get; init; }
 
+    /// <inheritdoc cref="QueryContext.FindHeldOutcomes"/>
+    public Func<string, HeldOutcome[]>? FindHeldOutcomes { init => _scratch.FindHeldOutcomes = value; }
+
     /// <inheritdoc cref="Applier.OwnSettings"/>
     public Func<string?> OwnSettings { get; init; } = static () => null;
 
@@ -311,13 +314,14 @@ internal sealed class CommandRunner
         _at.Header.Seed,
         _commandId,
         Tickets,
-        Math.Max(0, _at.Header.MaxTimers - _timers.Count))
+        TimersLeft())
     {
         Ring = _description.Ring,
         Group = _description.Group.Value,
         Contract = _type.Contract,
         DueAt = _held?.DueAt,
         Sender = (_held as OutboxItem)?.Sender,
+        Refusals = (_held as OutboxItem)?.Refusals,
         Level = NoteLevel(),
         Secret = _at.Header.Secret,
         Settings = _at.Header.Settings,
@@ -326,6 +330,9 @@ internal sealed class CommandRunner
         WasErased = _type.HasWorkflow && Erasure.WasErased(_key),
         HasPendingWork = HasPendingWork,
     };
+
+    /// <summary>A workflow that hears of a refusal needs timers to compensate and to fail, also if the limit was the cause.</summary>
+    private int TimersLeft() => _held is OutboxItem { Refusals: not null } ? int.MaxValue : Math.Max(0, _at.Header.MaxTimers - _timers.Count);
 
     private int NoteLevel()
     {
@@ -650,6 +657,7 @@ internal sealed class CommandRunner
         Contract = _type.Contract,
         DueAt = command.Held?.DueAt,
         Sender = (command.Held as OutboxItem)?.Sender,
+        Refusals = (command.Held as OutboxItem)?.Refusals,
         Level = LevelAt(command.Slot),
         Secret = command.Stretch.Secret,
         Settings = command.Stretch.Settings,

@@ -39,7 +39,7 @@ internal static class InboxRules
         }
     }
 
-    /// <summary>Tells the item's asker of its result, or makes a dead letter of a refused one.</summary>
+    /// <summary>Tells the item's asker of its result, or its workflow of a refusal. Otherwise it makes a dead letter of a refused one.</summary>
     public static void End(OutboxItem item, StoredResult result, bool isHolder, in SystemContext context)
     {
         Applier applier = context.Applier;
@@ -48,6 +48,10 @@ internal static class InboxRules
         if (item.Ask is not null)
         {
             ReplierRules.Answer(item, result, applier);
+        }
+        else if (WorkflowRefusals.Concerns(item, result, context) && WorkflowRefusals.Tell(item, result, context))
+        {
+            return;
         }
         else if (!result.KeepsChanges)
         {

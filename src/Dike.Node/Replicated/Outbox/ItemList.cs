@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
@@ -10,6 +11,7 @@ internal sealed class ItemList
     // A removed item leaves a gap, until the gaps outnumber the items.
     private readonly List<long> _sequences = [];
     private readonly List<OutboxItem?> _items = [];
+    private Dictionary<string, SortedSet<long>>? _failed;
     private int _first;
 
     public int Count { get; private set; }
@@ -52,6 +54,9 @@ internal sealed class ItemList
     }
 
     public OutboxItem? Find(long sequence) => _sequences.BinarySearch(sequence) is >= 0 and int index ? _items[index] : null;
+
+    /// <summary>The dead letters of a key, oldest first. Valid until the list changes.</summary>
+    public IEnumerable<OutboxItem> FailedOf(string key) => _failed?.GetValueOrDefault(key)?.Select(sequence => Find(sequence)!) ?? [];
 
     public void Add(OutboxItem item)
     {
@@ -125,6 +130,24 @@ internal sealed class ItemList
         else if (item.Kind == WorkKind.Wait)
         {
             (Index ??= new()).Note(item, isAdded: sign > 0);
+        }
+        else if (item.Failure is not null)
+        {
+            NoteFailed(item, isAdded: sign > 0);
+        }
+    }
+
+    private void NoteFailed(OutboxItem item, bool isAdded)
+    {
+        _failed ??= new(StringComparer.Ordinal);
+        SortedSet<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_failed, item.Key, out _) ??= [];
+        if (isAdded)
+        {
+            ofKey.Add(item.Sequence);
+        }
+        else if (ofKey.Remove(item.Sequence) && ofKey.Count == 0)
+        {
+            _failed.Remove(item.Key);
         }
     }
 

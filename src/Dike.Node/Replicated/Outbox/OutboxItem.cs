@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
@@ -44,6 +45,9 @@ internal enum WorkKind : byte
 
     /// <summary>Only in bytes: an <see cref="OutboxItem.Control"/>, and then the item that has it, which may be <see cref="Stopped"/>.</summary>
     Controlled = 20,
+
+    /// <summary>Only in bytes: the <see cref="OutboxItem.Refusals"/>, and then the item that has them.</summary>
+    Refused = 21,
 }
 
 /// <summary>One piece of a group's pending work.</summary>
@@ -91,6 +95,9 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Null unless it is an effect with options of its call, counted attempts or a heartbeat.</summary>
     public EffectControl? Control { get; init; }
 
+    /// <summary>Null unless it continues a workflow, and runs again. Needs <see cref="FeatureLevels.HeardRefusals"/>.</summary>
+    public CommandRefusals? Refusals { get; init; }
+
     /// <summary>The slot whose command has left it. Not replicated: 0 once it has been through a snapshot or among the dead letters.</summary>
     public long LeftAtSlot { get; init; }
 
@@ -137,6 +144,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             kind = reader.Byte();
         }
 
+        CommandRefusals? refusals = ReadRefusals(ref reader, ref kind);
         EffectControl? control = null;
         if (kind == (byte)WorkKind.Controlled)
         {
@@ -167,6 +175,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             Stop = stop,
             Control = control,
             IdOrigin = origin,
+            Refusals = refusals,
         };
         if (!Enum.IsDefined(stop))
         {
@@ -194,6 +203,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
             OriginCodec.Write(writer, IdOrigin);
         }
 
+        WriteRefusals(writer);
         if (Control is not null)
         {
             Invariant.Require(Kind == WorkKind.Effect, $"item {Sequence} of kind {Kind} has attempts");
@@ -241,4 +251,34 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     }
 
     protected override CommandId IdAt(GroupId group, Slot slot, ulong timerSalt) => CommandIdOf(Source.Outbox, Source.Sequence);
+
+    private static CommandRefusals? ReadRefusals(ref WireReader reader, ref byte kind)
+    {
+        if (kind != (byte)WorkKind.Refused)
+        {
+            return null;
+        }
+
+        ImmutableArray<string> codes = reader.List(static (ref code) => code.String(int.MaxValue));
+        var refusals = new CommandRefusals(codes, reader.Bool() ? reader.String(int.MaxValue) : null);
+        kind = reader.Byte();
+        return refusals;
+    }
+
+    private void WriteRefusals(WireWriter writer)
+    {
+        if (Refusals is null)
+        {
+            return;
+        }
+
+        Invariant.Require(Kind is WorkKind.Received or WorkKind.Result, $"item {Sequence} of kind {Kind} has refusals");
+        writer.Byte((byte)WorkKind.Refused);
+        writer.List(Refusals.Codes, code => writer.String(code));
+        writer.Bool(Refusals.Lost is not null);
+        if (Refusals.Lost is { } lost)
+        {
+            writer.String(lost);
+        }
+    }
 }

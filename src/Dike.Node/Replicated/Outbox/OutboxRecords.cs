@@ -73,7 +73,7 @@ internal sealed class OutboxRecords() : RecordKind<OutboxItem>(SnapshotSection.O
     protected override void Write(WireWriter writer, OutboxItem record, bool hasMessages) => record.Write(writer, hasMessages);
 
     protected override string WriteItem(WireWriter writer, OutboxItem record) =>
-        base.WriteItem(writer, record with { Chain = null, TimerDue = null });
+        base.WriteItem(writer, record with { Chain = null, TimerDue = null, Refusals = null });
 
     protected override OutboxItem Read(ref WireReader reader) => OutboxItem.Read(ref reader);
 

@@ -170,13 +170,14 @@ internal static class OutboxRules
     }
 
     /// <summary>A timer that failed before its level, or comes from a backup, has no due time. The time of its failure is the closest.</summary>
-    private static OutboxItem Retried(OutboxItem dead, Applier applier)
+    public static OutboxItem Retried(OutboxItem dead, Applier applier)
     {
         bool keepsDue = dead.IsTimer && applier.Tables.Level >= FeatureLevels.CarriedTimes;
 
         // An operator's retry gives an effect all its attempts again.
         EffectControl? control = dead.Control is null ? null : dead.Control with { Attempts = 0 };
-        return dead with { Failure = null, Chain = null, Control = control, TimerDue = keepsDue ? dead.TimerDue ?? dead.Since : null };
+        long? due = keepsDue ? dead.TimerDue ?? dead.Since : null;
+        return dead with { Failure = null, Chain = null, Control = control, TimerDue = due, Refusals = null };
     }
 
     private static void TellAsker(OutboxItem discarded, Applier applier)

@@ -1,6 +1,4 @@
-using System.Runtime.InteropServices;
 using Dike.Compatibility;
-using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
@@ -24,7 +22,6 @@ internal static class WorkflowDiscards
     {
         OutboxTable table = applier.Outbox;
         Signature? sent = item.Kind == WorkKind.Message && item.EffectId != Guid.Empty ? table.Head.Signatures[item.SignatureId] : null;
-        string? received = item.Kind == WorkKind.Received ? applier.Contract.Find(item.Method)?.Name : null;
         if (item.Kind is WorkKind.Effect or WorkKind.Result || sent?.Method == GeneratedCommands.RunAsChild)
         {
             TellOwner(item.EffectId);
@@ -33,21 +30,13 @@ internal static class WorkflowDiscards
         {
             TellParent(sent.Machine, item.EffectId);
         }
-        else if (received == GeneratedCommands.RunAsChild)
+        else if (HeldOutcomes.ParentOf(item, applier.Contract) is { } parent)
         {
-            // Its first arguments are the parent's machine and step.
-            var reader = new WireReader(item.Arguments.Span);
-            string machine = reader.String(int.MaxValue);
-            TellParent(machine, MemoryMarshal.Read<Guid>(item.Arguments.Span[^reader.Remaining..]));
+            TellParent(parent.Machine, parent.Step);
         }
-        else if (received == GeneratedCommands.Discarded)
+        else if (HeldOutcomes.CallOf(item, applier.Contract) is { } call)
         {
-            TellOwner(MemoryMarshal.Read<Guid>(item.Arguments.Span));
-        }
-        else if (received?.StartsWith(GeneratedCommands.ChildStepPrefix, StringComparison.Ordinal) == true
-            && ReplyLayout.Of(applier.Contract, item.Method) is { } layout)
-        {
-            TellOwner(layout.ReadId(item.Arguments.Span));
+            TellOwner(call);
         }
 
         void TellOwner(Guid step) =>

@@ -133,9 +133,15 @@ internal abstract class MachineType
     /// <summary>Checks a state from another build, in this build's layout, against the code that its workflow is pinned to.</summary>
     /// <exception cref="MigrationException">This build would strand the workflow.</exception>
     /// <remarks>The migration is the one that has converted the state, if any.</remarks>
-    public virtual void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration)
+    public virtual void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration, bool isRestore = false)
     {
     }
+
+    /// <inheritdoc cref="WorkflowEngine{T}.FindAwaitedByCancel"/>
+    public virtual HeldOutcome[] FindAwaitedByCancel(object machine, HeldOutcome[] held) => [];
+
+    /// <summary>The message by which its workflow gives a parent an outcome without a value.</summary>
+    public virtual CommandRequest AnswerParent(WorkflowParent parent, AskResult outcome) => throw new NotSupportedException("It has no workflow.");
 
     /// <inheritdoc cref="WorkflowEngine{T}.HasOverdueSignal"/>
     public virtual bool HasOverdueSignal(object machine, long time) => false;
@@ -300,7 +306,12 @@ internal sealed class MachineType<T> : MachineType
     public override bool AdvancesWorkflow(uint tag) => _workflow is not null
         && (_advancing ??= Contract.Methods.Where(_workflow.Catalog.Advances).Select(command => command.Tag).ToFrozenSet()).Contains(tag);
 
-    public override void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration)
+    public override HeldOutcome[] FindAwaitedByCancel(object machine, HeldOutcome[] held) => _workflow!.FindAwaitedByCancel((T)machine, held);
+
+    public override CommandRequest AnswerParent(WorkflowParent parent, AskResult outcome) =>
+        CommandContext.Capture(scratch => _workflow!.Calls.AnswerParent(scratch, parent, outcome, value: null));
+
+    public override void RequireCode(string key, ReadOnlySpan<byte> state, StateMigration? migration, bool isRestore = false)
     {
         using var culture = CultureScope.Enter();
         if (_workflow is null || IsInDevelopment?.Invoke() == true || !TryImport(state, out object? machine, out _))
@@ -308,7 +319,7 @@ internal sealed class MachineType<T> : MachineType
             return;
         }
 
-        var check = new WorkflowRefusal<T>(_workflow, (T)machine, key);
+        var check = new WorkflowRefusal<T>(_workflow, (T)machine, key) { IsRestore = isRestore };
         if ((check.Find() ?? check.FindDeletedSignal(step => migration?.HadValuesOf(step) == true)) is { } refusal)
         {
             throw new MigrationException(refusal);

@@ -48,6 +48,10 @@ internal static class TimerRules
             applier.Outbox.Append(ItemOf(timer, context));
             LocalCommits.Attach(timer.Key, applier.Outbox.Head.LastSequence, applier.Transactions);
         }
+        else if (WorkflowRefusals.Concerns(timer, result, context))
+        {
+            InboxRules.End(ItemOf(timer, context), result, applier.Holds(entry.Holder), context);
+        }
         else if (!result.KeepsChanges)
         {
             Fail(timer, result, applier.Holds(entry.Holder), context);

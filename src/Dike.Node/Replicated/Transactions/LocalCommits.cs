@@ -52,6 +52,7 @@ internal static class LocalCommits
         if (item is not null && (decision.Status == CallStatus.Aborted || transaction.Layout != 0))
         {
             applier.TransactionRunner.Abort(transaction.Effects!);
+            WorkflowRefusals.FollowAbort(item, decision, applier);
             return;
         }
 

@@ -104,7 +104,7 @@ internal sealed class BackupConverter(StateMachineCollection machines, FeatureGa
         if (kind == BackupItemKind.State)
         {
             ReadOnlyMemory<byte> state = partition.States is { } states ? states.Convert(key, body.Span) : body;
-            partition.Table.Type.RequireCode(key, state.Span, partition.States);
+            partition.Table.Type.RequireCode(key, state.Span, partition.States, isRestore: true);
             RequireLevel(partition.Table.Type, key, state.Span);
             Add(partition, new(kind, key, state));
         }

@@ -9,6 +9,7 @@ namespace Dike.Testing.Workloads;
 /// <remarks>
 /// Every third seed also sends updates and signals to a workflow that starts again and again.
 /// Every eighth deploys a patch in place of the inserted step.
+/// Every fourth books unique berths, so that groups refuse the outcomes of steps.
 /// </remarks>
 internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 {
@@ -19,6 +20,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     private readonly Harbour? _harbour = Patches(seed) ? new() : null;
     private readonly List<Traveller> _travellers = [];
     private readonly Bar? _bar = seed % 3 == 0 ? new() : null;
+    private readonly Steward? _steward = seed % 4 == 1 ? new() : null;
     private Agency _agency = null!;
     private SignalClerk _clerk = null!;
 
@@ -37,6 +39,11 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         if (_bar is not null)
         {
             machines.Add<Tab>(Declare).Add<Tap>(Declare);
+        }
+
+        if (_steward is not null)
+        {
+            machines.Add<Cabin>(Declare).Add<Purser>(Declare).AddUniqueValues(Declare);
         }
 
         if (_harbour is not null)
@@ -97,6 +104,12 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
             return;
         }
 
+        if (_steward is { IsDone: false } && run.Random.Next(3) == 0)
+        {
+            await _steward.BookAsync(run).ConfigureAwait(true);
+            return;
+        }
+
         int kind = run.Random.Next(10);
         if (kind < 3 || _travellers.Count == 0)
         {
@@ -133,6 +146,10 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 
         await (_bar?.AuditAsync(run, _clerk) ?? Task.CompletedTask).ConfigureAwait(true);
         await (_harbour?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
+        if (_steward is not null && isLast)
+        {
+            await _steward.AuditAsync(run, BeganAtOldLevel).ConfigureAwait(true);
+        }
 
         WorkflowStatus[] fares = await Task.WhenAll(held.Select(seat => run.Client.Fare($"{seat.Ticket}").StatusAsync())).ConfigureAwait(true);
         run.Require(fares.All(fare => fare.Phase != WorkflowPhase.Running), "A child workflow still runs after its parent has ended.");

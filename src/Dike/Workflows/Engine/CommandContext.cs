@@ -17,6 +17,9 @@ public sealed partial class CommandContext
     /// <summary>Whether this command has started a step of its key's workflow, whose outcome needs that key.</summary>
     internal bool HasStartedWorkflowStep { get; set; }
 
+    /// <summary>Null unless the group has refused an earlier run of this command.</summary>
+    internal CommandRefusals? Refusals { get; init; }
+
     /// <summary>Null unless the replica keeps suspended runs for this command.</summary>
     internal RunHandover? Handover { get; init; }
 

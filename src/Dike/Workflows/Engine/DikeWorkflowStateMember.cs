@@ -6,7 +6,7 @@ namespace Dike.Workflows;
 /// <remarks>A replay must not see what an earlier replay has set, so the method reads the value with which its round began.</remarks>
 /// <param name="read">Reads the fields of a machine.</param>
 /// <param name="write">Sets them.</param>
-/// <param name="start">Keeps the value with which the round began.</param>
+/// <param name="start">Keeps the value with which the round began, and then those to which a refusal has rolled it back.</param>
 /// <param name="create">Makes an empty machine.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DikeWorkflowStateMember(Func<object, object?> read, Action<object, object?> write, WorkflowValues start, Func<object> create)
@@ -23,6 +23,7 @@ public sealed class DikeWorkflowStateMember(Func<object, object?> read, Action<o
     public static void SetValueIn(WorkflowContext flow, object? value)
     {
         ArgumentNullException.ThrowIfNull(flow);
+        flow.Replay.Refusals.Assign();
         flow.Replay.State = new(value);
     }
 
@@ -57,6 +58,27 @@ public sealed class DikeWorkflowStateMember(Func<object, object?> read, Action<o
         else if (start.TryGet(machine, 0, out object? first))
         {
             write(machine, CopyOf<T>(first));
+        }
+    }
+
+    /// <summary>Keeps what the fields hold, so that each replay can roll back to it.</summary>
+    /// <returns>Its index.</returns>
+    internal int KeepPublished<T>(T machine)
+        where T : class, IStateMachine<T>
+    {
+        if (!start.TryGet(machine, 0, out _))
+        {
+            start.Add(machine, CopyOf<T>(read(create())));
+        }
+
+        return start.Add(machine, CopyOf<T>(read(machine)));
+    }
+
+    internal void RollBack(WorkflowReplay replay, int index)
+    {
+        if (start.TryGet(replay.Machine, index, out object? value))
+        {
+            replay.State = new(value);
         }
     }
 

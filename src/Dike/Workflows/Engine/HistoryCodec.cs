@@ -16,6 +16,9 @@ internal static class HistoryCodec
     /// <summary>As format 2, with the places of the <see cref="StoredInputs"/> first.</summary>
     private const byte FormatWithStarts = 3;
 
+    /// <summary>As format 3, with the extra steps and the refusals first.</summary>
+    private const byte FormatWithRefusals = 4;
+
     private const byte NoCancel = 0xFF;
     private const int MaxKeptBytes = 256 << 10;
 
@@ -60,7 +63,13 @@ internal static class HistoryCodec
     /// <summary>All that comes before the first step.</summary>
     public static void WriteHead(WireWriter writer, WorkflowHistory history, bool hasRules)
     {
-        if (HasStarts(history))
+        if (HasRefusals(history))
+        {
+            writer.Byte(FormatWithRefusals);
+            WriteRefusals(writer, history);
+            WriteStarts(writer, history);
+        }
+        else if (HasStarts(history))
         {
             writer.Byte(FormatWithStarts);
             WriteStarts(writer, history);
@@ -126,6 +135,7 @@ internal static class HistoryCodec
     /// <summary>The feature level from which nodes can read these bytes.</summary>
     public static int LevelOf(ImmutableArray<byte> bytes) => bytes switch
     {
+        [FormatWithRefusals, ..] => FeatureLevels.HeardRefusals,
         [FormatWithStarts, ..] or [FormatWithRules, >= (byte)WorkflowRules.YieldingLosers, ..] => FeatureLevels.KeptSignals,
         [FormatWithRules, ..] => FeatureLevels.KeyedIds,
         _ => FeatureLevels.Initial,
@@ -149,17 +159,19 @@ internal static class HistoryCodec
 
         var reader = new WireReader(bytes);
         byte format = reader.Byte();
-        if (format is not (Format or FormatWithRules or FormatWithStarts))
+        if (format is not (Format or FormatWithRules or FormatWithStarts or FormatWithRefusals))
         {
             throw FromLaterRelease();
         }
 
         bool hasRules = format != Format;
-        (string[] missingInputs, int[] starts) = format == FormatWithStarts ? ReadStarts(ref reader) : ([], []);
+        (int extraSteps, (int, StoredRefusal)[] refusals) = format == FormatWithRefusals ? ReadRefusals(ref reader) : (0, []);
+        (string[] missingInputs, int[] starts) = format >= FormatWithStarts ? ReadStarts(ref reader) : ([], []);
         WorkflowRules rules = hasRules ? Known((WorkflowRules)reader.Byte()) : WorkflowRules.Initial;
         var history = new WorkflowHistory
         {
             Rules = rules,
+            ExtraSteps = extraSteps,
             Secret = rules == WorkflowRules.Initial ? null : new IdSecret(reader.UInt128()),
             Open = hasRules ? Known((OpenWork)reader.Byte()) : OpenWork.Unknown,
             IsFailureDismissed = hasRules && reader.Bool(),
@@ -184,13 +196,13 @@ internal static class HistoryCodec
 
         if (isWhole)
         {
-            ReadEvents(ref reader, history, starts);
+            ReadEvents(ref reader, history, starts, refusals);
         }
 
         return history;
     }
 
-    private static void ReadEvents(ref WireReader reader, WorkflowHistory history, int[] starts)
+    private static void ReadEvents(ref WireReader reader, WorkflowHistory history, int[] starts, (int, StoredRefusal)[] refusals)
     {
         // The command may end each step.
         history.Events.Capacity = history.Steps.Count;
@@ -204,7 +216,43 @@ internal static class HistoryCodec
             history.Events[starts[rank]] = history.Events[starts[rank]] with { Input = rank + 1 };
         }
 
+        foreach ((int at, StoredRefusal refusal) in refusals)
+        {
+            history.Events[at] = history.Events[at] with { Refusal = refusal };
+        }
+
         history.KnownEvents = history.Events.Count;
+    }
+
+    private static bool HasRefusals(WorkflowHistory history) => history.ExtraSteps > 0 || history.Events.Exists(one => one.Refusal is not null);
+
+    private static void WriteRefusals(WireWriter writer, WorkflowHistory history)
+    {
+        writer.Int32(history.ExtraSteps);
+        writer.Int32(history.Events.Count(one => one.Refusal is not null));
+        foreach ((int at, StoredEvent one) in history.Events.Index())
+        {
+            if (one.Refusal is { } refusal)
+            {
+                WorkflowInvariant.Require((refusal.Kind == RefusalKind.Step) == (one.Step >= 0), "a refusal is on the wrong kind of event");
+                writer.Int32(at);
+                writer.Byte((byte)refusal.Kind);
+                writer.String(refusal.Code);
+            }
+        }
+    }
+
+    /// <returns>The extra steps, and each refusal with the index of its event.</returns>
+    private static (int ExtraSteps, (int, StoredRefusal)[] Refusals) ReadRefusals(ref WireReader reader)
+    {
+        int extraSteps = reader.Int32();
+        var refusals = new (int, StoredRefusal)[reader.Count(sizeof(int))];
+        for (int index = 0; index < refusals.Length; index++)
+        {
+            refusals[index] = (reader.Int32(), new StoredRefusal(Known((RefusalKind)reader.Byte()), Text(ref reader)));
+        }
+
+        return (extraSteps, refusals);
     }
 
     private static bool HasStarts(WorkflowHistory history) => history.MissingInputs.Count > 0 || history.Events.Exists(one => one.Input > 0);
@@ -328,7 +376,7 @@ internal static class HistoryCodec
         history is not { Rules: WorkflowRules.Initial, Open: OpenWork.Unknown, IsFailureDismissed: false, Stamp: null, FailureCode: null }
         || history.Steps.Exists(step => step is not { StoppedBy: StopCause.None, HadNoEffect: false, IsDismissed: false })
         || history.Steps.Exists(step => step is { IsWait: true, Error: not null })
-        || HasStarts(history);
+        || HasStarts(history) || HasRefusals(history);
 
     private static void WriteRules(WireWriter writer, WorkflowHistory history)
     {

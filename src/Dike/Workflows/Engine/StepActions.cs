@@ -48,6 +48,14 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
         Fail(index);
     }
 
+    /// <summary>Fails a step that has not started, so that the method hears of a refusal.</summary>
+    public void Refuse(int index, StoredRefusal refusal)
+    {
+        history.Steps[index].Code = refusal.Code;
+        Refuse(index, StoredRefusal.StepError);
+        history.Events[^1] = history.Events[^1] with { Refusal = refusal with { Kind = RefusalKind.Step } };
+    }
+
     /// <summary>Tells a call under way to stop, and still waits for its outcome. A request cannot be called back.</summary>
     public void AskToStop(StoredStep step, bool interrupts, WorkflowCancelMode? mode)
     {

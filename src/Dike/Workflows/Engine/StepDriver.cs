@@ -1,15 +1,19 @@
 namespace Dike.Workflows;
 
 /// <summary>Takes a replay as far as it gets in one command: ends the steps that must not run, and starts the others.</summary>
-internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, WorkflowHistory history)
+internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, WorkflowHistory history, RefusedRun<T>? refused)
     where T : class, IStateMachine<T>
 {
     public void Drive(WorkflowReplay replay)
     {
-        while (replay.Fault is null && EndSteps(replay))
+        do
         {
-            replay.Deliver();
+            while (replay.Fault is null && EndSteps(replay))
+            {
+                replay.Deliver();
+            }
         }
+        while (replay.Fault is null && refused?.RollBack(replay) == true);
 
         if (replay.Fault is not null)
         {
@@ -25,7 +29,7 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
             {
                 actions.EndWait(step.Index);
             }
-            else if (step.Stored.Outcome == WorkflowStepOutcome.Pending)
+            else if (step.Stored.Outcome == WorkflowStepOutcome.Pending && refused?.Final is null)
             {
                 policy.Follow(replay, step);
             }
@@ -47,6 +51,21 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
             return true;
         }
 
-        return policy.EndSteps(replay, open);
+        return policy.EndSteps(replay, open) || RefuseNewSteps(replay, open);
+    }
+
+    /// <summary>After a rollback, only compensation starts until the method has heard of it. A cancel comes first.</summary>
+    private bool RefuseNewSteps(WorkflowReplay replay, List<LiveStep> open)
+    {
+        if (replay.Refusals.Unheard is not { } refusal || replay.HasFailed)
+        {
+            return false;
+        }
+
+        CancelRules rules = replay.RulesWithCancel with { UsesCheckedBlocks = true };
+        List<LiveStep> steps = open.FindAll(step =>
+            step.Stored.StartedAt == 0 && !step.Task.Scope.IsCompensationBy(checkedBlocks: true) && rules.FindCancel(step) is null);
+        steps.ForEach(step => actions.Refuse(step.Index, refusal));
+        return steps.Count > 0;
     }
 }

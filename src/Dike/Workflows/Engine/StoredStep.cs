@@ -6,6 +6,7 @@ internal enum StepKind
     Ask = 'a',
     Delay = 'd',
     Effect = 'e',
+    Refusal = 'r',
     Signal = 's',
     Update = 'u',
     Workflow = 'w',
@@ -86,6 +87,9 @@ internal sealed class StoredStep(string name)
     /// <summary>Whether the workflow's code has caught its failure in this replay. It is not stored.</summary>
     public bool IsCaught { get; set; }
 
+    /// <summary>Whether it has failed in this replay because of a <see cref="StoredRefusal"/>. It is not stored.</summary>
+    public bool IsRefused { get; set; }
+
     /// <summary>Whether this replay has taken it out of <see cref="WorkflowReplay.Open"/>. It is not stored.</summary>
     public bool IsSettled { get; set; }
 
@@ -112,6 +116,9 @@ internal readonly record struct StoredEvent(long Time, int Step, string Signal, 
 {
     /// <summary>Of a signal that may start the next instance, the index of its arguments in the <see cref="StoredInputs"/>; otherwise 0.</summary>
     public int Input { get; init; }
+
+    /// <summary>Null unless the event follows from the group's refusal of a command.</summary>
+    public StoredRefusal? Refusal { get; init; }
 
     public bool IsUnreadStart => IsUnread && Input > 0;
 }

@@ -11,6 +11,8 @@ internal static class WorkflowAdvice
 
     public const string CompensateByHand = "No retry can finish it. Do by hand what its steps lack, and then cancel it with the mode Terminate.";
 
+    public const string RetryForMoreSteps = "To let this instance continue beyond that limit, retry it.";
+
     private const string Tools = "Use its client or 'dike workflows'.";
 
     /// <summary>What to say after the error of a failed instance's status. One with open compensation has its advice already.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
+using Dike.Wire;
 
 namespace Dike.Workflows;
 
@@ -253,7 +254,13 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
             error = $"{error?.TrimEnd('.')}. It may have taken effect.";
         }
 
-        if (history.Open != OpenWork.Unknown && new WorkflowRecovery<T>(this, machine, key, hasScopes: true).AdviseOnOpenWork() is { } advice)
+        var recovery = new WorkflowRecovery<T>(this, machine, key, hasScopes: true);
+        if (replay.HasHitLimit && recovery.FindResumption(out _)?.History.ExtraSteps > history.ExtraSteps)
+        {
+            error = $"{error?.TrimEnd('.')}. {WorkflowAdvice.RetryForMoreSteps}";
+        }
+
+        if (history.Open != OpenWork.Unknown && recovery.AdviseOnOpenWork() is { } advice)
         {
             error = $"{error?.TrimEnd('.')}. {WorkflowAdvice.IsOpen} {advice}";
         }
@@ -276,6 +283,11 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 
     private Reply Receive(T machine, CommandContext context, CallOutcome outcome)
     {
+        if (context.Refusals?.Lost is { } lost && outcome.Error is null)
+        {
+            outcome = new(outcome.Id, null, $"The call has succeeded, but Dike has refused its outcome: {lost}", null, HadNoEffect: false);
+        }
+
         WorkflowInstance<T> instance = OpenSuspended(machine, context);
         WorkflowHistory history = instance.History;
         int index = history.Steps.FindLastIndex(step => step.Id == outcome.Id && step.IsUnderWay);
@@ -335,14 +347,15 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
         return true;
     }
 
-    private WorkflowRecovery<T> RecoveryOf(T machine, CommandContext context) => new(this, machine, context.Key, HasScopes(context));
+    private WorkflowRecovery<T> RecoveryOf(T machine, CommandContext context) =>
+        new(this, machine, context.Key, HasScopes(context)) { MayRaiseLimit = HasScopes(context) && context.Level >= FeatureLevels.HeardRefusals };
 
     private WorkflowInstance<T> Open(T machine, CommandContext context) => new(this, machine, context, Code.Read(machine));
 
     /// <summary>For a command that brings an event. It continues the run that the last command has left, if this replica has that.</summary>
     private WorkflowInstance<T> OpenSuspended(T machine, CommandContext context)
     {
-        if (HasScopes(context) && context.Handover?.Take(Catalog.HistoryOf(machine)) is { } run)
+        if (HasScopes(context) && context.Refusals is null && context.Handover?.Take(Catalog.HistoryOf(machine)) is { } run)
         {
             return new(this, machine, context, run.Replay.History) { Suspended = run };
         }

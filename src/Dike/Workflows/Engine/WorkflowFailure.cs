@@ -9,7 +9,12 @@ internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Cau
     /// <summary>The message of the user's exception can differ between hosts, so only its type is stored.</summary>
     public string Error => Exception is WorkflowStepException or DikeWorkflowFailException ? Exception.Message : Exception.GetType().Name;
 
-    public string? Code => (Exception as DikeWorkflowFailException)?.Code;
+    public string? Code => Exception switch
+    {
+        DikeWorkflowFailException failure => failure.Code,
+        WorkflowStepException { Steps: [{ IsRefused: true }, ..] } refusal => refusal.Code,
+        _ => null,
+    };
 
     /// <param name="replay">The replay.</param>
     /// <param name="usesCheckedBlocks">Whether it goes by <see cref="TaskScope.CheckedBlock"/>.</param>
@@ -27,6 +32,12 @@ internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Cau
         if (replay.Runner.Methods.Find(method => HasBrokenOff(method, replay)) is { Failure: { } bug })
         {
             return new(bug, [], OpenWork.Compensation);
+        }
+
+        // The method has returned in the belief that its state holds.
+        if (replay is { HasReturned: true, Root.Failure: null, History.Cancel: null, Refusals.Unheard: { } unheard })
+        {
+            return new(unheard.ToException(), [], OpenWork.None);
         }
 
         if (!replay.HasFailed)

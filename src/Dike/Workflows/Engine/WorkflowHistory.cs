@@ -58,6 +58,9 @@ internal sealed class WorkflowHistory
     /// <summary>Whether a cancel has come after the method's failure, so that the instance only waits for its helpers' compensation.</summary>
     public bool IsFailureDismissed { get; set; }
 
+    /// <summary>By how many steps retries have raised the limit of this round.</summary>
+    public int ExtraSteps { get; set; }
+
     public WorkflowParent? Parent { get; set; }
 
     public List<StoredStep> Steps { get; } = [];
@@ -83,6 +86,7 @@ internal sealed class WorkflowHistory
     /// <summary>Takes back the failures that have ended the workflow. The steps keep their ids, which services use to spot a repeat.</summary>
     public WorkflowHistory ReopenCauses()
     {
+        ReopenRefusal();
         Events.RemoveAll(one => one.Step >= 0 && Steps[one.Step].IsCause);
         KnownEvents = Events.Count;
         for (int index = 0; index < Steps.Count; index++)
@@ -93,6 +97,17 @@ internal sealed class WorkflowHistory
             }
         }
 
+        return this;
+    }
+
+    /// <summary>Raises the limit of steps, and drops the steps that the old limit has kept from starting.</summary>
+    public WorkflowHistory RaiseLimit(int extraSteps)
+    {
+        ExtraSteps = extraSteps;
+        int kept = Steps.FindLastIndex(step => step is not { StartedAt: 0, Outcome: WorkflowStepOutcome.Failed }) + 1;
+        Steps.RemoveRange(kept, Steps.Count - kept);
+        Events.RemoveAll(one => one.Step >= kept);
+        KnownEvents = Events.Count;
         return this;
     }
 
@@ -139,6 +154,22 @@ internal sealed class WorkflowHistory
 
     public IEnumerable<WorkflowStep> ToSteps() => Steps.Select(step =>
         new WorkflowStep(step.ToString(), step.Outcome, TimeOf(step.StartedAt), TimeOf(step.DueAt), TimeOf(step.EndedAt), ErrorOf(step)));
+
+    /// <summary>Drops the refusal that has ended the workflow. The steps that it has failed are causes, which a wait does not store.</summary>
+    private void ReopenRefusal()
+    {
+        int last = Events.FindLastIndex(one => one is { Step: < 0, Refusal: not null });
+        if (last < 0 || Events[last].Refusal!.Code != FailureCode)
+        {
+            return;
+        }
+
+        Events.RemoveAt(last);
+        foreach (StoredEvent failure in Events.Skip(last).Where(one => one.Refusal is not null))
+        {
+            Steps[failure.Step].IsCause = true;
+        }
+    }
 
     private static string? ErrorOf(StoredStep step) =>
         step is { Kind: StepKind.Effect, Outcome: WorkflowStepOutcome.Failed or WorkflowStepOutcome.Cancelled, MayHaveHappened: true }

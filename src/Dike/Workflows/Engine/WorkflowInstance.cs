@@ -76,6 +76,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.FailureCode = null;
         history.Open = OpenWork.Unknown;
         history.IsFailureDismissed = false;
+        history.ExtraSteps = 0;
         history.StartedAt = Now;
         DrawSecret(isNextRound);
         if (!history.IsCancelPending)
@@ -273,7 +274,10 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     private void Run(WorkflowMethod<T> method)
     {
         history.CanRecordPatches = HasScopes;
-        history.Live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0, Updates);
+        var live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0, Updates);
+        RefusedRun<T>? refused = context.Refusals is { } refusals ? new(engine, machine, history, live, refusals) : null;
+        refused?.RefuseAssignments(method);
+        history.Live = live;
         Updates.BeginRun();
         WorkflowReplay replay = Suspended?.Method == method
             ? WorkflowCode<T>.Continue(Suspended.Replay, machine)
@@ -289,7 +293,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
 
         IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history, UsesCheckedBlocks) : new NamedStopPolicy<T>(Actions, history);
-        new StepDriver<T>(Actions, policy, history).Drive(replay);
+        new StepDriver<T>(Actions, policy, history, refused).Drive(replay);
         history.Live = null;
         if (replay.Fault is { } fault)
         {
@@ -303,7 +307,11 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         history.Pin = method.Pin;
         history.Stamp = HasScopes ? method.StampWith(replay.ReachedPatches) : null;
         history.Progress = replay.Context.Progress;
-        if (HasScopes)
+        if (refused?.Final is { } last && (!replay.HasReturned || replay.Open.Exists(step => step.IsAwaited)))
+        {
+            FailUnreplayed(last.ToException().Message, last.Code);
+        }
+        else if (HasScopes)
         {
             Judge(replay, method);
         }
@@ -365,6 +373,12 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         {
             Finish(WorkflowPhase.Cancelled);
         }
+        else if (replay is { HasReturned: true, Refusals.Unheard: { } refusal })
+        {
+            WorkflowInvariant.Require(history.Cancel is not null, "an instance completes on a state that was rolled back");
+            history.Error = refusal.ToException().Message;
+            Finish(WorkflowPhase.Cancelled);
+        }
         else if (replay.NextInput is { } input)
         {
             BeginLater(input);
@@ -381,14 +395,14 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     }
 
     /// <summary>The method has not ended, so its compensation is open unless it has done nothing yet.</summary>
-    private void FailUnreplayed(string error)
+    private void FailUnreplayed(string error, string? code = null)
     {
         if (HasScopes)
         {
             history.Open = history.Steps.Exists(step => step.MayHaveHappened) ? OpenWork.Method : OpenWork.None;
         }
 
-        Fail(error);
+        Fail(error, code);
     }
 
     private void Fail(string error, string? code = null)
@@ -422,6 +436,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         WorkflowInvariant.Require(
             !history.Steps.Exists(step => step is { IsWait: true, Outcome: WorkflowStepOutcome.Pending }), "an instance that has ended still waits");
         history.Events.Clear();
+        history.ExtraSteps = 0;
         history.Stamp = history.Stamp?.WithOnlyCode();
         history.Steps.ForEach(step => step.Digest = []);
         engine.Catalog.KeepOnly(machine, []);

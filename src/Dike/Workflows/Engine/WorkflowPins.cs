@@ -13,6 +13,12 @@ internal static class WorkflowPins
 
     private const int ShownDigits = 8, ShownChanges = 8;
 
+    /// <summary>How the labels of changes begin. A copy can have its own helpers and constants, because their names do not count.</summary>
+    private static readonly string[] CopiedAlong = ["the helper ", "the constant "];
+
+    /// <inheritdoc cref="CopiedAlong"/>
+    private static readonly string[] SharedWithCopy = ["the type ", "the member ", "an extension block ", "the code that ", "the default "];
+
     /// <summary>A pin as messages show it.</summary>
     public static string Shorten(string pin) => pin[..Math.Min(pin.Length, ShownDigits)];
 
@@ -26,6 +32,26 @@ internal static class WorkflowPins
     /// <summary>The words that follow "has changed" or "differs". Empty if no change is known.</summary>
     public static string List(string[] changes) =>
         changes is [] ? "" : $" in: {string.Join("; ", changes.Take(ShownChanges))}{(changes.Length > ShownChanges ? "; and more" : "")}";
+
+    /// <summary>How running instances can keep their steps after an edit.</summary>
+    /// <param name="changes">What the edit has changed.</param>
+    /// <param name="codes">The hashes of the instances' code.</param>
+    /// <param name="patch">The advice on patches, which cannot hide a change that a copy would share.</param>
+    public static string AdviseOnEdit(string[] changes, string[] codes, string patch)
+    {
+        string[] shared = Array.FindAll(changes, change => BeginsWithAny(change, SharedWithCopy));
+        if (shared is [])
+        {
+            return patch + KeepRetired + (Array.Exists(changes, change => BeginsWithAny(change, CopiedAlong)) ? RestoreCopy : "");
+        }
+
+        return $"A copy of the old method would share the change{List(shared)}. If running instances may get that change, keep the old method "
+            + $"under another name as [Workflow(Retired = true, Continues = \"{string.Join(", ", codes.Select(Shorten))}\")]. "
+            + "Otherwise revert it until they have ended. ";
+
+        static bool BeginsWithAny(string change, string[] labels) =>
+            Array.Exists(labels, label => change.StartsWith(label, StringComparison.Ordinal));
+    }
 
     /// <summary>The attribute that continues one more pin.</summary>
     public static string AttributeFor(string[] continued, string pin) =>

@@ -4,6 +4,9 @@ namespace Dike.Workflows;
 internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, string key, bool hasScopes)
     where T : class, IStateMachine<T>
 {
+    /// <summary>False in a command below <see cref="Wire.FeatureLevels.HeardRefusals"/>.</summary>
+    public bool MayRaiseLimit { get; init; } = true;
+
     private WorkflowHistory History => field ??= engine.Code.Read(machine);
 
     private IEnumerable<WorkflowMethod<T>> Methods => engine.Code.Claiming(History, hasScopes).Prepend(engine.Code.Current).Distinct();
@@ -67,6 +70,11 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
             foreach (bool reopens in (bool[])(mayReopen ? [true, false] : [false]))
             {
                 WorkflowReplay trial = engine.Code.Replay(method, machine, key, Read(reopens), comparesArguments: true);
+                if (trial.HasHitLimit && FindHigherLimit(method, reopens) is { } longer)
+                {
+                    return (method, longer);
+                }
+
                 if (MakesProgress(trial, reopens))
                 {
                     return (method, Read(reopens));
@@ -111,6 +119,28 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
         History.Steps.Find(step => step.IsCause && engine.Catalog.Steps.GetValueOrDefault(step.Name) is { IsCompensation: true });
 
     private WorkflowHistory Read(bool reopens) => reopens ? engine.Code.Read(machine).ReopenCauses() : engine.Code.Read(machine);
+
+    /// <summary>The history with the lowest limit of steps that lets the method continue, or null.</summary>
+    private WorkflowHistory? FindHigherLimit(WorkflowMethod<T> method, bool reopens)
+    {
+        const int Raise = WorkflowReplay.MaxSteps;
+        for (int extra = History.ExtraSteps + Raise; MayRaiseLimit && extra <= WorkflowReplay.MaxExtraSteps; extra += Raise)
+        {
+            WorkflowReplay trial = engine.Code.Replay(method, machine, key, Raised(extra), comparesArguments: true);
+            if (!trial.HasHitLimit)
+            {
+                return MakesProgress(trial, reopens) ? Raised(extra) : null;
+            }
+        }
+
+        return null;
+
+        WorkflowHistory Raised(int extra)
+        {
+            WorkflowHistory history = engine.Code.Read(machine).RaiseLimit(extra);
+            return reopens ? history.ReopenCauses() : history;
+        }
+    }
 
     private bool MakesProgress(WorkflowReplay trial, bool reopens)
     {

@@ -7,6 +7,9 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
     private readonly WorkflowCode<T> _code = engine.Code;
     private readonly WorkflowHistory _history = engine.Code.Read(machine);
 
+    /// <summary>A backup may hold a failed instance that no build could retry, and must still open.</summary>
+    public bool IsRestore { get; init; }
+
     private string Subject => $"The workflow {T.Contract.Name} '{PlainText.Escape(key)}'";
 
     /// <summary>Why this build would strand the instance, or null. Even its own code replays it, because a migration may change values.</summary>
@@ -19,7 +22,8 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
             return first is not null && MayRun(first) ? null : ExplainRunning(first);
         }
 
-        if (_history is not { Phase: WorkflowPhase.Failed, Open: OpenWork.Compensation or OpenWork.Helpers })
+        bool isOpen = _history.Open is OpenWork.Compensation or OpenWork.Helpers;
+        if (_history.Phase != WorkflowPhase.Failed || !(isOpen || (!IsRestore && NeedsRetry())))
         {
             return null;
         }
@@ -30,8 +34,10 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
             return null;
         }
 
-        return $"{Subject} has failed on code {WorkflowPins.Shorten(_history.Code)} with its compensation open, "
-            + $"and this build could not finish that: {FindMismatch(_code.Current)}. {WorkflowPins.KeepRetired}"
+        string loss = isOpen
+            ? "with its compensation open, and this build could not finish that"
+            : "after a step that took effect, and this build could not retry it";
+        return $"{Subject} has failed on code {WorkflowPins.Shorten(_history.Code)} {loss}: {FindMismatch(_code.Current)}. {WorkflowPins.KeepRetired}"
             + "Or first retry or cancel the instance on the running build.";
     }
 
@@ -49,6 +55,20 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         string name = _history.Events[at].Signal["signal ".Length..];
         return $"{Subject} has an unread signal {name}, which this build would delete. Keep [Awaits] for that type until the instance has read "
             + $"the signal or has ended. If you have renamed the type, set Name = \"{name}\" in its [Awaits].";
+    }
+
+    /// <summary>Whether a failed instance has done work that it has not taken back. One that already fails to fit its code does not count.</summary>
+    private bool NeedsRetry()
+    {
+        if (_history is { Open: OpenWork.Method, FailureCode: null } || !_history.Steps.Exists(step => step.MayHaveHappened))
+        {
+            return false;
+        }
+
+        int last = _history.Steps.FindLastIndex(step => step is { IsWait: false, StartedAt: > 0 });
+        bool hasCompensated = last > _history.Steps.FindLastIndex(step => step.IsCause)
+            && engine.Catalog.Steps.GetValueOrDefault(_history.Steps[last].Name) is { IsCompensation: true };
+        return !hasCompensated;
     }
 
     private string? FindMismatch(WorkflowMethod<T> method) => _code.FindMismatch(method, machine, key);
@@ -95,9 +115,9 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         WorkflowMethod<T> current = _code.Current;
         string continues = WorkflowPins.AttributeFor(current.Continued, CodeFor(current));
         opening += _history.Stamp is null
-            ? "It has taken no step at feature level 7, so every edit counts, and Dike cannot name it. "
-            : $"{current.Name} differs from that code{WorkflowPins.List(ChangesOf(current))}. {AdviseOnPatches(current)}";
-        opening += WorkflowPins.KeepRetired;
+            ? $"It has taken no step at feature level 7, so every edit counts, and Dike cannot name it. {WorkflowPins.KeepRetired}"
+            : $"{current.Name} differs from that code{WorkflowPins.List(ChangesOf(current))}. "
+                + WorkflowPins.AdviseOnEdit(ChangesOf(current), [CodeFor(current)], AdviseOnPatches(current));
         if (FindMismatch(current) is { } mismatch)
         {
             return opening + $"{continues} on {current.Name} continues only instances whose recorded steps match, and this one's do not: {mismatch}.";

@@ -18,6 +18,9 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     /// <summary>A constant, because it decides results. Compensation may take as many steps again.</summary>
     public const int MaxSteps = 1_000;
 
+    /// <summary>Retries can raise the limit of a round by so many steps in all.</summary>
+    public const int MaxExtraSteps = 9_000;
+
     public const string TooLong = "A workflow can have 1,000 steps. Use flow.StartOver, or child workflows";
 
     /// <summary>How many helpers start inside each other. Rounds from before the limit keep the order of their steps up to the second.</summary>
@@ -29,6 +32,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     private int _delivered;
     private (int First, int End)? _overLimit;
     private int _firstOfEvent;
+    private int _stepsAfterFault;
     private bool _hasPutOffSignal;
     private bool _wasInterrupted;
     private PatchDecisions? _patches;
@@ -85,6 +89,11 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     /// <summary>The value of <c>flow.State</c>; null until the method has used that.</summary>
     public StrongBox<object?>? State { get; set; }
+
+    public ReplayRefusals Refusals => field ??= new(this);
+
+    /// <summary>Whether the method has made more steps than its round may have.</summary>
+    public bool HasHitLimit => _overLimit is not null;
 
     /// <summary>The updates that validators have refused. The history must lose them, and this replay then no longer fits it.</summary>
     public List<(StoredEvent Update, Rejection Reason)> RefusedUpdates { get; } = [];
@@ -195,6 +204,13 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         }
     }
 
+    /// <summary>Hands over new events whose values the machine has gained since the replay began.</summary>
+    public void DeliverFrom(object values)
+    {
+        _machine = values;
+        Deliver();
+    }
+
     /// <summary>Code that runs on the start or on an event of an earlier command has run before, perhaps without the patch.</summary>
     public bool Patched(string name) =>
         (_patches ??= new(this, Outline)).Decide(name, isNew: history.Pin.Length == 0 || CurrentEvent >= history.KnownEvents);
@@ -266,6 +282,11 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     private void Deliver(StoredEvent next)
     {
+        if (next.Refusal is { } refusal)
+        {
+            Refusals.Deliver(next, refusal);
+        }
+
         if (next.Step >= Steps.Count)
         {
             ReportMissingStep();
@@ -274,7 +295,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         {
             Resume(Steps[next.Step], next);
         }
-        else
+        else if (next.Refusal is null)
         {
             Unread.Add(_delivered);
             OpenSignals.Add(_delivered);
@@ -334,13 +355,13 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     /// <returns>Null after a fault. The task then never completes.</returns>
     private LiveStep? Add(WorkflowTask task, WorkflowStepType type, string key, string? ring)
     {
-        if (Steps.Count >= MaxSteps)
+        if (Steps.Count >= MaxSteps + history.ExtraSteps)
         {
             CheckLimit(task.Scope);
         }
 
         StoredStep stored = Steps.Count < Recorded ? history.Steps[Steps.Count] : new StoredStep(type.Name);
-        if (Steps.Count == 2 * MaxSteps)
+        if (Steps.Count == (2 * MaxSteps) + history.ExtraSteps)
         {
             Fault = "it has too many steps. " + TooLong;
         }
@@ -351,6 +372,12 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
         if (Fault is not null)
         {
+            // These steps do not reach the limit, so nothing else would end a loop that makes them without awaiting.
+            if (++_stepsAfterFault > MaxSteps + MaxExtraSteps)
+            {
+                throw new InvalidOperationException(TooLong + ".");
+            }
+
             return null;
         }
 

@@ -19,12 +19,16 @@ public sealed partial class WorkflowEngine<T>
     }
 
     /// <summary>The id, the status and the value of the key's current instance, or of the one with an id.</summary>
-    public (long Instance, WorkflowStatus Status, TValue? Value) OutcomeOf<TValue>(T machine, string key, long? instance)
+    public (long Instance, WorkflowStatus Status, TValue? Value) OutcomeOf<TValue>(T machine, string key, long? instance) =>
+        OutcomeOf<TValue>(machine, new QueryContext(key, 0, default), instance);
+
+    /// <inheritdoc cref="OutcomeOf{TValue}(T, string, long?)"/>
+    public (long Instance, WorkflowStatus Status, TValue? Value) OutcomeOf<TValue>(T machine, QueryContext context, long? instance)
     {
         long current = Catalog.Instances!.IdOf(machine);
         long id = instance ?? current;
         (WorkflowStatus status, object? value) = id == current
-            ? (StatusOf(machine, key), ResultOf(machine))
+            ? (StatusOf(machine, context), ResultOf(machine))
             : Catalog.Instances.EarlierOutcome(machine, id);
         return (id, status, (TValue?)value);
     }

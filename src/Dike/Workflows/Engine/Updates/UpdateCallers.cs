@@ -36,6 +36,18 @@ internal sealed class UpdateCallers(WorkflowCatalog catalog, object machine, Com
         OwnAnswer = null;
     }
 
+    /// <summary>A reply must not confirm what a refusal has rolled back.</summary>
+    public void RejectAnswersOfRun(Rejection rejection)
+    {
+        Completion[] answers = [.. context.Completions.Skip(_completionsBeforeRun)];
+        DropAnswersOfRun();
+        foreach (Completion answer in answers)
+        {
+            var ticket = new Deferred<bool>(answer.Slot, answer.CommandId);
+            context.Reject(ticket, answer.Code ?? rejection.Code, answer.Code is null ? rejection.Message : answer.Message);
+        }
+    }
+
     public void Complete<TReply>(StoredEvent update, Deferred<TReply> ticket, TReply value)
     {
         if (IsOwn(update))

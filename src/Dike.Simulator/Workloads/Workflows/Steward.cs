@@ -1,0 +1,73 @@
+using Dike.Workflows;
+
+namespace Dike.Testing.Workloads;
+
+/// <summary>Books each <see cref="Cabin"/>, and checks that every instance ends, and has paid only if it has its berth.</summary>
+internal sealed class Steward
+{
+    private const int MostCabins = 24;
+
+    private int _cabins;
+
+    public bool IsDone => _cabins == MostCabins;
+
+    public async Task BookAsync(SimulationContext run)
+    {
+        int number = _cabins++;
+        try
+        {
+            await run.Client.Cabin(KeyOf(number)).StartBookAsync(BerthOf(number), run.Random.Next(2) == 0, run.Random.Next(2) == 0)
+                .ConfigureAwait(true);
+        }
+        catch (DikeException error) when (error is not CommandFailedException)
+        {
+            run.Cluster.Note($"start of cabin {number}: {error.Message}");
+        }
+    }
+
+    /// <summary>Call it once no workflow has a call or timer left.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="beganAtOldLevel">Whether an old level may have left instances standing.</param>
+    public async Task AuditAsync(SimulationContext run, bool beganAtOldLevel)
+    {
+        HashSet<string> berths = [];
+        for (int number = 0; number < _cabins; number++)
+        {
+            ICabin cabin = run.Client.Cabin(KeyOf(number));
+            WorkflowStatus status = await cabin.StatusAsync().ConfigureAwait(true);
+            if (status.Phase == WorkflowPhase.Running)
+            {
+                run.Require(beganAtOldLevel && status.Error is not null, $"Cabin {number} stands still: {status}");
+                status = await CancelAsync(run, cabin).ConfigureAwait(true);
+            }
+
+            int paid = await run.Client.Purser(KeyOf(number)).CentsAsync().ConfigureAwait(true);
+            string berth = await cabin.StateAsync().ConfigureAwait(true);
+            string story = $"Cabin {number} has paid {paid} for the berth '{berth}': {status}";
+            bool isBooked = status.Phase == WorkflowPhase.Completed;
+            run.Require(isBooked ? paid == Cabin.Price && berth == BerthOf(number) : paid == 0, story);
+            run.Require(berth.Length == 0 || berths.Add(berth), story);
+            run.Require(status.Phase != WorkflowPhase.Failed || CodedError.CodeIn(status.Error) == "unique-taken", story);
+        }
+    }
+
+    private static string KeyOf(int number) => $"cabin-{number}";
+
+    private static string BerthOf(int number) => $"berth-{number / 3}";
+
+    private static async Task<WorkflowStatus> CancelAsync(SimulationContext run, ICabin cabin)
+    {
+        await cabin.CancelAsync().ConfigureAwait(true);
+        for (int look = 0; ; look++)
+        {
+            WorkflowStatus status = await cabin.StatusAsync().ConfigureAwait(true);
+            if (status.Phase != WorkflowPhase.Running)
+            {
+                return status;
+            }
+
+            run.Require(look < 300, $"A cancel does not end a cabin: {status}");
+            await Task.Delay(TimeSpan.FromMilliseconds(100), run.Time).ConfigureAwait(true);
+        }
+    }
+}
