@@ -56,6 +56,11 @@ public sealed class CodeNotesTests : IDisposable
             "callers cannot set its member IsAdmin"),
         ("public sealed class T : System.Text.Json.Serialization.IJsonOnDeserialized { public int N; public void OnDeserialized() { } }",
             "it has code in OnDeserialized"),
+        ("public sealed record T([property: System.Text.Json.Serialization.JsonRequired] int N);", "N has a JSON converter or JsonRequired"),
+        ("public sealed record T([property: System.Text.Json.Serialization.JsonConverter(typeof(Guard))] int N);",
+            "N has a JSON converter or JsonRequired"),
+        ("public sealed record T([property: System.Text.Json.Serialization.JsonConverter("
+            + "typeof(System.Text.Json.Serialization.JsonStringEnumConverter))] DayOfWeek Day);", None),
     ];
 
     private static readonly string Library = Helpers + "public sealed record Box<V>(V Value);"

@@ -42,6 +42,22 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
             .Any(accessor => accessor is { IsAbstract: false } && !SymbolNames.HasAttribute(accessor, KnownNames.CompilerGenerated));
     }
 
+    /// <summary>The converters of .NET, such as the one for names of enums, check nothing that the tools would not.</summary>
+    private static bool ChecksJson(AttributeData attribute)
+    {
+        if (attribute.AttributeClass is not { } kind)
+        {
+            return false;
+        }
+
+        bool isOfDotNet = attribute.ConstructorArguments.FirstOrDefault() is { Kind: TypedConstantKind.Type, Value: ITypeSymbol converter }
+            && converter.ContainingNamespace?.ToDisplayString() == Serialization;
+        return (NamesConverter(kind) && !isOfDotNet) || SymbolNames.Is(kind, Serialization + ".JsonRequiredAttribute");
+    }
+
+    private static bool NamesConverter(INamedTypeSymbol? attribute) => attribute is not null
+        && (SymbolNames.Is(attribute, Serialization + ".JsonConverterAttribute") || NamesConverter(attribute.BaseType));
+
     /// <summary>It gets an object that has passed the other constructors.</summary>
     private static bool IsCopy(IMethodSymbol constructor) => constructor.Parameters.Length == 1
         && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type.OriginalDefinition, constructor.ContainingType.OriginalDefinition);
@@ -70,6 +86,12 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
         if (type.AllInterfaces.Any(role => SymbolNames.Is(role, Serialization + ".IJsonOnDeserialized")))
         {
             return "it has code in OnDeserialized";
+        }
+
+        IEnumerable<ISymbol> declarations = wholes.SelectMany(level => members.SelectMany(member => level.GetMembers(member.Name)).Prepend(level));
+        if (declarations.FirstOrDefault(declaration => declaration.GetAttributes().Any(ChecksJson)) is { } checkedInJson)
+        {
+            return $"{checkedInJson.Name} has a JSON converter or JsonRequired";
         }
 
         HashSet<string> stored = [.. members.Select(member => member.Name)];

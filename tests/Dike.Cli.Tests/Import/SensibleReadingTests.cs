@@ -71,6 +71,8 @@ public sealed class SensibleReadingTests : ImportTest
     [InlineData("Tip: key,money / ann,1.5 / 'Printed Mar 31, 2025', / bob,2", "Line 3: it looks like a footer")]
     [InlineData("Tip: key,money / ann,1.5 / Acme Trading Ltd,", "Line 3: it looks like a footer")]
     [InlineData("Tip: key,money / ann,1.5 / Total,'1,250'", "Line 3: it looks like a row of totals")]
+    [InlineData("Bill: key,day,money / ann,2025-01-31,15 / bob,2025-02-01,20 / Total Energies,,500", "Line 4, column 2 .* empty")]
+    [InlineData("Pay: key,amount / ann,10 / bob,20 / Average,15 / Count,2", "(?s)Line 4: .* totals.*Line 5: .* totals")]
     [InlineData("Pay: key,amount / ann,15 / Bob Lee,", "Line 3, column 2 .* empty")]
     [InlineData("Pay: key,amount / ann,15 / Suma,2O", "Line 3, column 2")]
     [InlineData("Pay: bob,2O / key,amount / ann,15", "Line 1: it looks like a row")]

@@ -144,7 +144,13 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
 
         // A row with all its cells may be one with a typing error.
         bool hasGaps = isAtEnd && FilledOf(raw) < header.Names.Count(name => name.Length > 0);
-        return isAtEnd && HasFooterLabel(raw) ? new(Footer, MayBeSkipped: hasGaps) : null;
+        if (!isAtEnd || !HasFooterLabel(raw))
+        {
+            return null;
+        }
+
+        bool mayBeData = RowLabels.Name().IsMatch(label) && !_totals.IsLabelledSum(label, raw, _totals.NumbersOf(raw));
+        return new(Footer, MayBeSkipped: hasGaps && !mayBeData);
     }
 
     /// <summary>An export must import as it is, so there only a word for totals counts.</summary>

@@ -14,12 +14,16 @@ internal static partial class RowLabels
     public static bool IsFooter(string key) => key.Length <= Longest && (Footer().IsMatch(key.Trim()) || Page().IsMatch(key));
 
     /// <summary>What no list of keys is likely to have, so it counts in any row.</summary>
-    [GeneratedRegex(@"^(Totals?|TOTALS?|(?i:(grand |sub-? ?)totals?|zwischensumme|gesamtergebnis)):?$", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"^(Totals?|TOTALS?|Average|(?i:(grand |sub-? ?)totals?|zwischensumme|gesamtergebnis)):?$", RegexOptions.CultureInvariant)]
     public static partial Regex Total();
 
     /// <inheritdoc cref="Total"/>
     [GeneratedRegex(@"\b(page|seite|p[aá]gina|side|sida|strona) [0-9]+ ?(of|von|sur|de|di|van|af|av|z|/) ?[0-9]+\b", AnyCase)]
     public static partial Regex Page();
+
+    /// <summary>A label of totals that could also be a name, such as that of a company.</summary>
+    [GeneratedRegex(@"^(totals? [\p{L} .&]+|(?!grand |sub)[\p{L} .&]+ total)$", AnyCase)]
+    public static partial Regex Name();
 
     [GeneratedRegex("^[-=+:_*`]{2,}$")]
     public static partial Regex Rule();
@@ -40,6 +44,7 @@ internal static partial class RowLabels
     [GeneratedRegex(
         @"^((grand |sub-? ?)?totals?([ :,].*)?|.+ total:?"
             + @"|(sum|summe|gesamt(summe|ergebnis)?|total[et]|totaal|summa|suma|soma|somme|razem|average|итого|всего|合計|合计|总计|総計|합계) ?:?"
+            + @"|(count|mean|median|minimum|maximum|avg|anzahl|mittelwert|durchschnitt) ?:?"
             + @"|\([0-9]+ \p{L}[\p{L} ()]*\)|[0-9]+ (row|record)s?\b.*|end of (file|report)|\\\.)$",
         AnyCase)]
     private static partial Regex Footer();
