@@ -10,7 +10,8 @@ internal static class CollectionExpressions
     public static bool HasUnknownPart(SyntaxNode value) =>
         value is CollectionExpressionSyntax collection && collection.Elements.Any(element => element switch
         {
-            ExpressionElementSyntax { Expression: InvocationExpressionSyntax { Expression: IdentifierNameSyntax callee } } => callee.Identifier.Text == "with",
+            ExpressionElementSyntax { Expression: InvocationExpressionSyntax { Expression: IdentifierNameSyntax callee } } =>
+                callee.Identifier.Text == "with",
             _ => element is not (ExpressionElementSyntax or SpreadElementSyntax),
         });
 }

@@ -44,7 +44,8 @@ internal static class MachineLevels
     public static IEnumerable<INamedTypeSymbol> GenericOf(INamedTypeSymbol machine) => Of(machine).Skip(1).Where(level => level.IsGenericType);
 
     /// <summary>The method that runs behind a restore: the machine's own, or else the one that it inherits. Null if there is none.</summary>
-    public static IMethodSymbol? OnRestoredOf(INamedTypeSymbol machine) => AllOf(machine).SelectMany(level => level.GetMembers(KnownNames.OnRestored)).OfType<IMethodSymbol>()
+    public static IMethodSymbol? OnRestoredOf(INamedTypeSymbol machine) => AllOf(machine)
+        .SelectMany(level => level.GetMembers(KnownNames.OnRestored)).OfType<IMethodSymbol>()
         .FirstOrDefault(method => IsOnRestored(method) && (SymbolEqualityComparer.Default.Equals(method.ContainingType, machine) || IsInherited(method, machine)));
 
     /// <summary>Why a machine cannot derive from what it does; null if it can.</summary>

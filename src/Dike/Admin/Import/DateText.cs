@@ -95,7 +95,8 @@ internal readonly partial record struct DateText(string? ByDay, string? ByMonth)
     }
 
     [GeneratedRegex(
-        @"(?<=:[0-9]{2}(\.[0-9]{1,9})?( [AP]M)?|T[0-9]{6}) ?(Z|UTC|GMT|(UTC|GMT)?(?<sign>[+-])(?<hours>[0-9]{1,2})(:?(?<minutes>[0-9]{2}))?( UTC)?)\z",
+        @"(?<=:[0-9]{2}(\.[0-9]{1,9})?( [AP]M)?|T[0-9]{6}) ?(Z|UTC|GMT|(UTC|GMT)?(?<sign>[+-])"
+            + @"(?<hours>[0-9]{1,2})(:?(?<minutes>[0-9]{2}))?( UTC)?)\z",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Zone();
 
