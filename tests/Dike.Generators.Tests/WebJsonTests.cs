@@ -5,7 +5,7 @@ using Dike.Migration;
 
 namespace Dike.Generators.Tests;
 
-/// <summary>The JSON of MapDike, for machines that need a contract file or unusual declarations.</summary>
+/// <summary>The JSON of imports and exports, for machines that need a contract file or unusual declarations.</summary>
 public sealed class WebJsonTests
 {
     private const string Machine = "[StateMachine] public partial class M { [Command] public void Put(Item item) { } }";
