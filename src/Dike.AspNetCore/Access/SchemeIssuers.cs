@@ -38,6 +38,7 @@ internal static class SchemeIssuers
         Uri.TryCreate(authority, UriKind.Absolute, out Uri? address) && address.AbsolutePath.Split('/') is [_, "common" or "organizations", ..];
 
     /// <summary>Other schemes' options are not created, because that would validate them before their first use.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2065", Justification = "If the property is trimmed, UserIds checks the issuer of each request.")]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "If the property is trimmed, UserIds checks the issuer of each request.")]
     private static AuthenticationSchemeOptions? OptionsOf(IServiceProvider services, AuthenticationScheme scheme)
     {
@@ -53,6 +54,7 @@ internal static class SchemeIssuers
         return null;
     }
 
+    [UnconditionalSuppressMessage("Trimming", "IL2065", Justification = "If the property is trimmed, UserIds checks the issuer of each request.")]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "If the property is trimmed, UserIds checks the issuer of each request.")]
     private static object? Read(object? owner, string property) => owner?.GetType().GetProperty(property)?.GetValue(owner);
 }
