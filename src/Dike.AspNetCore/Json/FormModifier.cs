@@ -11,6 +11,9 @@ namespace Dike.AspNetCore.Json;
 /// <summary>Adds Dike's forms to the metadata of a type, wherever the app has not chosen one.</summary>
 internal sealed class FormModifier(JsonForms forms, bool hidesErrors)
 {
+    /// <summary>Stands for the error of a workflow or step, which can be the message of any exception.</summary>
+    private const string HiddenError = "The details are hidden.";
+
     public void Modify(JsonTypeInfo info)
     {
         if (IsOfWideNumbers(info))
@@ -53,7 +56,7 @@ internal sealed class FormModifier(JsonForms forms, bool hidesErrors)
     /// <summary>The error of a completed instance is a note for operators. Without its text, a caller would take it for a failure.</summary>
     private static string? HiddenErrorOf(object owner) => owner switch
     {
-        WorkflowStatus { Error: not null, Phase: not WorkflowPhase.Completed } or WorkflowStep { Error: not null } => JsonRenderer.HiddenError,
+        WorkflowStatus { Error: not null, Phase: not WorkflowPhase.Completed } or WorkflowStep { Error: not null } => HiddenError,
         _ => null,
     };
 

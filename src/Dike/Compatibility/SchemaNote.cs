@@ -106,7 +106,7 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>A reference in a call or an event that is not declared to exclude null. Only clients get this note and the next two.</summary>
     public const string Nullable = "nullable";
 
-    /// <summary>A stored member that <c>[JsonIgnore]</c> hides from the app's own JSON.</summary>
+    /// <summary>A stored member that <c>[JsonIgnore]</c> hides. Nothing reads it, but it is in the hash of a machine's library.</summary>
     public const string Ignored = "ignored";
 
     /// <summary>The documentation id of a method whose name in C# is not its wire name.</summary>

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dike.Compatibility;
 using Dike.Migration;
-using Dike.Workflows;
 
 namespace Dike.Json;
 
@@ -18,14 +17,6 @@ internal sealed class JsonRenderer
     /// <summary>Stands for each value that a cut has taken, in whole or in part.</summary>
     public const string CutMark = "... cut off";
 
-    /// <summary>Stands for the error of a workflow or step, which can be the message of any exception.</summary>
-    public const string HiddenError = "The details are hidden.";
-
-    /// <summary>The code of <c>flow.Fail</c> in a status that answers an HTTP call. It is absent if there is none.</summary>
-    public const string FailureCodeProperty = "failureCode";
-
-    public const string StatusType = "{Dike.Workflows.WorkflowStatus}";
-
     private readonly BinaryReader _input;
     private readonly JsonScalars _scalars;
     private readonly bool _isExact;
@@ -36,10 +27,6 @@ internal sealed class JsonRenderer
     private bool IsCut { get; init; }
 
     private bool IsWeb { get; init; }
-
-    private bool HidesErrors { get; init; }
-
-    private bool AddsFailureCodes { get; init; }
 
     private long Remaining => _input.BaseStream.Length - _input.BaseStream.Position;
 
@@ -57,10 +44,10 @@ internal sealed class JsonRenderer
 
     /// <summary>In the forms of <see cref="WebJson"/>, and with the defaults of absent members.</summary>
     /// <inheritdoc cref="RenderExactly" path="/exception"/>
-    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes, bool hidesErrors = false, bool addsFailureCodes = false)
+    public static JsonNode? RenderForWeb(Layout layout, byte[] bytes)
     {
         using var input = new BinaryReader(new MemoryStream(bytes));
-        var renderer = new JsonRenderer(input, isExact: false) { IsWeb = true, HidesErrors = hidesErrors, AddsFailureCodes = addsFailureCodes };
+        var renderer = new JsonRenderer(input, isExact: false) { IsWeb = true };
         return renderer.Read(layout, depth: 0);
     }
 
@@ -175,17 +162,6 @@ internal sealed class JsonRenderer
             try
             {
                 JsonNode? value = Read(member.Layout, depth, isTail && isLast);
-                if (AddsFailureCodes && member.Place == StatusType + ".Error" && CodedError.CodeIn((string?)value) is { } code)
-                {
-                    members[FailureCodeProperty] = code;
-                }
-
-                if (HidesErrors && value is not null
-                    && member.Place is StatusType + ".Error" or "{Dike.Workflows.WorkflowStep}.Error")
-                {
-                    value = HiddenError;
-                }
-
                 members[IsWeb ? WebJson.NameOf(member.Name) : member.Name] = value;
                 if (member.Name == nameof(EffectResult.Error) && value is not null && IsEffectResult(type))
                 {
@@ -200,21 +176,7 @@ internal sealed class JsonRenderer
             }
         }
 
-        if (HidesErrors && type.Type == StatusType)
-        {
-            DropHiddenNote(members);
-        }
-
         return members;
-    }
-
-    /// <summary>The error of a completed instance is a note for operators. Without its text, a caller would take it for a failure.</summary>
-    private static void DropHiddenNote(JsonObject status)
-    {
-        if (status[WebJson.NameOf(nameof(WorkflowStatus.Phase))]?.ToString() == nameof(WorkflowPhase.Completed))
-        {
-            status[WebJson.NameOf(nameof(WorkflowStatus.Error))] = null;
-        }
     }
 
     /// <summary>Shows what <see cref="EffectErrors"/> stores as the properties that C# sees. The web's schema has only the error.</summary>

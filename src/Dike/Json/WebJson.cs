@@ -6,13 +6,13 @@ using static System.FormattableString;
 
 namespace Dike.Json;
 
-/// <summary>A parameter, member or tuple element as HTTP callers see it. Without a default it is required.</summary>
+/// <summary>A parameter, member or tuple element as an import or export sees it. Without a default it is required.</summary>
 internal sealed record WebMember(string Name, LayoutMember Member, bool TakesNull, byte[]? Default)
 {
     public Layout Layout => Member.Layout;
 }
 
-/// <summary>The forms of one machine's JSON over HTTP, which reading, writing and OpenAPI share. Thread-safe.</summary>
+/// <summary>The forms of one machine's JSON by its contract alone, for tools that lack its types. Thread-safe.</summary>
 internal sealed class WebJson(MachineContract machine)
 {
     private readonly ILookup<(string, string), string> _notes =
@@ -55,8 +55,6 @@ internal sealed class WebJson(MachineContract machine)
 
     /// <summary>See <see cref="SchemaNote.Rule"/>.</summary>
     public IEnumerable<string> RulesAt(string place) => _notes[(SchemaNote.Rule, place)];
-
-    public bool IsIgnored(LayoutMember member) => _notes.Contains((SchemaNote.Ignored, member.Place));
 
     public bool TakesNull(Layout type, string place) =>
         type.Form == LayoutForm.Nullable || type.Kind == "JsonElement" || _notes.Contains((SchemaNote.Nullable, place));

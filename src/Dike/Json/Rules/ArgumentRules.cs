@@ -4,8 +4,8 @@ using Dike.Migration;
 namespace Dike.Json;
 
 /// <summary>
-/// The validation attributes of one method's arguments. They are checked on the encoded bytes before a call is sent, so the HTTP API and imports
-/// share them, and no logged command depends on them. Thread-safe.
+/// The validation attributes of one method's arguments. A tool that lacks the app's assembly checks them on the encoded bytes, before it
+/// sends a call. Thread-safe.
 /// </summary>
 internal sealed class ArgumentRules
 {

@@ -53,9 +53,9 @@ internal sealed class AttributeRules(RuleText rule, Layout type, string name)
         "MinLength" or "MaxLength" or "Length" when IsText || type.Form == LayoutForm.Collection => Length(),
         "StringLength" when IsText => Length(),
         "RegularExpression" when type is { IsSimple: true, Form: LayoutForm.Scalar } => Pattern(),
-        "EmailAddress" when IsText => Of(new EmailAddressAttribute()) with { Format = "email" },
-        "Url" when IsText => Of(new UrlAttribute()) with { Format = "uri" },
-        "Base64String" when IsText => Of(new Base64StringAttribute()) with { Format = "byte" },
+        "EmailAddress" when IsText => Of(new EmailAddressAttribute()),
+        "Url" when IsText => Of(new UrlAttribute()),
+        "Base64String" when IsText => Of(new Base64StringAttribute()),
         "Phone" when IsText => Of(new PhoneAttribute()),
         "CreditCard" when IsText => Of(new CreditCardAttribute()),
         "FileExtensions" when IsText => Of(new FileExtensionsAttribute { Extensions = rule["Extensions"] ?? "" }),
@@ -80,10 +80,10 @@ internal sealed class AttributeRules(RuleText rule, Layout type, string name)
         var attribute = new RequiredAttribute { AllowEmptyStrings = rule.IsSet("AllowEmptyStrings") };
         if (type.Kind != "String" || attribute.AllowEmptyStrings)
         {
-            return new(MessageOf(attribute), _ => true) { AcceptsNull = false, IsOnlyForNull = true };
+            return new(MessageOf(attribute), _ => true) { AcceptsNull = false };
         }
 
-        return Of(attribute) with { AcceptsNull = false, MinLength = 1 };
+        return Of(attribute) with { AcceptsNull = false };
     }
 
     [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "The attributes only give their messages, and count nothing.")]
@@ -99,11 +99,7 @@ internal sealed class AttributeRules(RuleText rule, Layout type, string name)
             ("Length", [int min, int max]) => (min, max, new LengthAttribute(min, max)),
             _ => (0, int.MaxValue, new MaxLengthAttribute()),
         };
-        return new ValueRule(MessageOf(made.Attribute), value => value.Length >= made.Min && value.Length <= made.Max)
-        {
-            MinLength = made.Min > 0 ? made.Min : null,
-            MaxLength = made.Max < int.MaxValue ? made.Max : null,
-        };
+        return new ValueRule(MessageOf(made.Attribute), value => value.Length >= made.Min && value.Length <= made.Max);
     }
 
     private ValueRule Pattern()
@@ -114,10 +110,7 @@ internal sealed class AttributeRules(RuleText rule, Layout type, string name)
             attribute.MatchTimeoutInMilliseconds = RuleText.Number(timeout);
         }
 
-        // The attribute matches the whole string, and JSON Schema any part of it.
-        string pattern = attribute.Pattern;
-        bool isAnchored = pattern is ['^', .., '$'] && !pattern.Contains('|', StringComparison.Ordinal);
-        return Of(attribute) with { Pattern = isAnchored ? pattern : $"^(?:{pattern})$" };
+        return Of(attribute) with { IsPattern = true };
     }
 
     private ValueRule Values()
@@ -126,9 +119,9 @@ internal sealed class AttributeRules(RuleText rule, Layout type, string name)
         bool hasNull = rule.Arguments.Contains(null);
         if (rule.Name == "AllowedValues")
         {
-            return new(MessageOf(new AllowedValuesAttribute()), value => texts.Contains(value.Text)) { AcceptsNull = hasNull, Allowed = texts };
+            return new(MessageOf(new AllowedValuesAttribute()), value => texts.Contains(value.Text)) { AcceptsNull = hasNull };
         }
 
-        return new(MessageOf(new DeniedValuesAttribute()), value => !texts.Contains(value.Text)) { AcceptsNull = !hasNull, Denied = texts };
+        return new(MessageOf(new DeniedValuesAttribute()), value => !texts.Contains(value.Text)) { AcceptsNull = !hasNull };
     }
 }

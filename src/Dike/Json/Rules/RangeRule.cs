@@ -31,11 +31,7 @@ internal static class RangeRule
         bool excludesHigh = rule.IsSet("MaximumIsExclusive");
         string format = rule["ErrorMessage"]
             ?? $"The field {{0}} must be between {{1}}{(excludesLow ? " exclusive" : "")} and {{2}}{(excludesHigh ? " exclusive" : "")}.";
-        return new ValueRule(string.Format(Invariant, format, name, minimum, maximum), IsWithin)
-        {
-            Minimum = LimitOf(minimum, excludesLow),
-            Maximum = LimitOf(maximum, excludesHigh),
-        };
+        return new ValueRule(string.Format(Invariant, format, name, minimum, maximum), IsWithin);
 
         bool IsWithin(RuleValue given)
         {
@@ -47,14 +43,6 @@ internal static class RangeRule
             return value.CompareTo(minimum) >= (excludesLow ? 1 : 0) && value.CompareTo(maximum) <= (excludesHigh ? -1 : 0);
         }
     }
-
-    /// <summary>JSON Schema has limits only for finite numbers.</summary>
-    private static (string, bool)? LimitOf(IComparable limit, bool isExclusive) => limit switch
-    {
-        double number when double.IsFinite(number) => (number.ToString(Invariant), isExclusive),
-        decimal number => (number.ToString(Invariant), isExclusive),
-        _ => null,
-    };
 
     private static IComparable? Parse(string kind, string text) => kind switch
     {

@@ -139,8 +139,8 @@ internal sealed class RuleCheck(ArgumentRules rules, WebJson json)
     private void Apply(ValueRule[] own, RuleValue? value)
     {
         // Patterns come last and only for a value that the other rules take, so a length limit bounds their work.
-        ValueRule? broken = Array.Find(own, rule => rule.Pattern is null && !Accepts(rule, value))
-            ?? Array.Find(own, rule => rule.Pattern is not null && !Accepts(rule, value));
+        ValueRule? broken = Array.Find(own, rule => !rule.IsPattern && !Accepts(rule, value))
+            ?? Array.Find(own, rule => rule.IsPattern && !Accepts(rule, value));
         if (broken is not null)
         {
             Faults.Add((_path.ToString(), broken.Message));
