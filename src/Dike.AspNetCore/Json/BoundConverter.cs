@@ -10,5 +10,5 @@ internal abstract class BoundConverter(Type target) : JsonConverter<object>
     /// <summary>The values inside, which System.Text.Json reads and writes.</summary>
     public virtual JsonPart[] Parts => [];
 
-    public override bool CanConvert(Type typeToConvert) => typeToConvert == target;
+    public override bool CanConvert(Type typeToConvert) => typeToConvert == target || Nullable.GetUnderlyingType(typeToConvert) == target;
 }

@@ -31,6 +31,12 @@ internal sealed class PlaceConverters : JsonConverterFactory
 
     private BoundConverter? Find(Type type, JsonSerializerOptions options)
     {
+        // Generated metadata cannot wrap a converter that is not generic for a nullable type.
+        if (Nullable.GetUnderlyingType(type) is { } underlying)
+        {
+            return _forms.HasConverterOfApp(underlying) ? null : Find(underlying, options);
+        }
+
         if (type.IsEnum)
         {
             return _forms.HasConverterOfApp(type) ? null : new EnumConverter(type);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Dike.Testing;
 using HttpApi;
@@ -37,10 +38,18 @@ public sealed class MapDikeTests
         Assert.Matches("^50[34] .*'outcome':'Unknown'", await app.SendAsync(Deposit, "{'cents':1}", ("Idempotency-Key", "d2")));
     }
 
-    [Fact]
-    public async Task Values_ComeBackAsTheyWereSent()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Values_ComeBackAsTheyWereSent(bool hasGeneratedMetadata)
     {
-        await using PurseApp app = await PurseApp.StartAsync();
+        await using PurseApp app = await PurseApp.StartAsync(register: services => services.ConfigureHttpJsonOptions(json =>
+        {
+            if (hasGeneratedMetadata)
+            {
+                json.SerializerOptions.TypeInfoResolverChain.Insert(0, PurseJson.Default);
+            }
+        }));
         string[] same =
         [
             "'plan':'Pro'", "'rights':'Read, Write'", "'rights':'0'", "'payment':{'$type':'Cash','amount':'0.1000000000000000000000000010'}",
@@ -207,3 +216,8 @@ public sealed class MapDikeTests
         Assert.Matches("^422 .*'ended'", await app.SendAsync("/loans/a/cancel", ""));
     }
 }
+
+[JsonSerializable(typeof(HttpApi.Mixed))]
+[JsonSerializable(typeof(HttpApi.Card))]
+[JsonSerializable(typeof(HttpApi.Cash))]
+internal sealed partial class PurseJson : JsonSerializerContext;
