@@ -67,7 +67,7 @@ internal static class BodyArguments
         request.Headers.ContentEncoding.ToString() is { Length: > 0 } coding && !coding.Equals("identity", StringComparison.OrdinalIgnoreCase)
         && body.TrimStart("\uFEFF \t\r\n"u8) is [not (byte)'{', ..];
 
-    /// <summary>A token can become an object however short it is, and a long one takes several times its length. So they are measured first.</summary>
+    /// <summary>A token can become an object however short it is, and a long one takes several times its length. So count them first.</summary>
     private static void LimitTokens(ReadOnlySpan<byte> json, JsonReaderOptions options, int maxTokens, int maxBytes)
     {
         var reader = new Utf8JsonReader(json, options);
