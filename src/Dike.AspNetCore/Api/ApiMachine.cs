@@ -56,6 +56,9 @@ internal sealed class ApiMachine
 
     public WebJson Json { get; }
 
+    /// <summary>For how long the host's node keeps idempotency keys. Null if the cluster runs elsewhere.</summary>
+    public TimeSpan? LongestRetention => (_client as Client.IOwnNodeClient)?.LongestRetention;
+
     /// <summary>The methods of the generated client, by their tags.</summary>
     public Dictionary<uint, ClientMethod> Clients { get; }
 

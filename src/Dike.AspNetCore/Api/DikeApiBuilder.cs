@@ -183,6 +183,14 @@ public sealed class DikeApiBuilder
             "all requests would share the id in CallOptions. Remove it, and let callers send the header Idempotency-Key");
         string? tooShort = Client.CallRetention.FindFault(CallOptions?.IdempotencyRetention, CallOptions?.Timeout ?? CallOptions?.MaxWait ?? default);
         machine.Require(tooShort is null, tooShort!);
+        if (CallOptions?.IdempotencyRetention is { } asked && machine.LongestRetention is { } most)
+        {
+            machine.Require(
+                asked <= most,
+                $"IdempotencyRetention is {asked}, but the node keeps idempotency keys for at most {most}. "
+                + "Choose a shorter time, or raise Dike:Limits:IdempotencyRetention on all nodes");
+        }
+
         machine.RequireDistinct(routes.Select(route => $"{route.Verb} {route.Pattern}"), "routes. Expose one of them under another prefix");
         return routes;
     }

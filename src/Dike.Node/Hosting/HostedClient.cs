@@ -1,8 +1,13 @@
+using Dike.Client;
+
 namespace Dike.Node.Hosting;
 
 /// <summary>The <see cref="IDikeClient"/> of the host's services: there before the node is, so that other services may take it in their constructors.</summary>
-internal sealed class HostedClient(HostedNode hosted) : IDikeClient
+internal sealed class HostedClient(HostedNode hosted) : IDikeClient, IOwnNodeClient
 {
+    /// <inheritdoc/>
+    public TimeSpan LongestRetention => hosted.Options.Limits.IdempotencyRetention;
+
     /// <inheritdoc/>
     public IDikeAdmin Admin => ClientFor(null).Admin;
 

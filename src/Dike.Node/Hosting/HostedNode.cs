@@ -50,6 +50,8 @@ internal sealed class HostedNode : IHostedLifecycleService, IAsyncDisposable, ID
         return hosted;
     });
 
+    public DikeNodeOptions Options => _options.Value;
+
     /// <summary>The running node, or null before the start and after the stop.</summary>
     public DikeNode? Node => Volatile.Read(ref _isStopped) ? null : _node;
 
