@@ -24,7 +24,9 @@ public sealed class BlockAnalyzer : DiagnosticAnalyzer
         context.RegisterCompilationStartAction(GuardedAnalysis.Of(this, Start));
     }
 
+#pragma warning disable RS1013 // GuardedAnalysis takes a start action, as for the other analyzers.
     private static void Start(CompilationStartAnalysisContext start)
+#pragma warning restore RS1013
     {
         if (start.Compilation.DefinedSymbols().Contains(KnownNames.DesignTimeSymbol)
             || start.Compilation.GetTypeByMetadataName(KnownNames.WorkflowBlocksAttribute) is null)

@@ -237,11 +237,11 @@ internal sealed class RouteDescription(ApiRoute route, OpenApiOperation operatio
             IOpenApiSchema schema = Text("json");
             if (parameter.Plain is { } plain)
             {
-                schema = _input.WithRules(PlainOf(plain), plain.Target.IsEnum ? EnumOf(plain) : null, rules);
+                schema = TypeSchemas.WithRules(PlainOf(plain), plain.Target.IsEnum ? EnumOf(plain) : null, rules);
             }
             else if (parameter.Item is { } item)
             {
-                schema = _input.WithRules(ListOf(PlainOf(item)), null, rules);
+                schema = TypeSchemas.WithRules(ListOf(PlainOf(item)), null, rules);
             }
             else
             {

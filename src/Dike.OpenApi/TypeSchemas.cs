@@ -75,7 +75,7 @@ internal sealed class TypeSchemas(ApiMachine machine, JsonForms forms, OpenApiDo
         return schema;
     }
 
-    public IOpenApiSchema WithRules(IOpenApiSchema schema, JsonTypeInfo? info, RuleSchemas rules)
+    public static IOpenApiSchema WithRules(IOpenApiSchema schema, JsonTypeInfo? info, RuleSchemas rules)
     {
         if (info is not null && rules.LimitsNames)
         {

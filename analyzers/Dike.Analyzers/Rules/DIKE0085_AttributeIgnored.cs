@@ -106,7 +106,7 @@ internal static class DIKE0085_AttributeIgnored
         ];
     }
 
-    private static IEnumerable<Ignored> WithoutWorkflow(MachineShape machine)
+    private static Ignored[] WithoutWorkflow(MachineShape machine)
     {
         string advice = $"{machine.Type.Name} has no workflow; add a [Workflow] method, or remove the attribute";
         Ignored[] found =

@@ -88,7 +88,8 @@ internal static class WholeTypes
         return (opened.GetAssemblyOrModuleSymbol(reference) as IAssemblySymbol)?.GetTypeByMetadataName(name) ?? level;
     }
 
-    private static Compilation Import(IEnumerable<MetadataReference> references) => CSharpCompilation.Create(null, null, references, Everything);
+    private static CSharpCompilation Import(IEnumerable<MetadataReference> references) =>
+        CSharpCompilation.Create(null, null, references, Everything);
 
     /// <summary>A type of the other compilation as the machine's has it, with the type arguments of <paramref name="level"/>. One that the machine's project does not reference is an error there, too.</summary>
     private static ITypeSymbol Bring(ITypeSymbol type, INamedTypeSymbol level, Compilation compilation)

@@ -63,7 +63,7 @@ internal static class Collections
         return standIn => invoker.Invoke(null, kind, standIn)!;
     }
 
-    private static IComparer<T>? OrderOf<T>() => typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : null;
+    private static IComparer<T> OrderOf<T>() => typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : Comparer<T>.Default;
 
     private static IEnumerable<T> OfItems<T>(Type kind, List<T> items) => kind switch
     {

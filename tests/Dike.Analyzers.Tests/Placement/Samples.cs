@@ -73,7 +73,9 @@ internal static class Samples
     {
         Sample property = new(name + "Property", mark, Target.Member)
         {
-            Head = "$ public % int Count", Body = Sample.PropertyBody, Evidence = evidence,
+            Head = "$ public % int Count",
+            Body = Sample.PropertyBody,
+            Evidence = evidence,
         };
         return
         [
