@@ -38,9 +38,12 @@ public sealed class EditorTests
     {
         AnalysisResult result = await AnalyzerRun.CompileWithProofs(source).WithAnalyzers(Analyzers).GetAnalysisResultAsync(Token);
 
-        foreach (AnalyzerTelemetryInfo counts in Analyzers.Select(analyzer => result.AnalyzerTelemetryInfo[analyzer]))
+        foreach (DiagnosticAnalyzer analyzer in Analyzers)
         {
-            Assert.Equal(areRegistered, counts.SymbolActionsCount + counts.SymbolStartActionsCount + counts.SemanticModelActionsCount > 0);
+            // One action looks for attributes on types that no machine uses, so a library without machines has it too.
+            int always = analyzer is MachineShapeAnalyzer ? 1 : 0;
+            AnalyzerTelemetryInfo counts = result.AnalyzerTelemetryInfo[analyzer];
+            Assert.Equal(areRegistered, counts.SymbolActionsCount + counts.SymbolStartActionsCount + counts.SemanticModelActionsCount > always);
             Assert.Equal(0, counts.OperationActionsCount + counts.OperationBlockActionsCount + counts.SyntaxNodeActionsCount + counts.CompilationEndActionsCount);
         }
     }
@@ -56,6 +59,7 @@ public sealed class EditorTests
             where !field.FieldType.IsAssignableTo(typeof(Delegate)) && field.FieldType != typeof(IComparer<ISymbol>) && IsOfCompilation(field.FieldType)
             where field.FieldType != typeof(ConditionalWeakTable<Compilation, SharedEngines>)
             where field.FieldType != typeof(ConditionalWeakTable<IAssemblySymbol, ILookup<ISymbol?, INamedTypeSymbol>>)
+            where field.FieldType != typeof(ConditionalWeakTable<Compilation, Compilation>)
             select $"{type}.{field.Name}");
     }
 

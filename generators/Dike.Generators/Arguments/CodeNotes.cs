@@ -88,7 +88,7 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
             return "it has code in OnDeserialized";
         }
 
-        IEnumerable<ISymbol> declarations = wholes.SelectMany(level => members.SelectMany(member => level.GetMembers(member.Name)).Prepend(level));
+        IEnumerable<ISymbol> declarations = levels.SelectMany(level => members.SelectMany(member => level.GetMembers(member.Name)).Prepend(level));
         if (declarations.FirstOrDefault(declaration => declaration.GetAttributes().Any(ChecksJson)) is { } checkedInJson)
         {
             return $"{checkedInJson.Name} has a JSON converter or JsonRequired";

@@ -73,6 +73,8 @@ public sealed class TelemetryTests
         await cluster.Client.Tally("k").ReadAsync();
         await Assert.ThrowsAsync<CommandFailedException>(() => cluster.Client.Tally("k").AddSlowlyAsync(1, TimeSpan.FromSeconds(-1)));
 
+        await Eventually.TrueAsync(() => spans.Count == 4, "the span of the stack trace's line");
+        Assert.Equal(1, spans.RemoveAll(span => span.DisplayName == "log Tally.AddSlowly"));
         Assert.Equal(["Tally/Read", "commit Tally/AddSlowly", "Tally/AddSlowly"], spans.Select(span => span.DisplayName));
         Assert.All(spans, span => Assert.Equal(("dike", "node-0"), (span.GetTagItem("rpc.system"), span.GetTagItem("dike.node"))));
         Assert.All(spans, span => Assert.Equal("dike", span.GetTagItem("rpc.system.name")));
