@@ -3,7 +3,7 @@ using Dike.Workflows;
 
 namespace Dike.Tests.Stuck;
 
-internal sealed record Verdict(bool IsGranted, [Range(0, 1_000_000)] long Cents);
+internal sealed record Verdict(bool IsGranted, [Range(typeof(long), "0", "9223372036854775807")] long Cents);
 
 /// <summary>A workflow for operators: it waits for a signal, can fail, and ends in an effect that keeps failing for the key "slow".</summary>
 [StateMachine, Awaits<Verdict>]
