@@ -23,6 +23,7 @@ internal sealed class StatusSampler(IDikeClient client, TimeProvider time, bool 
     private long _polledAt;
     private ProcessMetrics? _metrics;
     private ITimer? _idleTimer;
+    private volatile bool _isDisposed;
 
     /// <summary>Returns a recent <see cref="DashboardStatus"/> as JSON.</summary>
     public Task<byte[]> GetAsync()
@@ -40,7 +41,11 @@ internal sealed class StatusSampler(IDikeClient client, TimeProvider time, bool 
         }
     }
 
-    public void Dispose() => StopListening();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        StopListening();
+    }
 
     private async Task<byte[]> PollAsync(double seconds)
     {
@@ -48,9 +53,14 @@ internal sealed class StatusSampler(IDikeClient client, TimeProvider time, bool 
         var sample = new Sample(time.GetUtcNow().ToUnixTimeMilliseconds() / 1000.0);
         ClusterView previous = _metrics is null ? ClusterView.Empty : _view;
         sample = _metrics?.DrainInto(sample, seconds) ?? sample;
-        _metrics ??= new ProcessMetrics();
-        _idleTimer?.Dispose();
-        _idleTimer = time.CreateTimer(_ => StopListening(), null, IdleAfter, Timeout.InfiniteTimeSpan);
+
+        // An open page still polls while its host stops.
+        if (!_isDisposed)
+        {
+            _metrics ??= new ProcessMetrics();
+            _idleTimer?.Dispose();
+            _idleTimer = time.CreateTimer(_ => StopListening(), null, IdleAfter, Timeout.InfiniteTimeSpan);
+        }
 
         // The lock ends here. Only one poll runs at a time, and the rest touches nothing that the timer does.
         Task<ActivityReading> asked = ActivityReading.TakeAsync(client, showsData);

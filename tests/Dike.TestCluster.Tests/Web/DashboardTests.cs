@@ -259,7 +259,9 @@ public sealed class DashboardTests
         Assert.False(calls.Enabled);
         Assert.Null(Latest(await PollAsync(app), "calls"));
         Assert.True(calls.Enabled);
-        await app.StopAsync();
+        app.Lifetime.StopApplication();
+        Assert.False(calls.Enabled);
+        await PollAsync(app, seconds: 2);
         Assert.False(calls.Enabled);
     }
 
