@@ -43,7 +43,8 @@ internal static partial class RowLabels
 
     [GeneratedRegex(
         @"^((grand |sub-? ?)?totals?([ :,].*)?|.+ total:?"
-            + @"|(sum|summe|gesamt(summe|ergebnis)?|total[et]|totaal|summa|suma|soma|somme|razem|average|итого|всего|合計|合计|总计|総計|합계) ?:?"
+            + @"|(sum|summe|gesamt(summe|ergebnis)?|total[et]|totaal|summa|suma|soma|somme|razem|average"
+            + @"|итого|всего|合計|合计|总计|総計|합계) ?:?"
             + @"|(count|mean|median|minimum|maximum|avg|anzahl|mittelwert|durchschnitt) ?:?"
             + @"|\([0-9]+ \p{L}[\p{L} ()]*\)|[0-9]+ (row|record)s?\b.*|end of (file|report)|\\\.)$",
         AnyCase)]
