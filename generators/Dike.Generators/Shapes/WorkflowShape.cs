@@ -79,7 +79,7 @@ internal sealed class WorkflowShape
     public static ITypeSymbol? ValueOf(ITypeSymbol task) => (task as INamedTypeSymbol)?.TypeArguments.FirstOrDefault();
 
     /// <summary>A step's name as part of an identifier. Stored members and commands are named by it.</summary>
-    public static string IdOf(string step) => string.Concat(step.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
+    public static string IdOf(string step) => GeneratedCommands.IdOfStep(step);
 
     /// <summary>The command that brings the outcome of a step, such as <c>effect Charge</c>.</summary>
     public static string CommandOf(string step) => GeneratedCommands.StepPrefix + IdOf(step);

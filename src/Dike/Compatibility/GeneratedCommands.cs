@@ -62,6 +62,9 @@ internal static class GeneratedCommands
     /// <summary>The <see cref="StepPrefix"/> of a step that is a child workflow. The child's machine follows.</summary>
     public const string ChildStepPrefix = StepPrefix + "workflow_";
 
+    /// <summary>The name of a step, such as <c>effect Charge</c>, as part of an identifier.</summary>
+    public static string IdOfStep(string step) => string.Concat(step.Select(letter => char.IsLetterOrDigit(letter) ? letter : '_'));
+
     /// <summary>Whether this is the name of a workflow's command or query.</summary>
     public static bool IsOfWorkflow(string name) =>
         name is Start or RunAsChild or Cancel or Retry or Timer or Notify or Discarded or Failed or RejectUpdate

@@ -119,5 +119,11 @@ internal static class FeatureLevels
     /// <summary>A workflow hears of it if its group refuses a command that continues it. A retry can raise its limit of steps.</summary>
     public const int HeardRefusals = 8;
 
+    /// <summary>A cancel withdraws a workflow's call to a ring that does not exist.</summary>
+    public const int WithdrawnCalls = 8;
+
+    /// <summary>If a workflow's methods wait only for each other, one of them is thrown an exception.</summary>
+    public const int BrokenDeadlocks = 8;
+
     public const int Newest = KeptSignals;
 }

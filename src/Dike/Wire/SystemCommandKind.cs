@@ -55,4 +55,7 @@ internal enum SystemCommandKind : byte
     // These need FeatureLevels.Splits.
     Seal = 42,
     Unseal = 43,
+
+    /// <summary>Needs <see cref="FeatureLevels.WithdrawnCalls"/>.</summary>
+    WithdrawCall = 44,
 }

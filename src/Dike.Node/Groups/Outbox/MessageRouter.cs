@@ -4,7 +4,7 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>Sorts a leader's messages into <see cref="Lane"/>s and sends them. Apply knows no routes, so none of this is replicated.</summary>
-internal sealed class MessageRouter(OutboxTable table, GroupDescription group, GroupOptions options)
+internal sealed class MessageRouter(OutboxTable table, GroupDescription group, GroupOptions options, Withdrawals withdrawals)
 {
     /// <summary>How long a lane of a busy group gathers messages after a batch. A batch costs several times as much as a message.</summary>
     private const int LingerMs = 20;
@@ -25,6 +25,8 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
     public string? Error =>
         _targets.SelectMany(target => target.Lanes.Values.Where(lane => lane.Count > 0), ErrorOf).FirstOrDefault(error => error is not null);
 
+    public Withdrawals Withdrawals => withdrawals;
+
     /// <summary>How often the lane of a message has failed in a row, and why.</summary>
     public (int Attempts, string? Error) Describe(OutboxItem message) =>
         Find(message.PeerRing, table.Head.Signatures[message.SignatureId].Machine) is { } target
@@ -38,7 +40,8 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
     /// <param name="outputs">Takes the calls.</param>
     public void Advance(long nowMs, long logTime, bool isBusy, GroupOutputs outputs)
     {
-        if (nowMs >= _nextLookMs)
+        bool isLook = nowMs >= _nextLookMs;
+        if (isLook)
         {
             _nextLookMs = nowMs + LookMs;
             FollowRoutes(outputs);
@@ -49,6 +52,11 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
             Signature signature = table.Head.Signatures[message.SignatureId];
             Route(new Parcel(message, signature, options.Telemetry?.BoxedTraceOf(group.Group.Value, message.Origin)));
             _routedThrough = message.Sequence;
+        }
+
+        if (isLook)
+        {
+            withdrawals.Advance(nowMs);
         }
 
         for (int index = _waiting.Count - 1; index >= 0; index--)
@@ -74,7 +82,17 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
         outputs.FailedWork.AddRange(call.Lane.Failures >= FailuresToReport ? [new FailedWork(target.Ring, null, result.Message)] : []);
     }
 
-    /// <summary>Follows an operator's order.</summary>
+    /// <summary>Follows the stop of an item, which may be a message that it has routed.</summary>
+    public void FollowStop(long sequence)
+    {
+        if (sequence <= _routedThrough && table.Messages.Find(sequence) is { } message
+            && Find(message.PeerRing, table.Head.Signatures[message.SignatureId].Machine) is { Route: null })
+        {
+            withdrawals.NoteUnroutable(message);
+        }
+    }
+
+    /// <summary>Follows an operator's order, or a withdrawal.</summary>
     public void Recheck(bool retriesNow)
     {
         foreach (Lane lane in _targets.SelectMany(target => target.Lanes.Values))
@@ -96,6 +114,15 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
         if (Find(ring, machine) is not { } target)
         {
             _targets.Add(target = new Target(ring, machine, RouteOf(ring, machine)));
+            if (target.Route is not null)
+            {
+                withdrawals.NoteRoute(ring);
+            }
+        }
+
+        if (parcel.Item.Stop != EffectStop.None && !withdrawals.MayRoute(parcel.Item, hasRoute: target.Route is not null))
+        {
+            return;
         }
 
         int partition = target.PartitionOf(parcel.Item);
@@ -124,7 +151,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
 
         foreach (Target target in _targets)
         {
-            if (target.Route is null && target.Lanes[0].Count > 0 && ++target.Misses >= FailuresToReport)
+            if (target.Route is null && target.Lanes.GetValueOrDefault(0)?.Count > 0 && ++target.Misses >= FailuresToReport)
             {
                 outputs.FailedWork.Add(new FailedWork(target.Ring, null, ErrorOf(target, target.Lanes[0])!));
             }

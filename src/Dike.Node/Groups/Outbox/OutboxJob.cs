@@ -29,7 +29,8 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
     /// <summary>The monotonic time up to which a test may skip: 0 while work is under way, and null if all of it is done or stuck.</summary>
     public long? NextDueMs => Current is not { } term ? null
-        : (term.Table.Messages.Count > 0 && term.Router.Error is null) || (!term.IsIdle && term.Results.Error is null) ? 0
+        : (term.Table.Messages.Count > 0 && term.Router.Error is null) || term.Router.Withdrawals.IsBusy
+            || (!term.IsIdle && term.Results.Error is null) ? 0
         : term.Effects.NextDueMs;
 
     /// <summary>How often this leader has tried a pending item, and its last error.</summary>
@@ -88,7 +89,9 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         Applier.Outbox.Counted = [];
         Applier.Outbox.Cancelled = [];
         Applier.Outbox.Stopped = [];
-        return new(Applier, new EffectSchedule(Applier, leadership, hold, options, Math.Max(Inherited.Value, _seenThrough)), options);
+        Applier.Outbox.FindFailing = FindFailing;
+        long ownAfter = Math.Max(Inherited.Value, _seenThrough);
+        return new(Applier, new EffectSchedule(Applier, leadership, hold, options, ownAfter), options, ownAfter);
     }
 
     protected override void EndTerm(Term term, GroupOutputs outputs)
@@ -97,6 +100,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         term.Table.Cancelled = null;
         term.Table.Stopped = null;
         term.Table.Counted = null;
+        term.Table.FindFailing = null;
         term.Effects.Stop(outputs);
     }
 
@@ -119,6 +123,21 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         return IsLogDue(now) && LogEnds(term, now, outputs);
     }
 
+    private IEnumerable<(OutboxItem Item, string Error)> FindFailing(string key)
+    {
+        if (Current is not { } term)
+        {
+            return [];
+        }
+
+        IEnumerable<OutboxItem> effects = term.Effects.Error is null ? [] : term.Table.OwnedBy(key).Where(item => item.Kind == WorkKind.Effect);
+        IEnumerable<OutboxItem> messages = term.Table.Messages.Count == 0 || term.Router.Error is null ? [] : term.Table.Messages.OfKey(key);
+        return from item in effects.Concat(messages)
+               let error = Describe(item).Error
+               where error is not null && item.Failure is null
+               select (item, error);
+    }
+
     private bool LogEnds(Term term, in Moment now, GroupOutputs outputs)
     {
         if (term.Done.Count + term.GivenUp.Count == 0
@@ -132,13 +151,13 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         return true;
     }
 
-    internal sealed class Term(Applier applier, EffectSchedule effects, GroupOptions options)
+    internal sealed class Term(Applier applier, EffectSchedule effects, GroupOptions options, long ownAfter)
     {
         private (int All, int Retries) _orders = applier.Outbox.Orders;
 
         public OutboxTable Table { get; } = applier.Outbox;
 
-        public MessageRouter Router { get; } = new(applier.Outbox, applier.Description, options);
+        public MessageRouter Router { get; } = new(applier.Outbox, applier.Description, options, new(applier.Outbox, ownAfter));
 
         public EffectSchedule Effects => effects;
 
@@ -146,7 +165,8 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
         public List<long> Done { get; } = [];
 
-        public List<GiveUp> GivenUp { get; } = [];
+        /// <summary>The effects and the withdrawn calls that have ended without success.</summary>
+        public List<OutboxCommand> GivenUp { get; } = [];
 
         public bool IsIdle => Results.Count + Done.Count + GivenUp.Count + Table.Cancelled!.Count + Table.Stopped!.Count == 0
             && Effects.Unlogged.Count + Table.Counted!.Count == 0 && _orders == Table.Orders;
@@ -171,6 +191,8 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
             }
 
             Effects.Ends.Clear();
+            GivenUp.AddRange(Router.Withdrawals.Unlogged);
+            Router.Withdrawals.Unlogged.Clear();
         }
 
         public void FollowOrders(GroupOutputs outputs)
@@ -184,6 +206,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
             foreach (long sequence in Table.Stopped!)
             {
                 Effects.FollowStop(sequence, outputs);
+                Router.FollowStop(sequence);
             }
 
             Table.Stopped.Clear();

@@ -47,11 +47,14 @@ internal static class AskerRules
     }
 
     /// <summary>A request that is still in the outbox may have arrived, because its acknowledgement comes later.</summary>
-    public static void Discard(Guid id, Applier applier)
+    public static void Discard(Guid id, Applier applier) => Fail(new AskResult(id, AskOutcome.Failed, Error: Discarded), applier);
+
+    /// <summary>Ends the wait, if it is still there, without a reply.</summary>
+    public static void Fail(AskResult result, Applier applier)
     {
-        if (applier.Outbox.FindWait(id) is { } wait)
+        if (applier.Outbox.FindWait(result.Id) is { } wait)
         {
-            End(wait, new AskResult(id, AskOutcome.Failed, Error: Discarded), applier);
+            End(wait, result, applier);
         }
     }
 

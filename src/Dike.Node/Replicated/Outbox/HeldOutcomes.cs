@@ -12,7 +12,7 @@ internal static class HeldOutcomes
     /// <summary>An item that stays in an inbox for less time is on its usual way.</summary>
     private const long UsualWaitTicks = 5 * TimeSpan.TicksPerSecond;
 
-    /// <summary>The outcomes among a key's dead letters, and the one that is stuck in its inbox.</summary>
+    /// <summary>The outcomes among a key's dead letters, the one that is stuck in its inbox, and those of calls that do not get through.</summary>
     public static HeldOutcome[] Of(string key, Applier applier)
     {
         IEnumerable<OutboxItem> items = applier.Outbox.DeadLetters.FailedOf(key);
@@ -21,7 +21,7 @@ internal static class HeldOutcomes
             items = items.Append(next);
         }
 
-        return [.. items.Select(item => In(item, applier)).OfType<HeldOutcome>()];
+        return [.. items.Select(item => In(item, applier)).OfType<HeldOutcome>(), .. OfStuckCalls(key, applier.Outbox)];
     }
 
     /// <summary>Null unless the item is the outcome of a call, or a workflow's timer.</summary>
@@ -64,6 +64,23 @@ internal static class HeldOutcomes
         var reader = new WireReader(item.Arguments.Span);
         string machine = reader.String(int.MaxValue);
         return new(machine, sender, MemoryMarshal.Read<Guid>(item.Arguments.Span[^reader.Remaining..]), IsWaiting: true);
+    }
+
+    private static IEnumerable<HeldOutcome> OfStuckCalls(string key, OutboxTable table)
+    {
+        if (table.Head.IsPaused)
+        {
+            foreach (OutboxItem effect in table.OwnedBy(key).Where(item => item is { Kind: WorkKind.Effect, Failure: null }))
+            {
+                yield return new(effect.Sequence, effect.EffectId, Timer: null, "is late: effects are paused. Run 'dike outbox resume'.");
+            }
+        }
+
+        foreach ((OutboxItem call, string error) in table.FindFailing?.Invoke(key) ?? [])
+        {
+            string cause = call.Kind == WorkKind.Effect ? "Dike tries again after this failure:" : "Its call cannot be delivered:";
+            yield return new(call.Sequence, call.EffectId, Timer: null, $"is late. {cause} {error}");
+        }
     }
 
     private static string ReasonOf(OutboxItem item, Applier applier)

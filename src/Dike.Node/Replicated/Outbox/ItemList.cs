@@ -11,7 +11,7 @@ internal sealed class ItemList
     // A removed item leaves a gap, until the gaps outnumber the items.
     private readonly List<long> _sequences = [];
     private readonly List<OutboxItem?> _items = [];
-    private Dictionary<string, SortedSet<long>>? _failed;
+    private Dictionary<string, SortedSet<long>>? _byKey;
     private int _first;
 
     public int Count { get; private set; }
@@ -24,7 +24,7 @@ internal sealed class ItemList
     /// <summary>The part of <see cref="Bytes"/> that failed timers take.</summary>
     public long TimerBytes { get; private set; }
 
-    /// <summary>How many of its items are stopped effects.</summary>
+    /// <summary>How many of its items are stopped.</summary>
     public int Stopped { get; private set; }
 
     /// <summary>Null until it has had a parked event.</summary>
@@ -56,7 +56,22 @@ internal sealed class ItemList
     public OutboxItem? Find(long sequence) => _sequences.BinarySearch(sequence) is >= 0 and int index ? _items[index] : null;
 
     /// <summary>The dead letters of a key, oldest first. Valid until the list changes.</summary>
-    public IEnumerable<OutboxItem> FailedOf(string key) => _failed?.GetValueOrDefault(key)?.Select(sequence => Find(sequence)!) ?? [];
+    public IEnumerable<OutboxItem> FailedOf(string key) => OfKey(key).Where(item => item.Failure is not null && item.Kind != WorkKind.Event);
+
+    /// <summary>A key's items, oldest first. Few lists are ever asked, so the index lasts from the first question until the list is empty.</summary>
+    public IEnumerable<OutboxItem> OfKey(string key)
+    {
+        if (_byKey is null && Count > 0)
+        {
+            _byKey = new(StringComparer.Ordinal);
+            foreach (OutboxItem item in All)
+            {
+                NoteKey(item, isAdded: true);
+            }
+        }
+
+        return _byKey?.GetValueOrDefault(key)?.Select(sequence => Find(sequence)!) ?? [];
+    }
 
     public void Add(OutboxItem item)
     {
@@ -131,23 +146,27 @@ internal sealed class ItemList
         {
             (Index ??= new()).Note(item, isAdded: sign > 0);
         }
-        else if (item.Failure is not null)
+
+        if (Count == 0)
         {
-            NoteFailed(item, isAdded: sign > 0);
+            _byKey = null;
+        }
+        else if (_byKey is not null)
+        {
+            NoteKey(item, isAdded: sign > 0);
         }
     }
 
-    private void NoteFailed(OutboxItem item, bool isAdded)
+    private void NoteKey(OutboxItem item, bool isAdded)
     {
-        _failed ??= new(StringComparer.Ordinal);
-        SortedSet<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_failed, item.Key, out _) ??= [];
+        SortedSet<long> ofKey = CollectionsMarshal.GetValueRefOrAddDefault(_byKey!, item.Key, out _) ??= [];
         if (isAdded)
         {
             ofKey.Add(item.Sequence);
         }
         else if (ofKey.Remove(item.Sequence) && ofKey.Count == 0)
         {
-            _failed.Remove(item.Key);
+            _byKey!.Remove(item.Key);
         }
     }
 

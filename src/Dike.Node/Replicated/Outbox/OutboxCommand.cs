@@ -17,6 +17,7 @@ internal abstract record OutboxCommand(SystemCommandKind Kind) : SystemCommand(K
         SystemCommandKind.GiveUp => new GiveUp(reader.Int64(), reader.String(int.MaxValue)),
         SystemCommandKind.OutboxOrder => new OrderMessage(OutboxOrder.Read(ref reader)),
         SystemCommandKind.TimeOutRequests => new TimeOutRequests(),
+        SystemCommandKind.WithdrawCall => new WithdrawCall(reader.Int64(), reader.Guid(), reader.Bool()),
         _ => null,
     };
 
@@ -50,6 +51,22 @@ internal sealed record TimeOutRequests() : OutboxCommand(SystemCommandKind.TimeO
 {
     protected override void Write(WireWriter writer)
     {
+    }
+}
+
+/// <summary>From the group's leader: a call that its workflow has stopped is for a ring that does not exist.</summary>
+/// <param name="Sequence">That of its message.</param>
+/// <param name="Id">The call's id.</param>
+/// <param name="IsUnsent">Whether no leader has ever sent it.</param>
+internal sealed record WithdrawCall(long Sequence, Guid Id, bool IsUnsent) : OutboxCommand(SystemCommandKind.WithdrawCall)
+{
+    public override int Level => FeatureLevels.WithdrawnCalls;
+
+    protected override void Write(WireWriter writer)
+    {
+        writer.Int64(Sequence);
+        writer.Guid(Id);
+        writer.Bool(IsUnsent);
     }
 }
 

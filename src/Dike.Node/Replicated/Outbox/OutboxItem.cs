@@ -89,7 +89,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>Whether the key was forgotten since it started this effect, so that the result is dropped.</summary>
     public bool IsOrphan { get; init; }
 
-    /// <summary>How far its key has stopped this effect. Needs <see cref="FeatureLevels.StoppedEffects"/>.</summary>
+    /// <summary>How far its key has stopped this effect, or this call of a workflow. Needs <see cref="FeatureLevels.StoppedEffects"/>.</summary>
     public EffectStop Stop { get; init; }
 
     /// <summary>Null unless it is an effect with options of its call, counted attempts or a heartbeat.</summary>
@@ -215,7 +215,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
 
         if (Stop != EffectStop.None)
         {
-            Invariant.Require(Kind is WorkKind.Effect or WorkKind.EffectStop, $"item {Sequence} of kind {Kind} is stopped");
+            Invariant.Require(Kind is WorkKind.Effect or WorkKind.EffectStop or WorkKind.Message, $"item {Sequence} of kind {Kind} is stopped");
             writer.Byte((byte)WorkKind.Stopped);
             writer.Byte((byte)Stop);
         }

@@ -23,6 +23,8 @@ internal static class OutboxRules
                 return 1;
             case OrderMessage given:
                 return Obey(given.Order, applier);
+            case WithdrawCall withdrawal:
+                return WithdrawalRules.Apply(withdrawal, applier) ? 1 : 0;
             case TimeOutRequests:
                 return AskerRules.TimeOut(applier);
             default:
@@ -60,6 +62,12 @@ internal static class OutboxRules
         if (found.Length == 0 && scope == StateScope.Partition)
         {
             found = [.. table.Effects.All.Concat(table.DeadLetters.All).Where(Matches).Take(1)];
+        }
+
+        if (found.Length == 0)
+        {
+            // From level 8, a workflow also stops its requests and the starts of its children.
+            found = [.. table.Messages.OfKey(request.Key).Where(message => message.EffectId == request.EffectId)];
         }
 
         foreach (OutboxItem effect in found.Where(one => one.Stop < request.Stop))

@@ -65,6 +65,9 @@ internal sealed class OutboxTable
     /// <summary>Likewise for the counts of attempts that have been applied.</summary>
     public List<(CountAttempt Count, bool IsGranted)>? Counted { get; set; }
 
+    /// <summary>Finds a key's effects and messages that a leader tries in vain. Not replicated, so only a query may ask.</summary>
+    public Func<string, IEnumerable<(OutboxItem Item, string Error)>>? FindFailing { get; set; }
+
     public long LogTime { get; private set; }
 
     /// <summary>Whether a leader has something to do.</summary>

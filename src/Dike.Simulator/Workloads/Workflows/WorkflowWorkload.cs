@@ -10,6 +10,7 @@ namespace Dike.Testing.Workloads;
 /// Every third seed also sends updates and signals to a workflow that starts again and again.
 /// Every eighth deploys a patch in place of the inserted step.
 /// Every fourth books unique berths, so that groups refuse the outcomes of steps.
+/// Another fourth cancels requests to rings that do not exist, or not yet.
 /// </remarks>
 internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 {
@@ -21,6 +22,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
     private readonly List<Traveller> _travellers = [];
     private readonly Bar? _bar = seed % 3 == 0 ? new() : null;
     private readonly Steward? _steward = seed % 4 == 1 ? new() : null;
+    private readonly PedlarFair? _fair = seed % 4 == 3 ? new() : null;
     private Agency _agency = null!;
     private SignalClerk _clerk = null!;
 
@@ -30,7 +32,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(6);
 
-    protected override bool UpgradesDike => _deployer is null;
+    protected override bool UpgradesDike => _deployer is null && _fair is null;
 
     protected override void AddMachine(StateMachineCollection machines)
     {
@@ -44,6 +46,11 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         if (_steward is not null)
         {
             machines.Add<Cabin>(Declare).Add<Purser>(Declare).AddUniqueValues(Declare);
+        }
+
+        if (_fair is not null)
+        {
+            machines.Add<Pedlar>(Declare).Add<Purser>(Declare);
         }
 
         if (_harbour is not null)
@@ -110,35 +117,18 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
             return;
         }
 
-        int kind = run.Random.Next(10);
-        if (kind < 3 || _travellers.Count == 0)
+        if (_fair is { IsDone: false } && run.Random.Next(3) == 0)
         {
-            var next = new Traveller(run, _travellers.Count);
-            _travellers.Add(next);
-            await (kind == 1 ? _agency.Porter.StartAsync(_travellers.Count) : Task.CompletedTask).ConfigureAwait(true);
-            await (kind == 0 ? next.ConsentAsync() : Task.CompletedTask).ConfigureAwait(true);
-            await next.StartAsync().ConfigureAwait(true);
+            await _fair.SendAsync(run).ConfigureAwait(true);
             return;
         }
 
-        Traveller traveller = _travellers[^(1 + run.Random.Next(Math.Min(Recent, _travellers.Count)))];
-        try
-        {
-            await (kind switch
-            {
-                < 5 => traveller.ConsentAsync(),
-                < 7 => traveller.CancelAsync(),
-                _ => traveller.TendAsync(),
-            }).ConfigureAwait(true);
-        }
-        catch (DikeException error) when (error.IsTransient)
-        {
-            run.Cluster.Note(error.Message);
-        }
+        await TravelAsync(run).ConfigureAwait(true);
     }
 
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
+        await (_fair?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
         await _clerk.SweepDuringAsync(FinishAsync()).ConfigureAwait(true);
         await _agency.Porter.AuditAsync().ConfigureAwait(true);
         (Seat[] held, Seat[] released) = await run.Client.Coach(Coach.Key).SeatsAsync().ConfigureAwait(true);
@@ -172,6 +162,35 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         if (node.Name == "node-2")
         {
             options.EvictsNow = () => false;
+        }
+    }
+
+    private async Task TravelAsync(SimulationContext run)
+    {
+        int kind = run.Random.Next(10);
+        if (kind < 3 || _travellers.Count == 0)
+        {
+            var next = new Traveller(run, _travellers.Count);
+            _travellers.Add(next);
+            await (kind == 1 ? _agency.Porter.StartAsync(_travellers.Count) : Task.CompletedTask).ConfigureAwait(true);
+            await (kind == 0 ? next.ConsentAsync() : Task.CompletedTask).ConfigureAwait(true);
+            await next.StartAsync().ConfigureAwait(true);
+            return;
+        }
+
+        Traveller traveller = _travellers[^(1 + run.Random.Next(Math.Min(Recent, _travellers.Count)))];
+        try
+        {
+            await (kind switch
+            {
+                < 5 => traveller.ConsentAsync(),
+                < 7 => traveller.CancelAsync(),
+                _ => traveller.TendAsync(),
+            }).ConfigureAwait(true);
+        }
+        catch (DikeException error) when (error.IsTransient)
+        {
+            run.Cluster.Note(error.Message);
         }
     }
 

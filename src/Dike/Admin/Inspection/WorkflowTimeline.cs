@@ -67,7 +67,7 @@ internal sealed class WorkflowTimeline
         SignalRow[] signals =
         [
             .. from one in _history.Events
-               where one.Step < 0
+               where one is { Step: < 0, Refusal: null }
                let value = ValueOf(GeneratedMembers.FieldOf(one.Signal), one.Value)
                select new SignalRow(AttemptReport.TimeOf(one.Time), one.Signal, value, one.IsUnread),
         ];

@@ -56,16 +56,37 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
         history.Events[^1] = history.Events[^1] with { Refusal = refusal with { Kind = RefusalKind.Step } };
     }
 
-    /// <summary>Tells a call under way to stop, and still waits for its outcome. A request cannot be called back.</summary>
+    /// <summary>Notes a refusal that belongs to no step.</summary>
+    public void Refuse(StoredRefusal refusal) => history.Events.Add(refusal.ToEvent(Now, value: -1));
+
+    /// <summary>Tells a call under way to stop, and still waits for its outcome. A request stops only if its ring does not exist.</summary>
     public void AskToStop(StoredStep step, bool interrupts, WorkflowCancelMode? mode)
     {
         if (step.Kind == StepKind.Workflow)
         {
             calls.NotifyChild(context, step, mode, isWaiting: true);
         }
-        else if (step.Kind == StepKind.Effect)
+
+        if (step.Kind == StepKind.Effect || context.Level >= Wire.FeatureLevels.WithdrawnCalls)
         {
             context.StopEffect(step.Id, interrupts);
+        }
+    }
+
+    /// <summary>A cancel below <see cref="Wire.FeatureLevels.WithdrawnCalls"/> has left its requests and children's starts unmarked.</summary>
+    public void StopCallsAgain()
+    {
+        if (context.Level < Wire.FeatureLevels.WithdrawnCalls)
+        {
+            return;
+        }
+
+        foreach (StoredStep step in history.Steps)
+        {
+            if (step is { Kind: StepKind.Ask or StepKind.Workflow, IsUnderWay: true, StoppedBy: not StopCause.None })
+            {
+                context.StopEffect(step.Id, interrupts: false);
+            }
         }
     }
 

@@ -4,6 +4,9 @@ namespace Dike.Workflows;
 internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, WorkflowHistory history, RefusedRun<T>? refused)
     where T : class, IStateMachine<T>
 {
+    /// <summary>False in a command below <see cref="Wire.FeatureLevels.BrokenDeadlocks"/>.</summary>
+    public bool BreaksDeadlocks { get; init; }
+
     public void Drive(WorkflowReplay replay)
     {
         do
@@ -41,7 +44,7 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
         }
     }
 
-    /// <returns>Whether a step has ended.</returns>
+    /// <returns>Whether the history has a new event.</returns>
     private bool EndSteps(WorkflowReplay replay)
     {
         List<LiveStep> open = replay.Open.FindAll(step => step is { Stored.Outcome: WorkflowStepOutcome.Pending, Task.HasEnded: false });
@@ -51,7 +54,18 @@ internal sealed class StepDriver<T>(StepActions<T> actions, IStopPolicy policy, 
             return true;
         }
 
-        return policy.EndSteps(replay, open) || RefuseNewSteps(replay, open);
+        return policy.EndSteps(replay, open) || RefuseNewSteps(replay, open) || BreakDeadlock(replay);
+    }
+
+    private bool BreakDeadlock(WorkflowReplay replay)
+    {
+        if (!BreaksDeadlocks || replay.HasFailed || !Deadlocks.CanBreak(replay))
+        {
+            return false;
+        }
+
+        actions.Refuse(Deadlocks.Refusal);
+        return true;
     }
 
     /// <summary>After a rollback, only compensation starts until the method has heard of it. A cancel comes first.</summary>

@@ -138,6 +138,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             history.IsCancelPending = true;
         }
 
+        Actions.StopCallsAgain();
         if (unwinding is not null)
         {
             history.IsFailureDismissed = true;
@@ -293,7 +294,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
 
         IStopPolicy policy = HasScopes ? new ScopedStopPolicy<T>(Actions, history, UsesCheckedBlocks) : new NamedStopPolicy<T>(Actions, history);
-        new StepDriver<T>(Actions, policy, history, refused).Drive(replay);
+        bool breaksDeadlocks = HasScopes && context.Level >= FeatureLevels.BrokenDeadlocks;
+        new StepDriver<T>(Actions, policy, history, refused) { BreaksDeadlocks = breaksDeadlocks }.Drive(replay);
         history.Live = null;
         if (replay.Fault is { } fault)
         {
@@ -390,6 +392,12 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
         else
         {
+            if (HasScopes && context.Level >= FeatureLevels.BrokenDeadlocks)
+            {
+                // They have caught every exception, so a cancel could not unwind them either.
+                history.Open = OpenWork.Compensation;
+            }
+
             Fail("The workflow's helpers wait for each other, and for no step");
         }
     }

@@ -31,6 +31,9 @@ internal sealed class TaskRunner(int maxNesting)
     /// <summary>The exceptions that were thrown into a method, and have not left it.</summary>
     public HashSet<Exception> Caught => field ??= new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>What the await of the method that resumes next throws, although its task has not ended.</summary>
+    public Exception? Interruption { get; set; }
+
     /// <summary>Whether the code has cancelled a task.</summary>
     public bool HasCancelled { get; set; }
 

@@ -35,6 +35,9 @@ public class WorkflowTask
     /// <summary>The tasks of a <c>WhenAll</c> or <c>WhenAny</c>; otherwise null.</summary>
     internal WorkflowTask[]? Members { get; set; }
 
+    /// <summary>Null unless it is a method that has not ended.</summary>
+    internal WorkflowTaskBuilder? Builder { get; set; }
+
     /// <summary>Lets a wait take its signal only when it is asked, so that the loser of a race swallows none.</summary>
     internal Action? Poll { get; set; }
 
@@ -93,6 +96,7 @@ public class WorkflowTask
         Action? waiting = Continuations;
         Continuations = null;
         Poll = null;
+        Builder = null;
         HasEnded = true;
         Value = value;
         Failure = failure;
@@ -138,6 +142,13 @@ public class WorkflowTask
 
     internal object? Unwrap()
     {
+        if (TaskRunner.Current is { Interruption: { } interruption, Running: { } interrupted } runner)
+        {
+            runner.Interruption = null;
+            interrupted.IsHandling = true;
+            throw interruption;
+        }
+
         if (!IsCompleted)
         {
             throw new InvalidOperationException("A workflow cannot block. Await the task.");

@@ -14,6 +14,7 @@ public sealed class WorkflowTaskBuilder
     private readonly TaskRunner? _runner = TaskRunner.Current;
     private IAsyncStateMachine? _stateMachine;
     private Action? _resume;
+    private WorkflowTask? _awaited;
 
     /// <summary>Null unless the workflow has changed its execution context. A suspended run must not keep that of an earlier command.</summary>
     private ExecutionContext? _context;
@@ -22,6 +23,7 @@ public sealed class WorkflowTaskBuilder
     {
         Task = task;
         task.Scope.IsMethod = true;
+        task.Builder = this;
         _runner?.Methods.Add(task);
     }
 
@@ -88,8 +90,18 @@ public sealed class WorkflowTaskBuilder
         AwaitPlace place = BlockTable.Of<TStateMachine>()?.PlaceOf(_stateMachine, _runner is { ReplaysGuesses: true }) ?? AwaitPlace.Forward;
         Task.Scope.IsHandling = place.Replayed != BlockKind.Forward;
         _runner?.Place(place);
-        ((IWorkflowAwaiter)awaiter).Task.ProtectSteps(Task.Scope.ThrownCancel is null ? place : AwaitPlace.Compensation);
+        _awaited = ((IWorkflowAwaiter)awaiter).Task;
+        _awaited.ProtectSteps(Task.Scope.ThrownCancel is null ? place : AwaitPlace.Compensation);
         awaiter.OnCompleted(_resume ??= Resume);
+    }
+
+    /// <summary>Resumes the suspended method with an exception in place of the task that it awaits.</summary>
+    internal void Interrupt(Exception exception)
+    {
+        WorkflowInvariant.RequireOfRun(_awaited is { HasEnded: false }, "interrupts a method that does not wait");
+        _awaited!.Continuations -= _resume;
+        _runner!.Interruption = exception;
+        Resume();
     }
 
     /// <summary>The builder of .NET restores the thread's execution context afterwards, so an <c>Activity</c> stays in its method.</summary>

@@ -35,6 +35,10 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
             Unheard = refusal;
             replay.Catalog.State?.RollBack(replay, next.Value);
         }
+        else if (refusal.Kind == RefusalKind.Deadlock)
+        {
+            Deadlocks.Break(replay);
+        }
         else if (refusal.Kind == RefusalKind.Step && next.Step < replay.Steps.Count)
         {
             LiveStep step = replay.Steps[next.Step];

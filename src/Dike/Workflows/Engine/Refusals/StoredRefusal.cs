@@ -13,6 +13,9 @@ internal enum RefusalKind : byte
 
     /// <summary>The event is the failure of that step.</summary>
     Step = 3,
+
+    /// <summary>The methods wait only for each other, so the await of the last one throws.</summary>
+    Deadlock = 4,
 }
 
 /// <summary>Says in a history that the group has refused what the workflow did. Needs <see cref="Wire.FeatureLevels.HeardRefusals"/>.</summary>
