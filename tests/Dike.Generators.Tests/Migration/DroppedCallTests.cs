@@ -56,7 +56,7 @@ public sealed class DroppedCallTests
         {
             var table = new RecordTable(next);
             table.RaiseLevel(level);
-            table.Outbox.AddDeadLetter(new(WorkKind.Received, "a", TagOf("Tick"), default), "failed");
+            table.Outbox.AddDeadLetter(new(WorkKind.FailedTimer, "a", TagOf("Tick"), default), "failed");
             return table;
         }
     }

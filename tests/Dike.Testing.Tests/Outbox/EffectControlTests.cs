@@ -247,10 +247,10 @@ public sealed class EffectControlTests
         var control = new EffectControl(options, 2, new(6, "c"));
         var effect = new OutboxItem(WorkKind.Effect, "key", 5, new byte[] { 3 }) { Control = control, Stop = EffectStop.Retries };
         AttemptCommand[] entries = [new CountAttempt(1, Guid.AllBitsSet, 2, 3), new SaveHeartbeat(1, Guid.AllBitsSet, new(6, "c"))];
-        ReadOnlyMemory<byte> item = Payloads.Encode(writer => effect.Write(writer));
+        ReadOnlyMemory<byte> item = Payloads.Encode(writer => OutboxCodec.Write(writer, effect));
 
         GoldenFile.Matches("Outbox/ControlledEffect.hex", [.. item.Span, .. entries[0].Encode().Span, .. entries[1].Encode().Span]);
-        Assert.Equal(effect.Control, Payloads.Decode(item, OutboxItem.Read).Control);
+        Assert.Equal(effect.Control, Payloads.Decode(item, OutboxCodec.Read).Control);
         Assert.All(entries, entry => Assert.Equal(entry, SystemCommand.Decode(entry.Encode().Span)));
     }
 

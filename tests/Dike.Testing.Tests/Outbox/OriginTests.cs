@@ -119,11 +119,11 @@ public sealed class OriginTests
         var origin = new IdSecret(new UInt128(1, 2));
         var effect = new OutboxItem(WorkKind.Effect, "key", 5, new byte[] { 3 }) { IdOrigin = origin, Stop = EffectStop.Retries };
         var letter = new Letter(1, "from", new(5, "to", new byte[] { 3 }));
-        ReadOnlyMemory<byte> item = Payloads.Encode(writer => effect.Write(writer));
+        ReadOnlyMemory<byte> item = Payloads.Encode(writer => OutboxCodec.Write(writer, effect));
         ReadOnlyMemory<byte> delivery = new Delivery(SystemCommandKind.Messages, 1, 77, "far", [letter, letter with { Origin = origin }]).Encode();
 
         GoldenFile.Matches("Outbox/Origins.hex", [.. item.Span, .. delivery.Span]);
-        Assert.Equal(origin, Payloads.Decode(item, OutboxItem.Read).IdOrigin);
+        Assert.Equal(origin, Payloads.Decode(item, OutboxCodec.Read).IdOrigin);
         Assert.Equal([null, origin], ((Delivery)SystemCommand.Decode(delivery.Span)).Letters.Select(one => one.Origin));
     }
 

@@ -196,9 +196,9 @@ public sealed class StopEffectTests
         OutboxItem stop = effect with { Kind = WorkKind.EffectStop, Method = 0, Arguments = default, Stop = EffectStop.Attempt };
 
         GoldenFile.Matches("Outbox/StoppedEffect.hex", [.. Encode(effect).Span, .. Encode(stop).Span]);
-        Assert.Equal(EffectStop.Attempt, Payloads.Decode(Encode(stop), OutboxItem.Read).Stop);
+        Assert.Equal(EffectStop.Attempt, Payloads.Decode(Encode(stop), OutboxCodec.Read).Stop);
 
-        static ReadOnlyMemory<byte> Encode(OutboxItem item) => Payloads.Encode(writer => item.Write(writer));
+        static ReadOnlyMemory<byte> Encode(OutboxItem item) => Payloads.Encode(writer => OutboxCodec.Write(writer, item));
     }
 
     private static void Couriers(StateMachineCollection machines) => machines.Add<Wallet>().Add<Courier>(ring => ring.Partitions = 2);

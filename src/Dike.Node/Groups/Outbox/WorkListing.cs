@@ -15,16 +15,16 @@ internal sealed class WorkListing(Applier applier, OutboxJob job)
         (int attempts, string? error) = job.Describe(item);
         string? method = item.Kind == WorkKind.Message
             ? applier.Outbox.Head.Signatures.GetValueOrDefault(item.SignatureId)?.Method
-            : item.Kind == WorkKind.Event ? item.PeerRing
+            : item.Kind == WorkKind.ParkedEvent ? item.PeerRing
             : item.Ask?.Command ?? applier.Contract.Find(item.Method)?.Name;
         OutboxEntryKind kind = item.Kind switch
         {
             WorkKind.Wait when protocol >= Protocols.Background => OutboxEntryKind.Request,
             WorkKind.Message or WorkKind.Wait => OutboxEntryKind.Message,
-            WorkKind.Event when protocol >= Protocols.Background => OutboxEntryKind.Event,
-            WorkKind.Effect or WorkKind.Event => OutboxEntryKind.Effect,
-            WorkKind.Received when item.IsTimer && protocol >= Protocols.Background => OutboxEntryKind.Timer,
-            WorkKind.Received => OutboxEntryKind.Received,
+            WorkKind.ParkedEvent when protocol >= Protocols.Background => OutboxEntryKind.Event,
+            WorkKind.Effect or WorkKind.ParkedEvent => OutboxEntryKind.Effect,
+            WorkKind.FailedTimer when protocol >= Protocols.Background => OutboxEntryKind.Timer,
+            WorkKind.Received or WorkKind.FailedTimer => OutboxEntryKind.Received,
             _ => OutboxEntryKind.Result,
         };
         string id = new OutboxEntryId(applier.Description.Group.Value, item.Sequence).ToString();
@@ -33,7 +33,7 @@ internal sealed class WorkListing(Applier applier, OutboxJob job)
             IsDeadLetter = item.Failure is not null,
             PeerRing = item.PeerRing,
             PeerKey = item.PeerKey,
-            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result or WorkKind.Event ? item.EffectId : null,
+            EffectId = item.Kind is WorkKind.Effect or WorkKind.Result or WorkKind.ParkedEvent ? item.EffectId : null,
             Age = new TimeSpan(Math.Max(0, utcTicks - item.Since)),
             Attempts = attempts,
             LastError = error,
@@ -68,7 +68,7 @@ internal sealed class WorkListing(Applier applier, OutboxJob job)
     private KeyWork.CallBytes ArgumentsOf(OutboxItem item, List<(string Machine, string Text)> schemas)
     {
         // The bytes of these are not the arguments of the method that their entry names.
-        if (item is { Kind: WorkKind.Event or WorkKind.Wait } or { Ask.IsReply: true } or { Kind: WorkKind.Result, Ask: not null })
+        if (item is { Kind: WorkKind.ParkedEvent or WorkKind.Wait } or { Ask.IsReply: true } or { Kind: WorkKind.Result, Ask: not null })
         {
             return default;
         }

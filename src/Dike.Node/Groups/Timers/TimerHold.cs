@@ -34,7 +34,7 @@ internal sealed class TimerHold
             return;
         }
 
-        foreach (OutboxItem letter in outbox.DeadLetters.All.Concat(outbox.Inbox.All).Where(item => item.IsTimer))
+        foreach (OutboxItem letter in outbox.DeadLetters.All.Concat(outbox.Inbox.All).Where(item => item.Kind == WorkKind.FailedTimer))
         {
             _failedMethods.Add(letter.Method);
             _letters[IdOf(letter)] = _letters.GetValueOrDefault(IdOf(letter)) + 1;
@@ -52,7 +52,7 @@ internal sealed class TimerHold
     {
         foreach (PendingTimer timer in due)
         {
-            long bytes = new OutboxItem(WorkKind.Received, timer.Key, timer.Method, timer.Arguments).Bytes;
+            long bytes = new OutboxItem(WorkKind.FailedTimer, timer.Key, timer.Method, timer.Arguments).Bytes;
             if (_heldKeys.Contains(timer.Key) || CouldDropLetter(timer, bytes))
             {
                 _heldKeys.Add(timer.Key);

@@ -79,13 +79,13 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout, 
         }
         else if (call.Message is PreparePart && _votes < _values.Length && call.Part == PartAt(_votes) && _refusal is null)
         {
-            if (UniqueResults.HasGains(result) && Agent is not null && _fate != Fate.Committed)
+            if (VoteCodec.Read(result) == Vote.YesIfClaimed && Agent is not null && _fate != Fate.Committed)
             {
                 // The last agent would commit before the values are claimed.
-                result = UniqueResults.MustClaim(new Slot(result.Slot));
+                result = VoteCodec.StartAgain(new Slot(result.Slot));
                 isDone = false;
             }
-            else if (UniqueResults.HasGains(result) && Agent is null)
+            else if (VoteCodec.Read(result) == Vote.YesIfClaimed && Agent is null)
             {
                 _gainers.Add(call.To);
             }
@@ -152,13 +152,14 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout, 
 
         // The last agent has ended a deadlock. An abort by another group may stand for a rejection whose delegates have run.
         bool restarts = _fate == Fate.NeverRan && PartAt(_votes) == Agent && _refusal is { Status: CallStatus.Aborted, Slot: > 0 };
-        if (restarts || (_fate == Fate.NeverRan && UniqueResults.IsMustClaim(_refusal)))
+        bool mustClaim = VoteCodec.Read(_refusal) == Vote.StartAgain;
+        if (restarts || (_fate == Fate.NeverRan && mustClaim))
         {
             return new RestartTransaction(id);
         }
 
         // A client runs its transaction again only after an abort without a code.
-        return new DecideTransaction(id, UniqueResults.IsMustClaim(_refusal) ? _refusal with { Code = "" } : _refusal);
+        return new DecideTransaction(id, mustClaim ? _refusal with { Code = "" } : _refusal);
     }
 
     private void Claim(GroupOutputs outputs)

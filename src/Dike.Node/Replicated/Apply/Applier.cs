@@ -646,7 +646,7 @@ internal sealed class Applier
     private CommandOutcome Run(in LogEntry entry, HeldCommand? held, in SystemContext context, out bool hasRun)
     {
         CommandOutcome outcome = _runner.Run(entry, held, context.At);
-        hasRun = !UniqueResults.IsMustClaim(outcome.Result);
+        hasRun = VoteCodec.Read(outcome.Result) != Vote.StartAgain;
         if (outcome.Result.KeepsChanges)
         {
             NoteLost(_runner.LostValues);

@@ -138,30 +138,32 @@ internal sealed record CommandOutput(
 
     private static void Commit(in OutboxDraft draft, RecordTable table)
     {
-        if (draft.Item.Kind == WorkKind.Cancellation)
+        OutboxItem item = draft.Item;
+        switch (item.Kind)
         {
-            table.Timers.Cancel(draft.Item);
-            FailedTimerRules.Cancel(draft.Item, table.Outbox, table.Timers.Calls);
-        }
-        else if (draft.Item.Kind == WorkKind.EffectCancellation)
-        {
-            OutboxRules.CancelEffects(draft.Item, table.Outbox, table.Type.Contract.Scope);
-            ErasureRules.Commit(draft.Item, table);
-        }
-        else if (draft.Item.Kind == WorkKind.EffectStop)
-        {
-            OutboxRules.StopEffect(draft.Item, table.Outbox, table.Type.Contract.Scope);
-        }
-        else if (draft.Item.Kind == WorkKind.Event)
-        {
-            table.Events.Commit(draft.Item);
+            case WorkKind.Cancellation:
+                table.Timers.Cancel(item);
+                FailedTimerRules.Cancel(item, table.Outbox, table.Timers.Calls);
+                break;
+            case WorkKind.EffectCancellation:
+                OutboxRules.CancelEffects(item, table.Outbox, table.Type.Contract.Scope);
+                break;
+            case WorkKind.Erasure:
+                OutboxRules.CancelEffects(item, table.Outbox, table.Type.Contract.Scope);
+                ErasureRules.Commit(item, table);
+                break;
+            case WorkKind.EffectStop:
+                OutboxRules.StopEffect(item, table.Outbox, table.Type.Contract.Scope);
+                break;
+            case WorkKind.Event:
+                table.Events.Commit(item);
 
-            // A command that forgets a new key changes no state, and must still wake the readers.
-            table.States.Touched?.Invoke(draft.Item.Key);
-        }
-        else
-        {
-            table.Outbox.Commit(draft);
+                // A command that forgets a new key changes no state, and must still wake the readers.
+                table.States.Touched?.Invoke(item.Key);
+                break;
+            default:
+                table.Outbox.Commit(draft);
+                break;
         }
     }
 

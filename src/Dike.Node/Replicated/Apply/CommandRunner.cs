@@ -150,7 +150,7 @@ internal sealed class CommandRunner
                 runs!.Offer(entry.Key, run, at.LogTime);
             }
 
-            if (UniqueResults.IsMustClaim(outcome.Result))
+            if (VoteCodec.Read(outcome.Result) == Vote.StartAgain)
             {
                 // It runs again at once, and that run logs.
                 _lines = null;
@@ -240,7 +240,7 @@ internal sealed class CommandRunner
             : outcome.Result;
 
     /// <summary>Whether the group has refused what the handler itself has accepted and written.</summary>
-    private static bool IsOverruled(StoredResult result) => UniqueResults.IsMustClaim(result) || IndexLimit.IsRefusal(result);
+    private static bool IsOverruled(StoredResult result) => VoteCodec.Read(result) == Vote.StartAgain || IndexLimit.IsRefusal(result);
 
     /// <returns>How the command is undone.</returns>
     private UndoKind Begin(in LogEntry entry, in Occasion at, HeldCommand? held)
@@ -378,7 +378,7 @@ internal sealed class CommandRunner
         }
 
         bool createsKey = outcome.Result.KeepsChanges && !IsForgotten();
-        if ((createsKey || UniqueResults.IsMustClaim(outcome.Result)) && _held is OutboxItem && Erasure.WasErased(_key))
+        if ((createsKey || VoteCodec.Read(outcome.Result) == Vote.StartAgain) && _held is OutboxItem && Erasure.WasErased(_key))
         {
             return new CommandOutcome(ErasureGuard.LateMessage(_at.Slot), null, null);
         }
@@ -560,7 +560,7 @@ internal sealed class CommandRunner
 
         if (outcome.Result.KeepsChanges && _unique?.Gains(IsForgotten() ? null : kept.Machine) == true)
         {
-            outcome = new CommandOutcome(UniqueResults.MustClaim(_at.Slot), null, null);
+            outcome = new CommandOutcome(VoteCodec.StartAgain(_at.Slot), null, null);
         }
 
         if (log is not null)

@@ -10,7 +10,7 @@ internal readonly record struct BackupItem(BackupItemKind Kind, string Key, Read
     public BackupItem WithoutOrigin() => Kind switch
     {
         BackupItemKind.TimerWithOrigin => new(BackupItemKind.Timer, Key, Body[IdSecret.Bytes..]),
-        BackupItemKind.Outbox when Body.Span[0] == (byte)WorkKind.WithOrigin => this with { Body = Body[(sizeof(WorkKind) + IdSecret.Bytes)..] },
+        BackupItemKind.Outbox when Body.Span[0] == OutboxCodec.OriginPrefix => this with { Body = Body[(sizeof(byte) + IdSecret.Bytes)..] },
         _ => this,
     };
 

@@ -9,13 +9,10 @@ internal static class ErasureRules
 {
     private const int MostNamed = 20;
 
-    /// <summary>Does nothing for a request that only cancels effects.</summary>
+    /// <summary>Commits a <see cref="WorkKind.Erasure"/>.</summary>
     public static void Commit(OutboxItem request, RecordTable table)
     {
-        if (!BinaryPrimitives.TryReadUInt64LittleEndian(request.Arguments.Span, out ulong tag))
-        {
-            return;
-        }
+        ulong tag = BinaryPrimitives.ReadUInt64LittleEndian(request.Arguments.Span);
 
         // A message belongs to its receiver, so one that has yet to arrive stays.
         OutboxItem[] letters = [.. table.Outbox.DeadLetters.All.Where(item => item.Key == request.Key && item.Kind != WorkKind.Message)];
@@ -40,8 +37,7 @@ internal static class ErasureRules
     }
 
     /// <summary>Whether a dead letter is a message or a result that the key has rejected. It may be the only trace of a payment.</summary>
-    public static bool IsRejectedBy(string key, OutboxItem letter) =>
-        letter.Key == key && letter is { Kind: WorkKind.Received, IsTimer: false } or { Kind: WorkKind.Result };
+    public static bool IsRejectedBy(string key, OutboxItem letter) => letter.Key == key && letter.Kind is WorkKind.Received or WorkKind.Result;
 
     /// <summary>Takes the values and texts out of the keys' stored results. The results stay, so a repeat does not run again.</summary>
     public static void EraseResults(HashSet<ulong> tags, RecordTable table)

@@ -10,18 +10,18 @@ internal sealed class ParkedEvents
 {
     private readonly Dictionary<string, (HashSet<Guid> Events, SortedSet<long> Retried)> _byConsumer = new(StringComparer.Ordinal);
 
-    /// <summary>The peer ring lets an operator's filter select one consumer. An event has no signature, so that field holds its time.</summary>
-    public static OutboxItem ToLetter(StoredEvent parked, string consumer) => new(WorkKind.Event, parked.Key, parked.Type, parked.Data)
+    /// <summary>The peer ring lets an operator's filter select one consumer.</summary>
+    public static OutboxItem ToLetter(StoredEvent parked, string consumer) => new(WorkKind.ParkedEvent, parked.Key, parked.Type, parked.Data)
     {
         PeerRing = ConsumerPolicy.Prefix + consumer,
         PeerKey = consumer,
         EffectId = parked.Id,
         Source = (parked.Salt, parked.Sequence),
-        SignatureId = (ulong)parked.Time,
+        Time = parked.Time,
     };
 
     public static StoredEvent ToEvent(OutboxItem letter) =>
-        new(letter.Source.Sequence, letter.Source.Outbox, (long)letter.SignatureId, letter.Key, letter.Method, letter.Arguments);
+        new(letter.Source.Sequence, letter.Source.Outbox, letter.Time, letter.Key, letter.Method, letter.Arguments);
 
     public int CountOf(string consumer) => _byConsumer.GetValueOrDefault(consumer).Events?.Count ?? 0;
 

@@ -113,7 +113,7 @@ internal sealed class KeyExpiry
 
     /// <summary>An expiry would delete a failed timer. A failed expiry does not count, because it must run again.</summary>
     private bool IsAwaited(OutboxItem item) =>
-        item.IsTimer ? _applier.Outbox.KeepsTimers && item.Method != Method : item is { IsOrphan: false, Failure: null };
+        item.Kind == WorkKind.FailedTimer ? _applier.Outbox.KeepsTimers && item.Method != Method : item is { IsOrphan: false, Failure: null };
 
     /// <summary>When the first of the key's own timers was due, if that has passed; or null.</summary>
     private long? FindLateTimer(string key, long time) => _applier.Tables.Level >= FeatureLevels.PromptExpiry

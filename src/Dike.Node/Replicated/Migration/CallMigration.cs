@@ -50,8 +50,8 @@ internal sealed class CallMigration
         CommandOutput[] prepared = [.. table.Transactions.Prepared.Select(one => one.Effects?.Output ?? CommandOutput.None)];
         IEnumerable<(uint Method, bool IsEffect)> calls = table.Outbox.ToArray()
             .Concat(prepared.SelectMany(output => output.Drafts, (_, draft) => draft.Item))
-            .Where(item => item.Kind != WorkKind.Message && (!item.IsTimer || table.Outbox.KeepsTimers))
-            .Select(item => (item.Method, item.Kind is WorkKind.Effect or WorkKind.Event))
+            .Where(item => item.Kind != WorkKind.Message && (item.Kind != WorkKind.FailedTimer || table.Outbox.KeepsTimers))
+            .Select(item => (item.Method, item.Kind is WorkKind.Effect or WorkKind.Event or WorkKind.ParkedEvent))
             .Concat(table.Timers.Methods.Concat(prepared.SelectMany(output => output.Timers, (_, timer) => timer.Method))
                 .Concat(table.Transactions.Waiters.Select(waiter => waiter.Method)).Select(method => (method, false)));
         foreach ((uint tag, bool isEffect) in calls)
@@ -137,8 +137,8 @@ internal sealed class CallMigration
     /// <summary>Whether this build says that the pending calls of a stored method may go.</summary>
     private bool Drops(uint method) => _stored.Find(method) is { } known && _schema.Drops(known.Name);
 
-    private bool Drops(OutboxItem item, OutboxTable outbox) => (item.IsTimer && !outbox.KeepsTimers && !CanConvert(item))
-        || (item.Kind == WorkKind.Event && Events.Convert(item.Method, item.Key, item.Arguments) is null)
+    private bool Drops(OutboxItem item, OutboxTable outbox) => (item.Kind == WorkKind.FailedTimer && !outbox.KeepsTimers && !CanConvert(item))
+        || (item.Kind == WorkKind.ParkedEvent && Events.Convert(item.Method, item.Key, item.Arguments) is null)
         || (Drops(item.Method) && (item.Ask is null || item.Kind == WorkKind.Wait)
             && (item.Kind != WorkKind.Message || outbox.Head.Signatures[item.SignatureId].Machine == _contract.Name));
 
@@ -213,7 +213,8 @@ internal sealed class CallMigration
             Drafts = [.. output.Drafts.SelectMany(ConvertOrDrop)],
         });
 
-    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) => draft.Item.Kind is WorkKind.EffectCancellation or WorkKind.EffectStop ? [draft]
+    private OutboxDraft[] ConvertOrDrop(OutboxDraft draft) =>
+        draft.Item.Kind is WorkKind.EffectCancellation or WorkKind.EffectStop or WorkKind.Erasure ? [draft]
         : draft.Item.Ask is not null ? [ConvertRequest(draft)]
         : Drops(draft.Item.Method) && (draft.Signature?.Machine ?? _contract.Name) == _contract.Name ? []
         : draft.Item.Kind != WorkKind.Event ? [draft with { Item = Convert(draft.Item) }]

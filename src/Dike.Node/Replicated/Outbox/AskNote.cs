@@ -43,7 +43,7 @@ internal sealed record AskNote(Guid Id, string Machine, string Command, uint Rep
         Error = reader.String(int.MaxValue),
     };
 
-    /// <inheritdoc cref="OutboxItem.Write"/>
+    /// <summary>Unless it is whole, it leaves out its texts, as <see cref="OutboxCodec.Write"/> does for the hash.</summary>
     public void Write(WireWriter writer, bool isWhole = true)
     {
         writer.Guid(Id);

@@ -60,6 +60,11 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
             Traces = reader.List(static (ref item) => (item.Int64(), CallExtras.ReadTrace(ref item))),
             SentAt = reader.Remaining > 0 && reader.Int64() is > 0 and long sentAt ? sentAt : null,
         };
+        if (kind == SystemCommandKind.Messages && delivery.Ring.Length == 0)
+        {
+            throw new InvalidFrameException("a delivery of messages does not name its sender's ring");
+        }
+
         if (reader.Remaining == 0)
         {
             return delivery;

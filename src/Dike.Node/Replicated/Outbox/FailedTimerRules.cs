@@ -26,7 +26,7 @@ internal static class FailedTimerRules
 
         while (table.DeadLetters.TimerBytes > Math.Max(0, MaxBytes - timer.Bytes))
         {
-            table.Drop(table.DeadLetters.All.First(item => item.IsTimer));
+            table.Drop(table.DeadLetters.All.First(item => item.Kind == WorkKind.FailedTimer));
         }
     }
 
@@ -35,10 +35,11 @@ internal static class FailedTimerRules
     {
         if (table.DeadLetters.TimerBytes + table.Inbox.TimerBytes > 0)
         {
-            Array.ForEach(Array.FindAll(table.OwnedBy(call.Key), item => item.IsTimer && calls.AreEqual(item, call)), table.Drop);
+            OutboxItem[] cancelled = Array.FindAll(table.OwnedBy(call.Key), item => item.Kind == WorkKind.FailedTimer && calls.AreEqual(item, call));
+            Array.ForEach(cancelled, table.Drop);
         }
     }
 
     private static OutboxItem[] Find(HeldCommand call, OutboxTable table) =>
-        Array.FindAll(table.OwnedBy(call.Key), item => item.IsTimer && item.IsSameCallAs(call));
+        Array.FindAll(table.OwnedBy(call.Key), item => item.Kind == WorkKind.FailedTimer && item.IsSameCallAs(call));
 }

@@ -27,7 +27,7 @@ internal static class HeldOutcomes
     /// <summary>Null unless the item is the outcome of a call, or a workflow's timer.</summary>
     public static HeldOutcome? In(OutboxItem item, Applier applier)
     {
-        if (item.IsTimer && applier.Contract.Find(item.Method)?.Name == GeneratedCommands.Timer)
+        if (item.Kind == WorkKind.FailedTimer && applier.Contract.Find(item.Method)?.Name == GeneratedCommands.Timer)
         {
             return new(item.Sequence, Guid.Empty, BinaryPrimitives.ReadInt32LittleEndian(item.Arguments.Span), ReasonOf(item, applier));
         }

@@ -33,7 +33,7 @@ internal static class InboxRules
     /// <summary>What the item's command leaves from now on continues its chain.</summary>
     public static void Begin(OutboxItem item, Applier applier)
     {
-        if (item is { Kind: WorkKind.Received, IsTimer: false } && applier.Tables.Level >= FeatureLevels.Background)
+        if (item.Kind == WorkKind.Received && applier.Tables.Level >= FeatureLevels.Background)
         {
             applier.Outbox.Cause = (item, applier.Description.Ring);
         }
@@ -75,7 +75,7 @@ internal static class InboxRules
         }
 
         // Below the level KeptTimers, a failed timer holds up no deploy, so its command may be gone.
-        if (item.IsTimer && (applier.Contract.Find(item.Method) is not { IsEffect: false, IsQuery: false }
+        if (item.Kind == WorkKind.FailedTimer && (applier.Contract.Find(item.Method) is not { IsEffect: false, IsQuery: false }
             || applier.Contract.Check(item.Method, item.Arguments.Span) == Fit.No))
         {
             table.AddDeadLetter(item, "This build has no such command.");

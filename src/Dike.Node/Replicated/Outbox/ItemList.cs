@@ -56,7 +56,8 @@ internal sealed class ItemList
     public OutboxItem? Find(long sequence) => _sequences.BinarySearch(sequence) is >= 0 and int index ? _items[index] : null;
 
     /// <summary>The dead letters of a key, oldest first. Valid until the list changes.</summary>
-    public IEnumerable<OutboxItem> FailedOf(string key) => OfKey(key).Where(item => item.Failure is not null && item.Kind != WorkKind.Event);
+    public IEnumerable<OutboxItem> FailedOf(string key) =>
+        OfKey(key).Where(item => item.Failure is not null && item.Kind != WorkKind.ParkedEvent);
 
     /// <summary>A key's items, oldest first. Few lists are ever asked, so the index lasts from the first question until the list is empty.</summary>
     public IEnumerable<OutboxItem> OfKey(string key)
@@ -136,9 +137,9 @@ internal sealed class ItemList
         Count += sign;
         Bytes += bytes;
         LoopBytes += item.Chain is { HasLooped: true } ? bytes : 0;
-        TimerBytes += item.IsTimer ? bytes : 0;
+        TimerBytes += item.Kind == WorkKind.FailedTimer ? bytes : 0;
         Stopped += item.Stop == EffectStop.None ? 0 : sign;
-        if (item.Kind == WorkKind.Event)
+        if (item.Kind == WorkKind.ParkedEvent)
         {
             (Parked ??= new()).Note(item, isAdded: sign > 0);
         }

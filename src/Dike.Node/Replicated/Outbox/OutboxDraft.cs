@@ -12,12 +12,7 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
     public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten, IdSecret? origin = null)
     {
         Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine!, request.Method) : null;
-        WorkKind kind = signature is not null ? WorkKind.Message
-            : request.Kind == RequestKind.Effect ? WorkKind.Effect
-            : request.Kind == RequestKind.Event ? WorkKind.Event
-            : request.Kind == RequestKind.EffectCancellation ? WorkKind.EffectCancellation
-            : request.Kind == RequestKind.EffectStop ? WorkKind.EffectStop
-            : WorkKind.Cancellation;
+        WorkKind kind = KindOf(request.Kind);
         var item = new OutboxItem(kind, context.Key, request.Method.Tag, request.Arguments)
         {
             PeerRing = signature is null ? "" : request.To.Ring,
@@ -47,15 +42,15 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             Failure = reason,
             Origin = context.CommandId,
         };
-        Invariant.Require(!item.IsTimer && context.Level >= FeatureLevels.KeptSignals, $"a dead letter of key '{item.Key}' at level {context.Level}");
+        Invariant.Require(context.Level >= FeatureLevels.KeptSignals, $"a dead letter of key '{item.Key}' at level {context.Level}");
         return new OutboxDraft(item, Signature: null, IsOwn: true);
     }
 
-    public static OutboxDraft Read(ref WireReader reader) => new(OutboxItem.Read(ref reader), reader.Bool() ? Signature.Read(ref reader) : null);
+    public static OutboxDraft Read(ref WireReader reader) => new(OutboxCodec.Read(ref reader), reader.Bool() ? Signature.Read(ref reader) : null);
 
     public void Write(WireWriter writer)
     {
-        Item.Write(writer);
+        OutboxCodec.Write(writer, Item);
         writer.Bool(Signature is not null);
         Signature?.Write(writer);
     }
@@ -65,4 +60,16 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
     /// <summary>The draft after a later command of its transaction has forgotten its key.</summary>
     public OutboxDraft Forgotten() =>
         Item.Kind == WorkKind.Effect || Item.Ask is not null ? this with { Item = Item with { IsOrphan = true } } : this;
+
+    private static WorkKind KindOf(RequestKind kind) => kind switch
+    {
+        RequestKind.Message => WorkKind.Message,
+        RequestKind.Effect => WorkKind.Effect,
+        RequestKind.Event => WorkKind.Event,
+        RequestKind.Cancellation => WorkKind.Cancellation,
+        RequestKind.EffectCancellation => WorkKind.EffectCancellation,
+        RequestKind.EffectStop => WorkKind.EffectStop,
+        RequestKind.Erasure => WorkKind.Erasure,
+        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "A timer is no item of the outbox."),
+    };
 }

@@ -70,19 +70,19 @@ internal sealed class OutboxRecords() : RecordKind<OutboxItem>(SnapshotSection.O
 
     protected override IEnumerable<OutboxItem> All(RecordTable table) => table.Outbox.ToArray();
 
-    protected override void Write(WireWriter writer, OutboxItem record, bool hasMessages) => record.Write(writer, hasMessages);
+    protected override void Write(WireWriter writer, OutboxItem record, bool hasMessages) => OutboxCodec.Write(writer, record, hasMessages);
 
     protected override string WriteItem(WireWriter writer, OutboxItem record) =>
         base.WriteItem(writer, record with { Chain = null, TimerDue = null, Refusals = null });
 
-    protected override OutboxItem Read(ref WireReader reader) => OutboxItem.Read(ref reader);
+    protected override OutboxItem Read(ref WireReader reader) => OutboxCodec.Read(ref reader);
 
     protected override void Add(RecordTable table, IEnumerable<OutboxItem> records, Slot applied)
     {
         OutboxTable outbox = table.Outbox;
         foreach (OutboxItem item in records)
         {
-            bool fits = item is { Kind: < WorkKind.Cancellation or WorkKind.Event } or { Kind: WorkKind.Wait, Ask: not null }
+            bool fits = !item.IsOnlyOutput && item is not { Kind: WorkKind.Wait, Ask: null }
                 && item.Sequence > 0 && item.Sequence <= outbox.Head.LastSequence
                 && !outbox.ListOf(item).MayHaveAfter(item.Sequence - 1)
                 && (item.Kind != WorkKind.Message || outbox.Head.Signatures.ContainsKey(item.SignatureId));

@@ -180,7 +180,7 @@ internal static class OutboxRules
     /// <summary>A timer that failed before its level, or comes from a backup, has no due time. The time of its failure is the closest.</summary>
     public static OutboxItem Retried(OutboxItem dead, Applier applier)
     {
-        bool keepsDue = dead.IsTimer && applier.Tables.Level >= FeatureLevels.CarriedTimes;
+        bool keepsDue = dead.Kind == WorkKind.FailedTimer && applier.Tables.Level >= FeatureLevels.CarriedTimes;
 
         // An operator's retry gives an effect all its attempts again.
         EffectControl? control = dead.Control is null ? null : dead.Control with { Attempts = 0 };

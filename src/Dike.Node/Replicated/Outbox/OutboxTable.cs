@@ -87,7 +87,7 @@ internal sealed class OutboxTable
 
     public OutboxItem? FindWait(Guid id) => Waits.Find(Waits.Index?.SequenceOf(id) ?? 0);
 
-    public ItemList ListOf(OutboxItem item) => item.Failure is not null || item.Kind == WorkKind.Event ? DeadLetters
+    public ItemList ListOf(OutboxItem item) => item.Failure is not null || item.Kind == WorkKind.ParkedEvent ? DeadLetters
         : item.Kind == WorkKind.Message ? Messages
         : item.Kind == WorkKind.Effect ? Effects
         : item.Kind == WorkKind.Wait ? Waits
@@ -138,9 +138,7 @@ internal sealed class OutboxTable
 
     public void Add(OutboxItem item)
     {
-        Invariant.Require(
-            item.Sequence <= Head.LastSequence && item.Kind is < WorkKind.Cancellation or WorkKind.Event or WorkKind.Wait,
-            $"{item.Kind} {item.Sequence}");
+        Invariant.Require(item.Sequence <= Head.LastSequence && !item.IsOnlyOutput, $"{item.Kind} {item.Sequence}");
         ItemList list = ListOf(item);
         list.Add(item);
         if (list == Inbox)
@@ -161,7 +159,7 @@ internal sealed class OutboxTable
 
     public void AddDeadLetter(OutboxItem item, string reason)
     {
-        if (item.IsTimer && !KeepsTimers)
+        if (item.Kind == WorkKind.FailedTimer && !KeepsTimers)
         {
             FailedTimerRules.MakeRoom(item, this);
         }
@@ -230,7 +228,7 @@ internal sealed class OutboxTable
     {
         foreach (OutboxItem item in OwnedBy(key))
         {
-            if (item.IsTimer || item.Kind == WorkKind.Wait)
+            if (item.Kind is WorkKind.FailedTimer or WorkKind.Wait)
             {
                 Drop(item);
             }

@@ -11,7 +11,7 @@ internal static class WorkflowDiscards
         if (applier.Type.HasWorkflow
             && applier.Contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Discarded) is { } notice)
         {
-            foreach (OutboxItem item in discarded.Where(item => item is { Ask: null, IsOrphan: false, IsTimer: false }))
+            foreach (OutboxItem item in discarded.Where(item => item is { Ask: null, IsOrphan: false, Kind: not WorkKind.FailedTimer }))
             {
                 Tell(item, notice.Tag, applier);
             }

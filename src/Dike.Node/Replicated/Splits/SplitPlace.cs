@@ -44,7 +44,7 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
         {
             SnapshotSection.States => ChildOf(reader.Span()),
             SnapshotSection.Timers => ChildOf(TimerCodec.Read(ref reader).Key),
-            SnapshotSection.Outbox => ChildOf(OutboxItem.Read(ref reader)),
+            SnapshotSection.Outbox => ChildOf(OutboxCodec.Read(ref reader)),
 
             // The place of an erased event has no key, and a cursor of any child may point to it.
             SnapshotSection.Events => StoredEvent.Read(ref reader) is { IsErased: false } stored ? ChildOf(stored.Key) : All,

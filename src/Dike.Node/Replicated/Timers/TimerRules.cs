@@ -66,12 +66,13 @@ internal static class TimerRules
         ? context.At.Header.Secret?.FreshOrigin(context.At.Header.Seed, -context.At.Slot.Value)
         : null;
 
-    private static OutboxItem ItemOf(PendingTimer timer, in SystemContext context) => new(WorkKind.Received, timer.Key, timer.Method, timer.Arguments)
-    {
-        Source = ((ulong)context.Applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value),
-        TimerDue = context.Applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null,
-        IdOrigin = timer.OriginOfRun(),
-    };
+    private static OutboxItem ItemOf(PendingTimer timer, in SystemContext context) =>
+        new(WorkKind.FailedTimer, timer.Key, timer.Method, timer.Arguments)
+        {
+            Source = ((ulong)context.Applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value),
+            TimerDue = context.Applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null,
+            IdOrigin = timer.OriginOfRun(),
+        };
 
     /// <summary>A rejection is the machine's own decision, so only an exception leaves a dead letter.</summary>
     private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)

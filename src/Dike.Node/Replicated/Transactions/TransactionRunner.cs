@@ -186,8 +186,8 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
 
     private StoredResult VoteFor(TransactionEffects? effects, Slot slot)
     {
-        var vote = StoredResult.Done(slot, effects?.Values ?? default);
-        return effects is not null && Gains(effects) ? UniqueResults.WithGains(vote) : vote;
+        ReadOnlyMemory<byte> values = effects?.Values ?? default;
+        return effects is not null && Gains(effects) ? VoteCodec.YesIfClaimed(slot, values) : StoredResult.Done(slot, values);
     }
 
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
@@ -260,7 +260,7 @@ internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
         if (Gains(effects) && (part.RunsLast || part.Id.IsAttempt))
         {
             // It leaves no tombstone, so that the coordinator hears that it never ran, and restarts in order.
-            return UniqueResults.MustClaim(at.Slot);
+            return VoteCodec.StartAgain(at.Slot);
         }
 
         if (part.RunsLast)

@@ -121,13 +121,13 @@ internal sealed class GroupCapture
         : null;
 
     private static IEnumerable<uint> ParkedTypes(Applier applier) =>
-        applier.Outbox.DeadLetters.All.Where(item => item.Kind == WorkKind.Event).Select(item => item.Method);
+        applier.Outbox.DeadLetters.All.Where(item => item.Kind == WorkKind.ParkedEvent).Select(item => item.Method);
 
     private static OutboxSummary? SummarizeOutbox(Applier applier)
     {
         OutboxTable table = applier.Outbox;
         ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All).Concat(table.Waits.All)
-            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.Event) && item.Method != AskNote.NoMethod)
+            .Where(item => item.Kind is not (WorkKind.Message or WorkKind.ParkedEvent) && item.Method != AskNote.NoMethod)
             .ToLookup(item => item.Kind == WorkKind.Effect, item => item.Method);
         return !table.Head.IsUsed ? null : new OutboxSummary(
             table.Messages.Count + table.Inbox.Count + table.Waits.Count,

@@ -39,7 +39,7 @@ public sealed partial class CommandContext
         BinaryPrimitives.WriteUInt64LittleEndian(tag, KeyTag.Of(Ring ?? Kind, Key));
 
         // The erasure comes first, so that this command's own requests survive wherever the handler has called it.
-        (_requests ??= []).Insert(0, new(RequestKind.EffectCancellation, null, CommandRequest.NoMethod, tag, null) { To = ("", "") });
+        (_requests ??= []).Insert(0, new(RequestKind.Erasure, null, CommandRequest.NoMethod, tag, null) { To = ("", "") });
     }
 
     /// <returns>Whether this command had any.</returns>

@@ -27,7 +27,10 @@ public sealed partial class CommandContext
 
     /// <summary>The ids of the effects that this command has cancelled so far, for unit tests. Null stands for all of the key's.</summary>
     public IReadOnlyList<Guid?> CancelledEffects =>
-        [.. RequestsOf(RequestKind.EffectCancellation).Select(request => request.Id == Guid.Empty ? (Guid?)null : request.Id)];
+    [
+        .. Requests.Where(request => request.Kind is RequestKind.EffectCancellation or RequestKind.Erasure)
+            .Select(request => request.Id == Guid.Empty ? (Guid?)null : request.Id),
+    ];
 
     internal IReadOnlyList<CommandRequest> Requests => _requests ?? (IReadOnlyList<CommandRequest>)[];
 

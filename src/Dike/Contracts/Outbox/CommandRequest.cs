@@ -9,6 +9,7 @@ internal enum RequestKind
     Event,
     EffectCancellation,
     EffectStop,
+    Erasure,
 }
 
 /// <summary>A message, effect, event or cancellation of timers. The context buffers it, and it counts only if the command succeeds.</summary>
@@ -22,7 +23,7 @@ internal sealed record CommandRequest(RequestKind Kind, MachineContract? Machine
     /// <summary>The most of one command. Constants, because they decide its result.</summary>
     public const int MaxCount = 10_000, MaxBytes = 4 << 20;
 
-    /// <summary>The method of a request that cancels effects.</summary>
+    /// <summary>The method of a request that cancels effects or erases the key.</summary>
     public static MethodContract NoMethod { get; } = new(0, "", IsQuery: false, Consistency.Linearizable, "");
 
     /// <summary>Where a message goes.</summary>

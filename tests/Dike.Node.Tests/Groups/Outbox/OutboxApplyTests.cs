@@ -292,7 +292,8 @@ public sealed class OutboxApplyTests
         GoldenFile.Matches("BackgroundLog.hex", _log.WrittenSpan);
         GoldenFile.Matches("BackgroundSnapshot.hex", Reload());
 
-        Assert.Equal((_time, true, 7), (Table.Head.LoopsStoppedAt, Table.DeadLetters.Oldest!.IsTimer, Table.Effects.Oldest!.Chain!.Hops));
+        Assert.Equal(
+            (_time, WorkKind.FailedTimer, 7), (Table.Head.LoopsStoppedAt, Table.DeadLetters.Oldest!.Kind, Table.Effects.Oldest!.Chain!.Hops));
         Run(new FinishPart(Transaction, default, IsCommitted: true));
         Assert.Equal((4, 0), (_applier.Timers.Schedules, Table.Effects.Count));
     }

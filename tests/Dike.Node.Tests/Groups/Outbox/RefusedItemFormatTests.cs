@@ -13,8 +13,8 @@ public sealed class RefusedItemFormatTests
         byte[] golden = [.. Convert.FromHexString("15" + "02000000" + "0100000061" + "0100000062" + "01" + "0100000063"), .. Encode(plain)];
 
         Assert.Equal(golden, Encode(refused));
-        Assert.Equal(golden, Encode(Payloads.Decode(golden, OutboxItem.Read)));
+        Assert.Equal(golden, Encode(Payloads.Decode(golden, OutboxCodec.Read)));
     }
 
-    private static byte[] Encode(OutboxItem item) => Payloads.Encode(writer => item.Write(writer)).ToArray();
+    private static byte[] Encode(OutboxItem item) => Payloads.Encode(writer => OutboxCodec.Write(writer, item)).ToArray();
 }

@@ -10,12 +10,12 @@ public sealed class CarriedTimeFormatTests
     public void FailedTimer_EndsWithItsDueTime()
     {
         byte[] bytes = Convert.FromHexString("09" + "010000006b" + "02000000" + "00000000" + new string('0', 2 * 66) + "0500000000000000");
-        var item = new OutboxItem(WorkKind.Received, "k", 2, default) { TimerDue = 5 };
+        var item = new OutboxItem(WorkKind.FailedTimer, "k", 2, default) { TimerDue = 5 };
 
-        OutboxItem read = Payloads.Decode(bytes, OutboxItem.Read);
+        OutboxItem read = Payloads.Decode(bytes, OutboxCodec.Read);
 
-        Assert.Equal(bytes, Payloads.Encode(writer => item.Write(writer)).ToArray());
-        Assert.Equal((true, 5L), (read.IsTimer, read.TimerDue!.Value));
+        Assert.Equal(bytes, Payloads.Encode(writer => OutboxCodec.Write(writer, item)).ToArray());
+        Assert.Equal((WorkKind.FailedTimer, 5L), (read.Kind, read.TimerDue!.Value));
     }
 
     [Fact]
