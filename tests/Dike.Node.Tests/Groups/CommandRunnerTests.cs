@@ -22,10 +22,7 @@ public sealed class CommandRunnerTests
     {
         var type = new MachineType<Rows>();
         var applier = new Applier(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, default);
-        var runner = new CommandRunner(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, new StateTable(type), applier.Sessions, new TimerTable(), notes: null)
-        {
-            Erasure = new ErasureGuard(applier.Tables, "rows"),
-        };
+        var runner = new CommandRunner(applier, notes: null);
         object machine = new Rows();
 
         CommandOutcome outcome = runner.RunOnCopy(ref machine, LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default), null,

@@ -2,22 +2,15 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using Dike.Inspection;
 using Dike.Node.Diagnostics;
 using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>A command whose slot has just been applied: what to answer whoever waits for it on this node.</summary>
-/// <param name="CommandId">The command.</param>
-/// <param name="Admission">What the session table said: it was executed now, or not.</param>
-/// <param name="Result">Its result; null if the session keeps none.</param>
-internal readonly record struct AppliedCommand(CommandId CommandId, Admission Admission, StoredResult? Result);
-
 /// <summary>
-/// Turns decided batches into state: in slot order, every slot once, without gaps. Owns the replicated state of a group (log time, version, sessions, timers, transactions,
-/// machines, result chain), which depends on the decided log and on nothing else: no clock, no option, no randomness of this process. Called by the <c>ApplyLoop</c>.
+/// Turns decided batches into state: in slot order, every slot once, without gaps. It owns the replicated state of a group, which depends on the
+/// decided log alone, and hands each entry to the rules of its kind. Called by the <c>ApplyLoop</c>.
 /// </summary>
 internal sealed class Applier
 {
@@ -102,6 +95,8 @@ internal sealed class Applier
 
     public TransactionTable Transactions => _tables.Transactions;
 
+    public CommandApplier Commands { get; private set; }
+
     public TransactionRunner TransactionRunner { get; private set; }
 
     public StateTable States => _tables.States;
@@ -151,9 +146,6 @@ internal sealed class Applier
     /// <summary>Takes the unique values whose claims may no longer be needed, while a leader releases them. Not replicated.</summary>
     public List<UniqueValue>? LostValues { get; set; }
 
-    /// <summary>The last slot whose handler has itself rejected its command. The group can refuse a command after its handler, too.</summary>
-    public Slot RejectedByHandler { get; private set; }
-
     /// <summary>Told the slot of each entry before it is applied.</summary>
     public Action<Slot>? BeforeEntry { get; set; }
 
@@ -200,13 +192,6 @@ internal sealed class Applier
         Invariant.Require(Applied == through || Version.StalledReason is not null, $"applied {Applied}, last of {batch}");
     }
 
-    /// <summary>Runs a timer or a message in the slot of the entry that names it.</summary>
-    public StoredResult Execute(HeldCommand held, Holder holder, in SystemContext context)
-    {
-        LogEntry command = held.ToCommand(_description.Group, context.At.Slot, holder, context.At.Header.TimerSalt);
-        return Execute(command, held, context.At, context.Applied, context.Outputs);
-    }
-
     public void NoteLost(ImmutableArray<UniqueValue> values)
     {
         if (LostValues is { Count: < MostLostValues })
@@ -222,8 +207,8 @@ internal sealed class Applier
     public StoredResult Query(Call call, string key, long utcTicks)
     {
         using CultureScope culture = States.EnterCulture();
-        StoredResult result = _runner.Query(call, key, Applied, Math.Max(LogTime, utcTicks), IsGone(key, utcTicks));
-        if (_runner.TakeLog(call.Method, key, Applied) is { } log)
+        StoredResult result = _runner.Handler.Query(call, key, Applied, Math.Max(LogTime, utcTicks), IsGone(key, utcTicks));
+        if (_runner.Handler.TakeLog(call.Method, key, Applied) is { } log)
         {
             _queryLogs.Add(log with { Trace = call.Extras?.TraceOrNull });
         }
@@ -246,10 +231,11 @@ internal sealed class Applier
     public bool IsGone(string key, long utcTicks) => Expiry?.IsGone(key, Math.Max(LogTime, utcTicks)) == true;
 
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
-    public void ReleaseLog() => _runner.ReleaseLog();
+    public void ReleaseLog() => _runner.Points.ReleaseLog();
 
     /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Breaks), nameof(_tables), nameof(_runner), nameof(TransactionRunner), nameof(_evictor))]
+    [MemberNotNull(nameof(Version), nameof(Chain), nameof(Breaks), nameof(_tables))]
+    [MemberNotNull(nameof(_runner), nameof(Commands), nameof(TransactionRunner), nameof(_evictor))]
     public void Reset()
     {
         Evidence.Release();
@@ -294,18 +280,11 @@ internal sealed class Applier
         Configuration = new LogConfiguration(sign.Next, sign.Members);
     }
 
-    [MemberNotNull(nameof(_runner), nameof(TransactionRunner), nameof(_evictor))]
+    [MemberNotNull(nameof(_runner), nameof(Commands), nameof(TransactionRunner), nameof(_evictor))]
     private void MakeRunners()
     {
-        _runner = new CommandRunner(_description, _type, States, Sessions, Timers, _notes)
-        {
-            Level = () => _tables.Level,
-            Revision = () => _tables.Revision.Current,
-            OwnSettings = () => OwnSettings?.Invoke(),
-            Erasure = new ErasureGuard(_tables, _description.Ring),
-            HasPendingWork = key => Timers.Of(key).Any() || Outbox.OwnedBy(key).Length > 0,
-            FindHeldOutcomes = key => HeldOutcomes.Of(key, this),
-        };
+        _runner = new CommandRunner(this, _notes);
+        Commands = new CommandApplier(this, _runner);
         TransactionRunner = new TransactionRunner(this, _runner);
         _evictor = new Evictor(_type, States, Transactions);
     }
@@ -316,7 +295,7 @@ internal sealed class Applier
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
         LogBatch decoded = BatchCodec.DecodeDecided(batch, entries, States.Live);
         ApplyEntries(batch, decoded, through, applied, outputs);
-        _runner.Leave();
+        _runner.Points.Leave();
         Array.Clear(entries, 0, batch.Count);
         ArrayPool<LogEntry>.Shared.Return(entries);
     }
@@ -352,7 +331,7 @@ internal sealed class Applier
             BeginBatch(header);
         }
 
-        _runner.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed, header.Secret, header.Settings));
+        _runner.Points.Enter(new BatchStretch(batch, slot, version, LogTime, header.Seed, header.Secret, header.Settings), Timers.BytesEverSet);
     }
 
     private void BeginBatch(BatchHeader header)
@@ -385,7 +364,7 @@ internal sealed class Applier
         }
         else if (SealRules.TryPass(entry, new SystemContext(this, at, null, applied, outputs)))
         {
-            _runner.Pass(slot);
+            _runner.Points.Pass(slot);
             Pass(slot, null);
             return;
         }
@@ -407,7 +386,7 @@ internal sealed class Applier
         switch (entry.Kind)
         {
             case LogEntryKind.Command:
-                ApplyCommand(entry, at, applied, outputs);
+                Commands.Apply(entry, at, applied, outputs);
                 break;
             case LogEntryKind.StateCheck:
                 stateHash = ApplyStateCheck(entry.Number, slot, outputs);
@@ -441,7 +420,7 @@ internal sealed class Applier
                 InboxRules.Receive(entry, new SystemContext(this, at, null, applied, outputs));
                 break;
             case LogEntryKind.Leader:
-                ApplyOwn(entry, at, applied, outputs);
+                Commands.ApplyOwn(entry, at, applied, outputs);
                 break;
             case LogEntryKind.Restore:
                 Chain.Advance(slot, entry.Kind, _tables.Restore.Apply(RestoreStep.Decode(entry.Arguments), this, slot));
@@ -488,224 +467,6 @@ internal sealed class Applier
             // Other builds cannot apply the log before this entry.
             Schedule.Ask(0);
         }
-    }
-
-    private void ApplyCommand(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        if (Sessionless.Is(entry.CommandId) && entry.Stamp is { IsClaim: true } claim && !IsClosed)
-        {
-            ApplyOnce(entry, claim, at, applied, outputs);
-            return;
-        }
-
-        if (Sessionless.Is(entry.CommandId))
-        {
-            StoredResult answer = Execute(entry, held: null, at, applied, outputs);
-            Invariant.Require(!answer.IsDeferred, $"the command of slot {at.Slot} waits without a session");
-            return;
-        }
-
-        Admission admission = Sessions.Admit(entry.CommandId, entry.AnsweredUpTo, LogTime, out StoredResult? result);
-        if (admission != Admission.Execute)
-        {
-            _runner.Pass(at.Slot);
-            Chain.Advance(at.Slot, admission, null, CommandOutput.None);
-            applied.Add(new AppliedCommand(entry.CommandId, admission, result));
-            return;
-        }
-
-        if (entry.Stamp is { } stamp && !IsClosed)
-        {
-            ApplyOnce(entry, stamp, at, applied, outputs);
-            return;
-        }
-
-        if (Execute(entry, held: null, at, applied, outputs) is { AwaitsLevel: false } executed)
-        {
-            Sessions.Store(entry.CommandId, executed);
-        }
-    }
-
-    /// <summary>A command with an idempotency key runs only if the key is new.</summary>
-    private void ApplyOnce(in LogEntry entry, IdempotencyStamp stamp, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        StoredResult? first = Sessions.Idempotency.Find(stamp.Id)?.Result;
-        StoredResult? result;
-        if (first is null && !stamp.IsClaim)
-        {
-            result = Execute(entry, held: null, at, applied, outputs);
-            if (result.AwaitsLevel)
-            {
-                return;
-            }
-        }
-        else
-        {
-            result = first switch
-            {
-                null => _tables.Layouts.Sign(StoredResult.Done(at.Slot, default), entry),
-                _ when !CommandPrint.MayRepeat(entry, first) => _tables.Layouts.Sign(IdempotencyTable.Reused(at.Slot), entry),
-                _ => first.IsDeferred ? null : first,
-            };
-            Admission admission = result is null ? Admission.InProgress : Admission.Known;
-            _runner.Pass(at.Slot);
-            Chain.Advance(at.Slot, admission, result, CommandOutput.None);
-            applied.Add(new AppliedCommand(entry.CommandId, admission, result));
-        }
-
-        if (result is not null && !Sessionless.Is(entry.CommandId))
-        {
-            Sessions.Store(entry.CommandId, result);
-        }
-
-        if (first is null)
-        {
-            Sessions.Idempotency.Put(new IdempotencyRecord(stamp.Id, LogTime + stamp.Retention, entry.CommandId, result!));
-            Sessions.Idempotency.KeySeconds += stamp.Retention / TimeSpan.TicksPerSecond;
-        }
-    }
-
-    /// <summary>Applies a leader's entry. A command that leaves the lock queue runs in that entry's slot.</summary>
-    private void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        var command = SystemCommand.DecodeDecided(entry, at.Slot);
-        if (command is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter, LogTime))
-        {
-            Transactions.Remove(waiter);
-            Sessions.EndWait(waiter.CommandId, Execute(waiter.ToCommand(_description.Group, at.Slot, entry.Holder), waiter, at, applied, outputs));
-        }
-        else
-        {
-            var context = new SystemContext(this, at, null, applied, outputs) { IsHolder = Holds(entry.Holder) };
-            Chain.Advance(at.Slot, entry.Kind, command.Apply(context) ? (long)command.Kind : 0);
-        }
-    }
-
-    private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
-    {
-        var context = new SystemContext(this, at, held as Waiter, applied, outputs);
-        bool runsNow = false;
-        SystemCommand? command = null;
-        CommandOutcome outcome;
-        if (IsClosed)
-        {
-            // It was proposed before the leader had applied the entry that closed the group.
-            _runner.Pass(at.Slot);
-            outcome = new(StoredResult.Aborted(at.Slot, RestoreTable.ClosedReason), null, null);
-        }
-        else if (Skipped.Contains(at.Slot))
-        {
-            _runner.Pass(at.Slot);
-            outcome = TransactionRunner.Skip(entry, at.Slot);
-        }
-        else if (entry.Method == TransactionPart.Tag)
-        {
-            _runner.Pass(at.Slot);
-            command = context.Waiter?.Message ?? SystemCommand.DecodeDecided(entry, at.Slot);
-            outcome = new(SealRules.RefuseForeignKeys(command, context) ?? ExecuteSystem(command, entry, context), null, null);
-        }
-        else if (Transactions.IsLocked(entry.Key) || (held is null && MustKeepOrder(entry.Key)))
-        {
-            _runner.Pass(at.Slot);
-            outcome = new(TransactionRunner.Enqueue(entry, at), null, null);
-        }
-        else
-        {
-            // The key of a timer or a message was looked at before its command left its table.
-            if (Expiry is not null && held is null or Waiter)
-            {
-                ExpiryRules.Expire(entry.Key, entry.Holder, context);
-            }
-
-            outcome = Run(entry, held, context, out runsNow);
-        }
-
-        if (_tables.Level >= FeatureLevels.Background)
-        {
-            ErasureRules.Tag(outcome.Result, entry, command, _description.Ring);
-        }
-
-        StoredResult result = Commit(entry, outcome, runsNow, context);
-        if (_type.HasWorkflow && result.KeepsChanges)
-        {
-            WorkflowRefusals.FollowCancel(entry, this);
-        }
-
-        return result;
-    }
-
-    private static StoredResult ExecuteSystem(SystemCommand command, in LogEntry entry, in SystemContext context)
-    {
-        ExpiryRules.ExpireKeysOf(command, entry.Holder, context);
-        return command.Execute(entry, context);
-    }
-
-    /// <summary>A claim makes plain commands wait, and their callers expect them to run in the order in which they were logged.</summary>
-    private bool MustKeepOrder(string key) => _type.HasUniqueRules && Transactions.IsContended(key);
-
-    private CommandOutcome Run(in LogEntry entry, HeldCommand? held, in SystemContext context, out bool hasRun)
-    {
-        CommandOutcome outcome = _runner.Run(entry, held, context.At);
-        hasRun = VoteCodec.Read(outcome.Result) != Vote.StartAgain;
-        if (outcome.Result.KeepsChanges)
-        {
-            NoteLost(_runner.LostValues);
-        }
-        else if (outcome.Tail?.Code is not null)
-        {
-            RejectedByHandler = context.At.Slot;
-        }
-        else if (held is null or Waiter && WorkflowRefusals.TakesOverCancel(entry, outcome.Result, context))
-        {
-            return new(StoredResult.Done(context.At.Slot, default), null, null);
-        }
-
-        return hasRun ? outcome : new(TransactionRunner.PrepareSingle(entry, held, context), null, null);
-    }
-
-    /// <summary>Records a command's result, and makes what it leaves part of the state.</summary>
-    private StoredResult Commit(in LogEntry entry, in CommandOutcome outcome, bool hasRun, in SystemContext context)
-    {
-        (_, Occasion at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
-
-        // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
-        // read again after a restart names an older boot, so nobody runs them a second time.
-        bool isHolder = Holds(entry.Holder);
-
-        // A waiter's session keeps its result, so a retry under its id could never succeed.
-        StoredResult result = outcome.Result.AwaitsLevel && waiter is not null ? outcome.Result with { Code = "" } : outcome.Result;
-        if (result.TakeError() is { } thrown && isHolder)
-        {
-            var failed = new FailedHandler(_type.Contract, entry.Method, entry.Key, at.Slot, thrown);
-            outputs.FailedHandlers.Add(failed with { Trace = TraceOf(entry.CommandId) });
-        }
-
-        // The command of an aborted result runs again, and logs then.
-        if (_runner.TakeLog(entry.Method, entry.Key, at.Slot) is { } log && isHolder && result.Status != CallStatus.Aborted)
-        {
-            outputs.Logs.Add(log with { Trace = TraceOf(entry.CommandId) });
-        }
-
-        if (hasRun && isHolder && !outcome.Result.AwaitsLevel)
-        {
-            Activity?.Count(Contract.Find(entry.Method)!, HandlerKind.Command, entry.Key, result.Status);
-            outcome.Output.ReportDeadLetters(Contract, outputs.FailedWork);
-        }
-
-        _tables.Layouts.Sign(result, entry);
-        result.Reply = isHolder && outcome.Computation is not null ? new RunningReply() : null;
-        ImmutableArray<Func<ReplyContext, ValueTask>> then = outcome.Tail?.Then ?? [];
-        if (isHolder && (outcome.Computation is not null || then.Length > 0))
-        {
-            outputs.Replies.Add(new ReplyWork(entry.CommandId, entry.Key, _type.Contract.Name, outcome.Computation, outcome.Tail ?? ReplyTail.Empty));
-        }
-
-        Chain.Advance(at.Slot, Admission.Execute, result, outcome.Output);
-        applied.Add(new AppliedCommand(entry.CommandId, Admission.Execute, result));
-        outcome.Output.Commit(_tables, applied);
-        Producers.Note(entry.Method, outcome.Output);
-        Keepers.Note(entry.Method, result, outcome.Output);
-        return result;
     }
 
     private void Pass(Slot slot, UInt128? stateHash)

@@ -60,13 +60,14 @@ internal static class ErasureRules
     }
 
     /// <summary>Notes in a new result the keys whose data it may hold.</summary>
-    public static void Tag(StoredResult result, in LogEntry entry, SystemCommand? command, string ring)
+    public static void Tag(StoredResult result, in LogEntry entry, SystemCommand? command, Applier applier)
     {
-        if (!result.MayHoldData || Sessionless.Is(entry.CommandId))
+        if (applier.Tables.Level < FeatureLevels.Background || !result.MayHoldData || Sessionless.Is(entry.CommandId))
         {
             return;
         }
 
+        string ring = applier.Description.Ring;
         result.Owner = entry.Method == MachineContract.TransactionTag ? KeyTag.None : KeyTag.Of(ring, entry.Key);
         if (command is BeginTransaction or PreparePart)
         {

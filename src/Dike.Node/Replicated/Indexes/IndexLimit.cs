@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Rejects a command that takes its key past the limit on index entries. Replicas may declare different indexes, so the ones that count are
-/// those that the leader has logged with the batch. Owned by the <see cref="CommandRunner"/>.
+/// those that the leader has logged with the batch. Owned by the <see cref="CommandRules"/>.
 /// </summary>
 internal sealed class IndexLimit(MachineType type, StateTable states)
 {

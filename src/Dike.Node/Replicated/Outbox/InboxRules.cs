@@ -18,7 +18,7 @@ internal static class InboxRules
         }
 
         Begin(item, applier);
-        StoredResult result = applier.Execute(item, entry.Holder, context);
+        StoredResult result = applier.Commands.Execute(item, entry.Holder, context);
         if (LocalCommits.KeepsItem(result))
         {
             table.Cause = default;

@@ -115,7 +115,7 @@ internal static class WorkflowRefusals
     {
         Applier applier = context.Applier;
         if (result.KeepsChanges || !applier.Type.HasWorkflow || applier.Tables.Level < FeatureLevels.HeardRefusals
-            || applier.RejectedByHandler == context.At.Slot || applier.Contract.Find(method)?.Name is not { } command)
+            || applier.Commands.Rules.RejectedByHandler == context.At.Slot || applier.Contract.Find(method)?.Name is not { } command)
         {
             return false;
         }

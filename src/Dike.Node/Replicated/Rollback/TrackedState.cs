@@ -5,7 +5,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Checks and rolls back commands on machines with state collections. A <see cref="ChangeLog"/> covers the collections.
-/// The other members are exported, and restored into a new machine that shares the collections. Owned by the <see cref="CommandRunner"/>.
+/// The other members are exported, and restored into a new machine that shares the collections. Owned by the <see cref="Rollbacks"/>.
 /// </summary>
 internal sealed class TrackedState(MachineType type)
 {

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// <param name="sessions">The sessions.</param>
 /// <param name="contract">The machine's contract.</param>
 /// <param name="findings">Where the command that runs notes what it learns here, or null.</param>
-#pragma warning disable CA1001 // As for CommandRunner: the scratch lives as long as the group.
+#pragma warning disable CA1001 // As for HandlerInvoker: the scratch lives as long as the group.
 internal sealed class GroupTickets(SessionTable sessions, MachineContract contract, Func<CommandFindings?> findings) : TicketDesk
 #pragma warning restore CA1001
 {

@@ -37,7 +37,7 @@ internal static class TimerRules
             applier.Timers.Add(timer.Repeated(applier.LogTime) with { IdOrigin = timer.IdOrigin ?? Adopt(context) });
         }
 
-        StoredResult result = applier.Execute(timer, entry.Holder, context);
+        StoredResult result = applier.Commands.Execute(timer, entry.Holder, context);
         if (result.AwaitsLevel)
         {
             var later = new TimerId(applier.LogTime + TimeSpan.TicksPerSecond, slot, 0);

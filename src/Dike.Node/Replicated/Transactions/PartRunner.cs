@@ -93,7 +93,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         }
 
         _pending.ForEach(static pending => pending.Log.Undo());
-        runner.Tickets.Promised.Clear();
+        runner.Handler.Tickets.Promised.Clear();
         if (refusal is null)
         {
             effects = new TransactionEffects([.. _changes.Values], _output)
@@ -135,7 +135,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, _single?.Holder ?? default, step.Method, step.Key, step.Arguments);
         CommandOutcome outcome =
             runner.RunOnCopy(ref machine, entry, _single?.Held, _at with { Header = header }, pending?.Log, out CommandContext? context);
-        HandlerLog? log = runner.TakeLog(step.Method, step.Key, _at.Slot);
+        HandlerLog? log = runner.Handler.TakeLog(step.Method, step.Key, _at.Slot);
         if (lacksKey && !runner.Erasure.KeepOnlyErasure(context, outcome.Result, step.Method))
         {
             return StoredResult.NotFound(_at.Slot);
@@ -216,12 +216,12 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
 
     private PendingChanges? BeginChanges()
     {
-        if (!runner.Type.HasStateCollections)
+        if (!applier.Type.HasStateCollections)
         {
             return null;
         }
 
-        _pending.Add(new PendingChanges(runner.Type));
+        _pending.Add(new PendingChanges(applier.Type));
         return _pending[^1];
     }
 
@@ -241,7 +241,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         _timersSet += context?.Timers.Count ?? 0;
         foreach ((CommandId answered, _) in output.Answers)
         {
-            runner.Tickets.Promised.Add(answered);
+            runner.Handler.Tickets.Promised.Add(answered);
         }
 
         return null;

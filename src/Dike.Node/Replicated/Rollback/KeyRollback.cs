@@ -1,0 +1,52 @@
+namespace Dike.Node.Replicated;
+
+/// <summary>
+/// One way to take back what a handler has done to its key's machine, because a handler may throw or reject after it has written.
+/// The <see cref="CommandRunner"/> calls the methods in the order in which they are declared.
+/// </summary>
+/// <param name="checksState">Whether the state that each command leaves goes through <see cref="Settle"/>.</param>
+/// <param name="log">Takes the changes of state collections, or null.</param>
+internal abstract class KeyRollback(bool checksState, ChangeLog? log = null)
+{
+    public bool ChecksState => checksState;
+
+    public ChangeLog? Log => log;
+
+    /// <returns>Why the machine could not be restored, so that the command must not run; or null.</returns>
+    public virtual Exception? Prepare(ref KeptMachine kept) => null;
+
+    /// <summary>The group may refuse the command after its handler has succeeded.</summary>
+    public virtual void ExpectOverruling(object machine)
+    {
+    }
+
+    /// <summary>Checks that a restore would give back the state that a handler has left. It serves new machines and copies too.</summary>
+    public virtual Settlement Settle(ref KeptMachine kept, ChangeLog? changes, out Exception? failure)
+    {
+        failure = null;
+        return Settlement.Done;
+    }
+
+    /// <summary>Gives the key the machine as it was before the command.</summary>
+    /// <exception cref="GroupHaltedException">That has failed.</exception>
+    public abstract void Undo(ref KeptMachine kept, uint method, in CommandOutcome outcome);
+
+    /// <summary>The command has succeeded, and the key keeps its machine.</summary>
+    public virtual void Keep(ref KeptMachine kept, in LogEntry entry)
+    {
+    }
+
+    /// <summary>The command has ended, in whatever way.</summary>
+    public virtual void End()
+    {
+    }
+
+    protected static bool HasRejectedBeforeWriting(MachineType type, uint method, in CommandOutcome outcome) =>
+        outcome.IsRejectedByHandler && type.IsGuarded(method);
+
+    protected static GroupHaltedException NotRestored(HandlerInvoker handler, Exception failure) => new(
+        handler.At.Slot,
+        $"the command failed and the state of key '{PlainText.Escape(handler.Key)}' before it cannot be imported again: "
+        + $"{failure.GetType()}: {failure.Message}",
+        failure);
+}
