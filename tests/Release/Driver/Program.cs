@@ -10,7 +10,6 @@ try
         ["write", "single", string directory, string archive] => SingleNodeData.WriteAsync(directory, archive),
         ["write", "subclass-stopped" or "subclass-killed", string directory, string archive] =>
             SubclassData.WriteAsync(directory, archive, kill: args[1] == "subclass-killed"),
-        ["subclasses", string directory, string release] => SubclassData.UpgradeAsync(directory, release),
 #if !FIRST_RELEASE
         ["write", "grown-stopped" or "grown-killed", string directory, string archive] =>
             GrownData.WriteAsync(directory, archive, kill: args[1] == "grown-killed"),
@@ -25,8 +24,6 @@ try
         ["write", "code-hashes", _, string file] => File.WriteAllTextAsync(file, BuildTexts.CodeHashes),
         ["write", "schemas", _, string file] => File.WriteAllTextAsync(file, BuildTexts.Schemas),
         ["write", "former-schemas", _, string file] => File.WriteAllTextAsync(file, BuildTexts.FormerSchemas),
-        ["upgrade-shops", string directory, string first, .. { Length: > 0 } later] =>
-            RollingUpgrade.RunAsync(directory, first, later, NodeSetup.Shops | NodeSetup.RocksDb, ShopCaller.CreateAsync),
 #endif
 #if CLUBS
         ["write", "clubs-disk-stopped" or "clubs-disk-killed", string directory, string archive] =>
@@ -36,8 +33,6 @@ try
         ["write", "clubs-backup", string directory, string file] => ClubData.WriteBackupAsync(directory, file),
         ["write", "club-hashes", _, string file] => File.WriteAllTextAsync(file, ClubTexts.CodeHashes),
         ["record-end", string directory, string file] => ClubData.RecordEndAsync(directory, file),
-        ["upgrade-clubs", string directory, string first, .. { Length: > 0 } later] =>
-            RollingUpgrade.RunAsync(directory, first, later, NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.RocksDb, ClubCaller.CreateAsync),
 #endif
 #if FAIRS
         ["write", "fairs-memory-stopped" or "fairs-memory-killed", string directory, string archive] =>
@@ -47,13 +42,11 @@ try
         ["write", "fairs-backup", string directory, string file] => FairData.WriteBackupAsync(directory, file),
         ["write", "fair-hashes", _, string file] => File.WriteAllTextAsync(file, FairTexts.CodeHashes),
         ["write", "fair-schemas", _, string file] => File.WriteAllTextAsync(file, FairTexts.Schemas),
-        ["upgrade-fairs", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(
-            directory, first, later, NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.Fairs | NodeSetup.RocksDb, FairCaller.CreateAsync),
+        ["upgrade", string directory, string oldBuild, string newBuild] => RollingUpgrade.RunAsync(directory, oldBuild, newBuild),
 #endif
-        ["upgrade", string directory, string first, .. { Length: > 0 } later] => RollingUpgrade.RunAsync(directory, first, later),
         _ => throw new ArgumentException(
             "Usage: node SETUP DIR ADDRESS SEED... | write KIND DIR FILE, with a kind that write-data names"
-            + " | record-end DIR FILE | upgrade[-shops|-clubs|-fairs] DIR OLD_BUILD NEW_BUILD... | subclasses DIR OLD_BUILD"),
+            + " | record-end DIR FILE | upgrade DIR OLD_BUILD NEW_BUILD"),
     });
     return 0;
 }

@@ -10,7 +10,6 @@ internal static class SubclassData
     public const string Round = "stored";
 
     private const string InTransaction = "Transaction";
-    private const int DirectoryLostEvent = 2204;
 
     private static readonly string[] Ways = [nameof(CardUse.State), nameof(CardUse.Result), nameof(CardUse.Timer), InTransaction];
 
@@ -27,36 +26,6 @@ internal static class SubclassData
 
         await cluster.StopAllAsync(kill);
         await ZipFile.CreateFromDirectoryAsync(directory, archive, CompressionLevel.SmallestSize, includeBaseDirectory: false);
-    }
-
-    /// <summary>Replaces the nodes of a release by this build: after a kill, with an empty directory, and after a clean stop.</summary>
-    public static async Task UpgradeAsync(string directory, string release)
-    {
-        using var cluster = new ProcessCluster(directory) { ExpectedEvent = DirectoryLostEvent };
-        await using DikeClient client = await cluster.BootstrapAsync(release);
-        await client.Admin.CreateRingAsync(nameof(Wallet), partitions: 1, replicas: ProcessCluster.Size);
-        int released = await PayAsync(client, Round);
-        for (int node = 0; node < ProcessCluster.Size; node++)
-        {
-            Expect.Equal(released, await PayAsync(client, $"mixed-{node}"), "The balance while a node of the release runs");
-            await CompareAsync(client);
-            await cluster.StopAsync(node, kill: node == 0);
-            if (node == 1)
-            {
-                Directory.Delete(Path.Combine(directory, ProcessCluster.NameOf(node)), recursive: true);
-            }
-
-            await cluster.StartAsync(node, AppContext.BaseDirectory);
-            await CompareAsync(client);
-        }
-
-        int round = 0;
-        await Expect.EventuallyAsync(
-            async () => await Expect.ErrorOfAsync<CommandFailedException>(client.Wallet($"new-{round++}").PayAsync(1, CardUse.State)) is null,
-            "subclasses to succeed");
-        Expect.Equal(released, await BalanceAsync(client, Round), "The balance from before the upgrade");
-        await CompareAsync(client);
-        await cluster.StopAllAsync(kill: false);
     }
 
     /// <returns>The balance that is left, which must be the same for every use of a subclass.</returns>

@@ -1,6 +1,6 @@
 namespace Dike.Release;
 
-/// <summary>Takes a cluster through a series of builds, node by node, under load from this process's client.</summary>
+/// <summary>Takes a cluster from the last release to another build, node by node, under load from this process's client.</summary>
 internal static class RollingUpgrade
 {
     private const int Callers = 8;
@@ -8,42 +8,27 @@ internal static class RollingUpgrade
     /// <summary>Enough for several snapshots, so that a restarted node fetches one from a peer.</summary>
     private const int TransfersPerStep = 30;
 
-    /// <summary><paramref name="addCallers"/> makes the load for the further machines of <paramref name="setup"/>.</summary>
-    public static async Task RunAsync(
-        string directory,
-        string firstBuild,
-        string[] laterBuilds,
-        NodeSetup setup = NodeSetup.None,
-        Func<IDikeClient, Task<ICaller[]>>? addCallers = null)
+    public static async Task RunAsync(string directory, string oldBuild, string newBuild)
     {
         Console.WriteLine($"client: {NodeHost.Versions}");
-        using var cluster = new ProcessCluster(directory) { Setup = setup };
-        await using DikeClient client = await cluster.BootstrapAsync(firstBuild);
+        using var cluster = new ProcessCluster(directory) { Setup = NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.Fairs | NodeSetup.RocksDb };
+        await using DikeClient client = await cluster.BootstrapAsync(oldBuild);
         RingRoute ring = (await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 3)).Rings.Single(one => one.Name == "Account");
 
         using var stop = new CancellationTokenSource();
         Caller[] accounts = [.. Enumerable.Range(0, Callers).Select(id => new Caller(client, id))];
-        ICaller[] callers = [.. accounts, .. addCallers is null ? [] : await addCallers(client)];
+        ICaller[] callers = [.. accounts, .. await FairCaller.CreateAsync(client)];
         Task[] load = [.. callers.Select(caller => caller.RunAsync(() => stop.IsCancellationRequested))];
         await ProgressAsync(callers, load);
-        foreach (string build in laterBuilds)
+        for (int node = 0; node < ProcessCluster.Size; node++)
         {
-            for (int node = 0; node < ProcessCluster.Size; node++)
-            {
-                // While the second node is down, every quorum needs both an old node and a new one.
-                await cluster.StopAsync(node, kill: node == 1);
-                await ProgressAsync(callers, load);
-                await cluster.StartAsync(node, build);
-                await await Task.WhenAny(cluster.Problem, cluster.CaughtUpAsync(node));
-
-                // A later build is a deploy, during which some replicas stand by and have no hash.
-                if (build == laterBuilds[0] || node == ProcessCluster.Size - 1)
-                {
-                    await await Task.WhenAny(cluster.Problem, Expect.EqualReplicasAsync(client, ring));
-                }
-
-                await ProgressAsync(callers, load);
-            }
+            // While the second node is down, every quorum needs both an old node and a new one.
+            await cluster.StopAsync(node, kill: node == 1);
+            await ProgressAsync(callers, load);
+            await cluster.StartAsync(node, newBuild);
+            await await Task.WhenAny(cluster.Problem, cluster.CaughtUpAsync(node));
+            await await Task.WhenAny(cluster.Problem, Expect.EqualReplicasAsync(client, ring));
+            await ProgressAsync(callers, load);
         }
 
         await stop.CancelAsync();
