@@ -20,7 +20,7 @@ function drawMachines({ rings, silent }) {
     show(
         "machines",
         rows.length > 0 ? table(headings, rows) : note("No rings to show."),
-        silent.length > 0 ? note(`Calls and bytes are missing for nodes that are down or run an older release: ${silent.join(", ")}.`) : []);
+        silent.length > 0 ? note(`Calls and bytes are missing for nodes that do not answer: ${silent.join(", ")}.`) : []);
 }
 
 function drawMethods(methods) {

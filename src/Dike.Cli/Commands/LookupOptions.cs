@@ -72,7 +72,6 @@ internal sealed class LookupOptions
         return new([.. page.Items.Select(one => (StoredScalars.TextOf(lookup.Query.Next!, one.Value), (long?)one.Count))], null, page.NextCursor);
     }
 
-    /// <summary>Nodes of release 0.4 answer only a look-up without an offset or a count.</summary>
     private async Task<DikeOffsetPage<(string, long?)>> ReadKeysAsync(ParseResult parsed, IndexScan<string> lookup, int limit, bool hasPlace)
     {
         string? cursor = parsed.GetValue(_cursor);

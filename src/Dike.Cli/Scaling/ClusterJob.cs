@@ -52,7 +52,7 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         return await OrderAsync(order, waits);
 
         // Other changes of members can follow a cancelled reseed, so only the replica's id proves that it was replaced.
-        static bool IsNew(ReplicaPosition? after, ReplicaPosition? before) => after is not null && (after.Id == 0 || after.Id != before?.Id);
+        static bool IsNew(ReplicaPosition? after, ReplicaPosition? before) => after is not null && after.Id != before?.Id;
     }
 
     public async Task<int> RecoverAsync(string ring, int partition, bool isConfirmed, bool waits)
@@ -175,18 +175,8 @@ internal sealed class ClusterJob(Terminal terminal, IDikeAdmin admin, bool json,
         (status.IsBalanced ? Order.Balance.Result : $"Moves left: {status.MovesLeft}; {status.WaitsFor}.")
         + (status.IsPaused ? " 'dike rebalance resume' ends the pause." : "");
 
-    /// <summary>A node of release 0.2 cannot tell. Its replica gets the id 0.</summary>
-    private async Task<ReplicaPosition?> InspectAsync(string node, int group)
-    {
-        try
-        {
-            return await ((ClusterAdminClient)admin.Cluster).InspectAsync(node, group, cancellationToken);
-        }
-        catch (DikeConfigurationException)
-        {
-            return new ReplicaPosition { Node = node };
-        }
-    }
+    private Task<ReplicaPosition?> InspectAsync(string node, int group) =>
+        ((ClusterAdminClient)admin.Cluster).InspectAsync(node, group, cancellationToken);
 
     private Task<RoutingTable> RoutesAsync() => admin.GetCompleteRoutesAsync(ring: null, cancellationToken);
 

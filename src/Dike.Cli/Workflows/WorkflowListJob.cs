@@ -51,7 +51,7 @@ internal sealed class WorkflowListJob(Terminal terminal, WorkflowPhase? phase, i
         }
     }
 
-    /// <returns>Null if a leader has no index, as in release 0.4, or cannot answer from it.</returns>
+    /// <returns>Null if a leader cannot answer from the index.</returns>
     private static async Task<Dictionary<WorkflowPhase, long>?> TryCountAsync(WorkflowRing ring)
     {
         try

@@ -54,7 +54,8 @@ internal sealed class SeedPoll(LocalNode local, TransportLimits limits, Founding
                 Frame hello = await receiver.HelloAnswer.WaitAsync(AskTimeout, Platform.Time, cancellationToken).ConfigureAwait(false);
                 if (hello is Refused refused)
                 {
-                    throw Refusal.Configuration($"Seed {seed} refuses this node: {refused.Reason}. Correct Dike:Cluster:Name or Dike:Cluster:Seeds.");
+                    string remedy = ProtocolRefusal.NamesUpgrade(refused.Reason) ? "" : " Correct Dike:Cluster:Name or Dike:Cluster:Seeds.";
+                    throw Refusal.Configuration($"Seed {seed} refuses this node: {refused.Reason}.{remedy}");
                 }
 
                 connection.Send(FrameKind.FoundingProbe, probe.Write);

@@ -38,9 +38,6 @@ internal sealed class Acceptor(LocalNode local, PeerBoots boots, ShardQueue queu
     /// <summary>What the calls of one client may hold on this node, in bytes.</summary>
     public long MaxConnectionInFlightBytes { get; init; } = ConnectionBudget.DefaultMaxBytes;
 
-    /// <summary>Whether a client is connected that knows nothing of splits.</summary>
-    public bool HasOlderClient => _connections.Any(one => one.Value.Inbound is { IsClient: true, Protocol: < Protocols.Splits });
-
     /// <summary>Now, in the time of <see cref="PeerBoots"/>.</summary>
     public long Moment => boots.Moment;
 

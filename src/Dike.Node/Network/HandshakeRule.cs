@@ -18,19 +18,14 @@ internal static class HandshakeRule
     public static string? Refuse(Hello hello, LocalNode local)
     {
         string self = local.Identity.Name;
-        if (Protocols.Choose(hello) is null)
+        if (ProtocolRefusal.Of(hello, self) is { } refusal)
         {
-            return $"protocol {hello.Protocol} is not spoken here; node '{self}' speaks protocol {Protocols.Oldest} to {Protocols.Newest}";
+            return refusal;
         }
 
         if (hello.Role == ConnectionRole.Founding)
         {
             return null; // It asks who is there; what it makes of the answer is FoundingRule's business, on its side.
-        }
-
-        if (hello.Role == ConnectionRole.Client && Protocols.Choose(hello) < Protocols.Splits && local.Exchanger?.Maps.Current?.Split is { } split)
-        {
-            return $"ring '{split.Ring}' is being split, and this client's release could miss keys meanwhile{Refused.AskLater}";
         }
 
         return hello.ClusterName.Length > 0 && hello.ClusterName != local.ClusterName
@@ -135,15 +130,12 @@ internal static class HandshakeRule
     private static string? RefuseCalls(Hello hello, LocalNode local)
     {
         bool isNew = !local.HasPeer;
-        bool sharesIndexes = hello.Extensions.Protocol >= Protocols.IndexSelections;
         IEnumerable<string> refusals =
             from machine in local.Machines.Names
             let own = MachineSchema.Parse(local.Contracts, machine)
             let other = MachineSchema.Parse(hello.Contracts, machine)
             where own.IsStrict && other.IsStrict && own.Text != other.Text
-            let ofIndexes = sharesIndexes
-                ? IndexedBuild.Parse(local.Contracts, machine).ConflictsWith(IndexedBuild.Parse(hello.Contracts, machine))
-                : []
+            let ofIndexes = IndexedBuild.Parse(local.Contracts, machine).ConflictsWith(IndexedBuild.Parse(hello.Contracts, machine))
             from conflict in new BuildComparison(isNew ? other : own, isNew ? own : other).Conflicts.Concat(ofIndexes)
             select $"calls of {machine} {CallsWouldFail} of nodes '{local.Identity.Name}' and '{hello.NodeName}'. Stop all nodes "
                 + $"before you start the new build, or change the build of '{(isNew ? local.Identity.Name : hello.NodeName)}': "

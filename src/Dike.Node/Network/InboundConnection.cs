@@ -33,8 +33,6 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     /// <inheritdoc/>
     public ConnectionBudget Budget { get; } = new(acceptor.MaxConnectionInFlightBytes) { QueuedAnswerBytes = () => connection.QueuedBytes };
 
-    public ushort Protocol { get; private set; }
-
     public ushort FeatureLevel { get; private set; }
 
     /// <summary>Whether a Hello has been accepted or refused.</summary>
@@ -75,7 +73,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             answer = new CallResult(large.Correlation, CallStatus.LeadershipLost, Outcome.Unknown, 0, CallResult.CongestedCode, "", default);
         }
 
-        if (!connection.Send(answer.ForProtocol(Protocol)))
+        if (!connection.Send(answer))
         {
             // A caller that does not read its answers must notice that one is lost: it asks again on a new connection, under the same command id.
             connection.Abort("it does not read its answers");
@@ -197,11 +195,10 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             acceptor.Gate.OnWelcomed(connection);
         }
 
-        Protocol = Protocols.Choose(hello)!.Value;
         FeatureLevel = hello.Extensions.FeatureLevel;
 
         // The Welcome is queued before the role is open: it is the first frame the other end sees.
-        connection.Send(acceptor.Local.MakeWelcome(hello.Role, Protocol));
+        connection.Send(acceptor.Local.MakeWelcome(hello.Role, Protocols.Choose(hello)!.Value));
         if (HandshakeRule.IsOwn(hello, acceptor.Local))
         {
             // A node that dials all seeds finds itself among them and learns from the Welcome which one it is. The connection never gets a role: whatever

@@ -54,14 +54,8 @@ internal sealed class LocalNode(
     /// <summary>Called with the handshake of a member that is let in, before its frames are read. It may write to the disk.</summary>
     public Action<Hello>? OnPeer { get; set; }
 
-    /// <summary>
-    /// The same with the notes that help a client of another build to convert calls. Older clients take them for comments. Null if a Welcome may
-    /// have no room for them.
-    /// </summary>
+    /// <summary>The same with the notes that help a client of another build to convert calls. Null if a Welcome may have no room for them.</summary>
     public string? Schemas { get; init => field = 2 * Encoding.UTF8.GetByteCount(value ?? "") <= maxFrameBytes ? value : null; }
-
-    /// <inheritdoc cref="MachineContract.PublishedToOlder"/>
-    private string SchemasForOlder => field ??= string.Concat(Machines.Names.Select(name => Machines.Find(name)!.Contract.PublishedToOlder));
 
     /// <summary>The cluster in which this node takes part, or null: set when its journal is recovered, and then members and clients are let in.</summary>
     public ClusterMembership? Membership { get => Volatile.Read(ref _membership); set => Volatile.Write(ref _membership, value); }
@@ -115,12 +109,9 @@ internal sealed class LocalNode(
             Protocol = protocol,
             Culture = CultureFor(role),
             AwaitsRestore = role == ConnectionRole.Client && AwaitsRestore(),
-            Limits = role == ConnectionRole.Client && protocol >= Protocols.Background ? Limits : null,
+            Limits = role == ConnectionRole.Client ? Limits : null,
         },
-        Contracts = role != ConnectionRole.Client ? ""
-            : Schemas is null ? Contracts
-            : protocol < Protocols.CallerSchema ? SchemasForOlder
-            : Schemas,
+        Contracts = role == ConnectionRole.Client ? Schemas ?? Contracts : "",
     };
 
     private string? CultureFor(ConnectionRole role) => role == ConnectionRole.Peer ? Culture : null;

@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Network;
 
 /// <summary>
-/// Question and answer on a bootstrap connection, from protocol 2. It works between nodes that do not know each other: by it a node joins,
+/// Question and answer on a bootstrap connection. It works between nodes that do not know each other: by it a node joins,
 /// announces a new address or data directory, and learns that it was removed.
 /// </summary>
 /// <param name="ClusterId">The sender's cluster.</param>

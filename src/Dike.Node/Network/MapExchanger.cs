@@ -122,9 +122,9 @@ internal sealed class MapExchanger(
                 connection.Send(local.MakeHello(ConnectionRole.Founding));
                 Frame hello = await receiver.HelloAnswer.WaitPinnedAsync(AskTimeout, local.Platform.Time, cancellationToken)
                     .ConfigureAwait(false);
-                if (hello is not Welcome { Extensions.Protocol: >= Protocols.Layout } welcome)
+                if (hello is not Welcome welcome)
                 {
-                    string obstacle = (hello as Refused)?.Reason ?? $"the node at {question.Dialed} runs an older release of Dike; upgrade all nodes";
+                    string obstacle = ((Refused)hello).Reason;
                     return new MapExchange(Guid.Empty, new NodeClaim("", 0, "", "", IsJoining: false), 0) { Obstacle = obstacle };
                 }
 

@@ -40,8 +40,12 @@ internal sealed class OutboundConnection(NodePlatform platform) : IFrameReceiver
         Fail(_founding, reason);
     }
 
-    private static Frame Verify(Frame answer, IConnection connection) =>
-        answer is Welcome welcome && connection.RemoteIdentity?.RefuseAsNode(welcome.NodeName) is { } problem ? new Refused(problem) : answer;
+    private static Frame Verify(Frame answer, IConnection connection) => answer switch
+    {
+        Welcome welcome when connection.RemoteIdentity?.RefuseAsNode(welcome.NodeName) is { } problem => new Refused(problem),
+        Refused refused => new Refused(ProtocolRefusal.Explain(refused.Reason, isClient: false)),
+        _ => answer,
+    };
 
     private static void Fail<T>(TaskCompletionSource<T> waiting, string reason)
     {

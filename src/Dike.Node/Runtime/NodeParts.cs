@@ -133,7 +133,6 @@ internal sealed class NodeParts
         FirstNodes = FirstMap?.Nodes,
         Claim = Local.Exchanger!.Claim,
         TrustsAddresses = () => Addresses.TrustsMap,
-        HasOlderClient = () => Acceptor.HasOlderClient,
         MaxMoves = Options.Cluster.MaxMoves,
         MaxFrameBytes = Limits.MaxFrameBytes,
         ReplaceAfterTicks = (long?)(Options.Cluster.ReplaceAfter / Options.HeartbeatInterval),

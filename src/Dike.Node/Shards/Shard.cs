@@ -246,7 +246,7 @@ internal sealed class Shard
                 _orders.Begin(asked.Sink, asked.Order, shared);
                 break;
             case StatusAsked asked:
-                NodeNotices? notices = asked.Notices is { } own ? Health.AddTo(own) : null;
+                NodeNotices notices = asked.Notices is { } own ? Health.AddTo(own) : NodeNotices.None;
                 asked.Sink.Answer(StatusPages.Make(asked.Question, _setup, _groups, _opener, _space.Reason) with { Notices = notices });
                 break;
             case BackupRequest request:

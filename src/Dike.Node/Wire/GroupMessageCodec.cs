@@ -112,7 +112,7 @@ internal static class GroupMessageCodec
             PaxosCodec.Write(writer, report.Snapshot);
         }
 
-        // Only a replica that applies names a successor. The others use that field, which protocol 4 leaves 0 and matches only with build ids.
+        // Only a replica that applies names a successor. The others use that field for their quarantined slot.
         writer.UInt64(report.Role == DeployRole.Applies ? report.Successor : ((ulong)report.Quarantined.Value << 1) | (report.IsHeld ? 1UL : 0));
         writer.Int64(report.Applied.Value);
         writer.Int64(report.LastChange.Value);

@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Testing.Checkers;
 
 /// <summary>What a client asked for.</summary>
@@ -78,4 +80,8 @@ internal sealed record WitnessEntry(
     long LogTime = 0,
     long SessionExpiry = 0,
     ulong AnsweredUpTo = 0,
-    int Version = 1);
+    int Version = 1)
+{
+    /// <summary>Null for a command. Otherwise the entry is a client's release of these results, and has no session or key.</summary>
+    public IReadOnlyList<SessionRelease>? Releases { get; init; }
+}

@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Testing.Checkers;
 
 /// <summary>
@@ -40,7 +42,21 @@ internal sealed class SessionModel
             return "it had been answered";
         }
 
+        if (session.Releases.Exists(release => entry.CommandId.Sequence <= release.Through && !release.Kept.Contains(entry.CommandId.Sequence)))
+        {
+            return "its result had been released";
+        }
+
         return session.Executed.Add(entry.CommandId.Sequence) ? null : "it had been executed";
+    }
+
+    /// <summary>Takes the releases of an entry, in slot order. A release neither opens a session nor puts off its expiry.</summary>
+    public void Release(IEnumerable<SessionRelease> releases)
+    {
+        foreach (SessionRelease release in releases)
+        {
+            _sessions.GetValueOrDefault((release.SessionStart, release.SessionNonce))?.Releases.Add(release);
+        }
     }
 
     private void Expire(long expiry)
@@ -68,5 +84,7 @@ internal sealed class SessionModel
         public ulong AnsweredUpTo { get; set; }
 
         public SortedSet<ulong> Executed { get; } = [];
+
+        public List<SessionRelease> Releases { get; } = [];
     }
 }

@@ -112,6 +112,12 @@ internal sealed class WitnessLog
             return string.Create(CultureInfo.InvariantCulture, $"it was decided at {entry.DecidedAt} µs, the slot before it only at {lastDecided} µs.");
         }
 
+        if (entry.Releases is { } releases)
+        {
+            group.Sessions.Release(releases);
+            return null;
+        }
+
         if (groupOf(entry.Key) != entry.Group)
         {
             return string.Create(CultureInfo.InvariantCulture, $"key '{entry.Key}' belongs to group {groupOf(entry.Key)}.");

@@ -3,6 +3,7 @@ using System.Globalization;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Testing.Checkers;
+using Dike.Wire;
 
 namespace Dike.Testing.Simulation;
 
@@ -70,8 +71,15 @@ internal sealed class DecidedLog(Action onRaised)
                     logTime,
                     decoded.Header.SessionExpiry,
                     entry.AnsweredUpTo,
-                    version.Of(decoded.Header.MachineVersion)));
+                    version.Of(decoded.Header.MachineVersion))
+                {
+                    Releases = ReleasesOf(entry),
+                });
             }
         }
     }
+
+    private static SessionRelease[]? ReleasesOf(in LogEntry entry) => CallPurposes.Of(entry.Method, entry.Arguments.Span) == CallPurpose.Release
+        ? [.. ((ReleaseResults)SystemCommand.Decode(entry.Arguments.Span)).Releases]
+        : null;
 }

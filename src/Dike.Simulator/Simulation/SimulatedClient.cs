@@ -215,7 +215,8 @@ internal sealed class SimulatedClient : IClientShell
         }
 
         // A command that was begun without a note of it has none: nobody judges it.
-        if (frame is Call { IsQuery: false } call && _sent.TryGetValue(SentCommand.ArgumentOf(call), out SentCommand? sent))
+        if (frame is Call { IsQuery: false, Purpose: not CallPurpose.Release } call
+            && _sent.TryGetValue(SentCommand.ArgumentOf(call), out SentCommand? sent))
         {
             bool isFirst = sent.Last is null;
             sent.Sent(call);

@@ -99,11 +99,10 @@ internal sealed class AdminClient(ClientShell shell, TimeProvider time, TimeSpan
                 groups.AddRange(page.Groups);
                 if (!page.HasMore)
                 {
-                    FeatureLevelStatus level = page.FeatureLevel ?? new(FeatureLevels.Initial, FeatureLevels.Initial, null);
-                    NodeNotices notices = page.Notices ?? NodeNotices.None;
+                    NodeNotices notices = page.Notices;
                     status = status with { Findings = notices.Findings, Warnings = notices.Warnings, Outboxes = notices.Outboxes };
                     status = status with { Consumers = notices.Consumers, Backup = notices.Backup };
-                    return status with { Boot = page.Boot, Shortage = page.Shortage, FeatureLevel = level, Groups = [.. groups] };
+                    return status with { Boot = page.Boot, Shortage = page.Shortage, FeatureLevel = page.FeatureLevel, Groups = [.. groups] };
                 }
             }
         }

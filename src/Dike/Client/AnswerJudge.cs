@@ -68,9 +68,9 @@ internal static class AnswerJudge
         CallResult { Outcome: Outcome.Refused } when call.Request is KeyedRequest { TakesRefusals: true } => new Verdict(VerdictKind.End),
         CallResult { Code: CallResult.IdReusedCode or CallResult.SplitCode } when call.Request is KeyedRequest { SkipsOtherForms: true } =>
             new Verdict(VerdictKind.End),
-        CallResult { Status: CallStatus.ContractMismatch or CallStatus.Overloaded, Message: not CallResult.NodeStops }
+        CallResult { Status: CallStatus.ContractMismatch or CallStatus.Overloaded }
             when call.Request is KeyedRequest { IsDelivery: true } => new Verdict(VerdictKind.End),
-        CallResult { Status: CallStatus.Overloaded, Message: not CallResult.NodeStops } when call.Request is ToolRequest { ReleasesIn: not null } =>
+        CallResult { Status: CallStatus.Overloaded } when call.Request is ToolRequest { ReleasesIn: not null } =>
             new Verdict(VerdictKind.PauseHere),
         CallResult { Status: CallStatus.ContractMismatch, Code: CallResult.UnknownIndexCode } unknown when call.Rounds < RoundsForUnknownIndex =>
             new Verdict(VerdictKind.PauseHere) { Note = unknown.Message },
@@ -129,7 +129,6 @@ internal static class AnswerJudge
             CallStatus.ReplyElsewhere =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"applied it, says '{message}' has the reply", MayBeApplied = true, IsFromLeader = true },
             CallStatus.Expired => new Verdict(VerdictKind.AwaitDeadline) { Note = "found the deadline passed", MayBeApplied = outcome == Outcome.Unknown },
-            CallStatus.Overloaded when message == CallResult.NodeStops => new Verdict(VerdictKind.TryElsewhere) { Note = "is stopping" },
             CallStatus.Overloaded when code == CallResult.FullCode && !call.MayBeApplied =>
                 new Verdict(VerdictKind.End) { Error = Fail.NodeFull(call, message, link, TimeSpan.FromTicks(slot)) },
             CallStatus.Overloaded => JudgeOverload(call, message, link),

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Collections.Immutable;
 using Dike.Migration;
 using Dike.Wire;
 
@@ -25,9 +24,8 @@ internal sealed class CallFlow(
     private readonly CallQueue _queue = new(settings);
     private readonly Dictionary<long, PendingCall> _inFlight = [];
     private readonly HashSet<PendingCall> _waiting = [];
-    private readonly ReleaseSchedule _releases = new(alarm);
-    private long _lastRelease;
-    private bool _cancelsWatches;
+    private readonly ResultReleases _releases = new(routes, sessions, alarm);
+    private readonly Watches _watches = new(settings, shell, links);
     private bool _isClosing;
 
     public int Count => _calls.Plain + _calls.Polls - Watching + _queue.Count - _releases.UnderWay;
@@ -38,7 +36,7 @@ internal sealed class CallFlow(
     {
         // A ticket that has just lapsed must end before this call can complete it.
         ReleaseDue(now);
-        var call = new PendingCall(id, request, now + request.Timeout + (request.AwaitsChange ? PollTimes.Wait(id, now) : TimeSpan.Zero))
+        var call = new PendingCall(id, request, now + request.Timeout + Watches.WaitOf(id, request, now))
         {
             IsOfStartup = settings.Startup?.IncludeCaller == true,
         };
@@ -93,11 +91,10 @@ internal sealed class CallFlow(
     /// <summary>Ends the calls that wait longer than the client's timeout. From now on, watches and event readers end instead of waiting.</summary>
     public void CancelWaits()
     {
-        _cancelsWatches = true;
+        _watches.Stop();
         foreach (long callId in Ids())
         {
-            if ((_calls.Find(callId) ?? _queue.Find(callId))?.Request is KeyedRequest request
-                && (request.AwaitsChange || request.Timeout > settings.Timeout))
+            if (_watches.WaitsLong(_calls.Find(callId) ?? _queue.Find(callId)))
             {
                 Cancel(callId, CancellationToken.None);
             }
@@ -118,7 +115,7 @@ internal sealed class CallFlow(
     public void Close(TimeSpan now)
     {
         CancelAll();
-        Release(_releases.TakeAll(sessions.InUse), now);
+        StartAll(_releases.TakeAll(now), now);
         CancelAll();
     }
 
@@ -126,7 +123,7 @@ internal sealed class CallFlow(
     {
         if (_releases.Due <= now)
         {
-            Release(_releases.TakeDue(now), now);
+            StartAll(_releases.TakeDue(now), now);
         }
     }
 
@@ -148,7 +145,7 @@ internal sealed class CallFlow(
 
         _inFlight.Remove(correlation);
         call.Answered();
-        if (call.Request.AwaitsChange && answer is CallResult { Status: CallStatus.Done, Code: Poll.UnchangedCode })
+        if (Watches.IsUnchanged(call, answer))
         {
             routes.LearnLeader(call.Group, link.NodeName!);
             Renew(call, now);
@@ -164,7 +161,7 @@ internal sealed class CallFlow(
                 EndLookup(call, lookup, table, now);
                 break;
             case VerdictKind.End when RetriesAbort(call, answer, now):
-                _releases.Note(call.StartOver());
+                _releases.OnStartedOver(call.StartOver());
                 Pause(call, now);
                 break;
             case VerdictKind.End:
@@ -309,7 +306,7 @@ internal sealed class CallFlow(
 
     private void Withdraw(PendingCall call)
     {
-        if (call is { Request: KeyedRequest { Poll: null }, Link: { Protocol: >= Protocols.AbandonedCalls } link } && !_isClosing)
+        if (call is { Request: KeyedRequest { Poll: null }, Link: { } link } && !_isClosing)
         {
             // If this is lost, the node stops waiting at the call's deadline.
             shell.Send(link.Id, new CancelCall(call.Correlation, call.Group));
@@ -319,7 +316,7 @@ internal sealed class CallFlow(
     private void Start(PendingCall call, TimeSpan now)
     {
         _calls.Add(call);
-        if (_cancelsWatches && call.Request.AwaitsChange)
+        if (_watches.IsStopped(call))
         {
             Cancel(call.Id, CancellationToken.None);
             return;
@@ -329,27 +326,11 @@ internal sealed class CallFlow(
         Place(call, now);
     }
 
-    /// <summary>A release takes no place in <see cref="CallQueue"/>. Its id is negative, because the shell numbers its calls from 1.</summary>
-    private void Release(SortedDictionary<int, List<SessionRelease>> due, TimeSpan now)
+    private void StartAll(List<PendingCall> releases, TimeSpan now)
     {
-        bool isUnderstood = links.All.Any(link => link.Protocol >= Protocols.AbandonedCalls);
-        foreach ((int group, List<SessionRelease> releases) in due)
+        foreach (PendingCall release in releases)
         {
-            if (isUnderstood)
-            {
-                StartReleases(group, [.. releases], now);
-            }
-
-            _releases.Ended(group);
-        }
-    }
-
-    private void StartReleases(int group, ImmutableArray<SessionRelease> releases, TimeSpan now)
-    {
-        foreach (ToolRequest request in ReleaseRequests.Of(group, releases, (ulong)_lastRelease + 1, routes.Table))
-        {
-            _releases.Began(request.ReleasesIn!.Value);
-            Start(new PendingCall(-(++_lastRelease), request, now + request.Timeout), now);
+            Start(release, now);
         }
     }
 
@@ -461,7 +442,7 @@ internal sealed class CallFlow(
                     End(call, null, placement.Error);
                     if (call.Request is ToolRequest { ReleasesIn: int parent } release && placement.Error is DikeException { IsOfOldLayout: true })
                     {
-                        StartReleases(parent, release.Releases, now);
+                        StartAll(_releases.TakeAfterSplit(parent, release.Releases, now), now);
                     }
 
                     return;
@@ -491,9 +472,7 @@ internal sealed class CallFlow(
     private void Pause(PendingCall call, TimeSpan now)
     {
         call.StartRound();
-        call.NotBefore = call.Request.Poll is null
-            ? now + links.Pause(Math.Min(call.Rounds - 1, 3))
-            : PollTimes.RoundUp(now + links.Pause(Math.Min(call.Rounds - 1, 5)));
+        call.NotBefore = call.Request.Poll is null ? now + links.Pause(Math.Min(call.Rounds - 1, 3)) : _watches.RetryAt(call, now);
         _waiting.Add(call);
         alarm.Set(call.NotBefore);
     }
@@ -523,42 +502,10 @@ internal sealed class CallFlow(
             return false;
         }
 
-        if (call.Request is ToolRequest tool && link.Protocol < tool.LeastProtocol)
-        {
-            End(call, null, tool.TooOld(link));
-            return true;
-        }
-
-        if (call.Request is ClusterRequest cluster && link.Protocol < cluster.Order.LeastProtocol)
-        {
-            End(call, null, ClusterRequest.TooOld(call, link));
-            return true;
-        }
-
-        if (link.Protocol < Protocols.Extras && call.Request.HasIdempotencyKey)
-        {
-            call.Tried(link.NodeName!, "its release has no idempotency keys, so upgrade it");
-            call.Hint = null;
-            return false;
-        }
-
         if (CallRetention.IfTooLong(call, link) is { } tooLong)
         {
             End(call, null, tooLong);
             return true;
-        }
-
-        if (AnswerOfOlder(link, call.Request) is { } answer)
-        {
-            End(call, answer, null);
-            return true;
-        }
-
-        if (LackOf(link, call.Request) is { } lack)
-        {
-            call.Tried(link.NodeName!, $"its release {lack}, so upgrade it");
-            call.Hint = null;
-            return false;
         }
 
         if (_placer.Unconfirmed(call.Request, link) is { } ring)
@@ -568,25 +515,6 @@ internal sealed class CallFlow(
 
         return TrySendFrame(call, request, placement, link, now);
     }
-
-    /// <summary>The answer that makes the caller take the slower way, which a node of an earlier release knows.</summary>
-    private static CallResult? AnswerOfOlder(NodeLink link, CallRequest request) => (link.Protocol, request) switch
-    {
-        ( < Protocols.Claims, KeyedRequest { Extras: { HomePart: not null } or { IsLookup: true } }) => CallResult.Unclaimed,
-        ( < Protocols.ChosenKeys, KeyedRequest { Aim.Scan.Keys: not null }) => CallResult.NoChosenKeys,
-        _ => null,
-    };
-
-    private static string? LackOf(NodeLink link, CallRequest request) => (link.Protocol, request) switch
-    {
-        ( < Protocols.Background, KeyedRequest { Aim.Scan.Index: not null }) => "has no indexes",
-        ( < Protocols.UniqueRules, KeyedRequest { Aim.Scan.IsAboutUnique: true }) => "has no unique rules",
-        ( < Protocols.IndexSelections, KeyedRequest { Aim.Scan.Index.Selection: not null }) =>
-            "has no look-ups with an offset, several values, distinct values, a collection or ignored case",
-        ( < Protocols.Polls, KeyedRequest { Aim.Scan.Inspects: true }) => "cannot show keys or state",
-        ( < Protocols.Polls, { Poll: not null } or KeyedRequest { Aim.Scan.Kind: > ScanKind.Replica }) => "has no watches or events",
-        _ => null,
-    };
 
     /// <summary>The request in the node's layout. Null if it cannot take the call; the others may have another build.</summary>
     private CallRequest? Translate(PendingCall call, NodeLink link, int group)
@@ -628,7 +556,7 @@ internal sealed class CallFlow(
         long correlation = correlations.Next();
         TimeSpan left = call.Deadline - now + (MayBeExtended(call) ? ClientSettings.LongestPause : TimeSpan.Zero);
         int timeoutMs = (int)Math.Max(1, left.TotalMilliseconds);
-        Frame frame = FrameOf(call, request, correlation, placement.Group, timeoutMs, link.Protocol);
+        Frame frame = CallFrames.Of(call, request, correlation, placement.Group, timeoutMs);
         if (frame is Call large && Fail.IfTooLarge(large, link.MaxFrameBytes, nameof(Call.Arguments)) is Exception tooLarge)
         {
             End(call, null, tooLarge);
@@ -650,49 +578,11 @@ internal sealed class CallFlow(
         return true;
     }
 
-    private static Frame FrameOf(PendingCall call, CallRequest request, long correlation, int group, int timeoutMs, ushort protocol) => request switch
-    {
-        KeyedRequest keyed => new Call(
-            correlation,
-            group,
-            keyed.Machine,
-            keyed.Method.Tag,
-            keyed.Method.IsQuery,
-            keyed.Consistency,
-            call.CommandId,
-            call.Session?.AnsweredUpTo ?? 0,
-            call.Attempts + 1,
-            timeoutMs,
-            keyed.Key,
-            keyed.Arguments)
-        {
-            MaxStalenessMs = BoundOf(keyed),
-            Extras = protocol < Protocols.Extras ? null
-                : CallExtras.WithoutUnknownOwner(CallRetention.For(PollTimes.ExtrasOf(keyed, timeoutMs), protocol), protocol),
-            Scan = keyed.Aim?.Scan,
-        },
-        CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),
-        ToolRequest tool => tool.Make(correlation, Math.Max(group, 0), timeoutMs),
-        ClusterRequest cluster => cluster.FrameOf(call, correlation, timeoutMs),
-        CompareRequest => new CompareReplicas(correlation, group, timeoutMs),
-        SlotRequest slot => new OrderSlot(correlation, slot.Group, slot.Slot, slot.Action, timeoutMs),
-        StatusRequest status => new GetStatus(correlation, status.FirstGroup),
-        _ => new GetRoutes(correlation),
-    };
-
-    private static int BoundOf(KeyedRequest keyed) =>
-        keyed is { Method.IsQuery: true, Consistency: Consistency.Stale } ? (int)Math.Min(keyed.MaxStaleness.TotalMilliseconds, int.MaxValue) : 0;
-
     private void LoseSightOf(PendingCall call)
     {
         if (call.Link is not null)
         {
-            if (call.Request.Poll is not null && call.Link.State == LinkState.Ready)
-            {
-                // If this is lost, the node drops the poll when its wait ends.
-                shell.Send(call.Link.Id, new CancelPoll(call.Correlation));
-            }
-
+            _watches.Withdraw(call);
             _inFlight.Remove(call.Correlation);
             call.LoseSight();
         }
@@ -711,7 +601,7 @@ internal sealed class CallFlow(
 
         if (call.Request is ToolRequest { ReleasesIn: int group })
         {
-            _releases.Ended(group);
+            _releases.OnReleaseEnded(group);
             return;
         }
 
@@ -722,38 +612,9 @@ internal sealed class CallFlow(
 
         if (call.Session is Session session)
         {
-            EndInSession(call, session, reply, error);
+            _releases.OnCommandEnded(call, session, reply, error);
         }
 
         shell.Complete(call.Id, reply, error);
-    }
-
-    private void EndInSession(PendingCall call, Session session, Frame? reply, Exception? error)
-    {
-        bool isUnknown = error is DikeException { Outcome: Outcome.Unknown } or DikeCanceledException { Outcome: Outcome.Unknown };
-        if (isUnknown && call.Lapses)
-        {
-            session.Lapse(call.CommandId);
-        }
-        else if (isUnknown && !call.Request.HasIdempotencyKey)
-        {
-            session.Retire();
-        }
-        else if (isUnknown || error is DikeException { Outcome: Outcome.Applied })
-        {
-            // The result has not arrived, so it may be large.
-            session.MarkAnswered(call.CommandId, ReleaseSchedule.IdleBytes);
-        }
-        else
-        {
-            session.MarkAnswered(call.CommandId, (reply as CallResult)?.Value.Length ?? 0);
-        }
-
-        if (error is null or CommandRejectedException or CommandFailedException)
-        {
-            session.MarkFreed(call.AcknowledgedBytes);
-        }
-
-        _releases.Note(session);
     }
 }

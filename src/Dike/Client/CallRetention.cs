@@ -19,7 +19,7 @@ internal static class CallRetention
     /// <summary>The error for a call that asks a node for more than its setting, or null.</summary>
     public static DikeConfigurationException? IfTooLong(PendingCall call, NodeLink link)
     {
-        if (call.Request is not KeyedRequest { Extras.Retention: { } asked } || link.Limits is not { } limits || limits == NodeLimits.Unknown)
+        if (call.Request is not KeyedRequest { Extras.Retention: { } asked } || link.Limits is not { } limits)
         {
             return null;
         }
@@ -36,8 +36,4 @@ internal static class CallRetention
             call.RetryId,
             call.OutcomeIfNotNow);
     }
-
-    /// <summary>An earlier release keeps the key for as long as its setting says, which is safe.</summary>
-    public static CallExtras? For(CallExtras? extras, ushort protocol) =>
-        protocol < Protocols.CallRetention && extras?.Retention is not null ? extras with { Retention = null } : extras;
 }

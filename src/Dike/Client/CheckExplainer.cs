@@ -37,7 +37,7 @@ internal sealed class CheckExplainer(AdminClient admin, CancellationToken cancel
         return check with { Difference = await DifferenceSearch.RunAsync(ring.Machine, nodes, ask).ConfigureAwait(false) };
     }
 
-    /// <summary>The hashes must not be lost because a node is down, or of an earlier release.</summary>
+    /// <summary>The hashes must not be lost because a node is down.</summary>
     private static async Task<T> OrElse<T>(Task<T> call, T fallback)
     {
         try
@@ -56,7 +56,6 @@ internal sealed class CheckExplainer(AdminClient admin, CancellationToken cancel
         {
             Node = node,
             Timeout = admin.Timeout,
-            LeastProtocol = Protocols.Findings,
         };
         return (await admin.Tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value;
     }

@@ -117,7 +117,7 @@ internal sealed class ClientCore
                 OnWelcome(link, welcome, now);
                 break;
             case Refused refused when link.State == LinkState.Greeting:
-                Cut(link, now, refused.Reason, isRefused: !Refused.IsTransient(refused.Reason));
+                Cut(link, now, ProtocolRefusal.Explain(refused.Reason, isClient: true), isRefused: !Refused.IsTransient(refused.Reason));
                 break;
             case CallResult result when link.State == LinkState.Ready:
                 OnAnswer(link, result.Correlation, result, now);
@@ -211,8 +211,7 @@ internal sealed class ClientCore
                 link.ProbedAt = now;
 
                 // Idle watches cause a probe every second, and a routing table is too large for that.
-                bool isBrief = Watching > 0 && link.Protocol >= Protocols.Polls;
-                _shell.Send(link.Id, isBrief ? new CancelPoll(_correlations.Next()) : new GetRoutes(_correlations.Next()));
+                _shell.Send(link.Id, Watching > 0 ? new CancelPoll(_correlations.Next()) : new GetRoutes(_correlations.Next()));
                 break;
             case LinkAction.Cut when _excusesDelay?.Invoke(2 * LinkTable.SilenceBound) == true:
                 link.Heard(now);

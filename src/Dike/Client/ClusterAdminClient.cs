@@ -265,9 +265,6 @@ internal sealed record ClusterRequest(ClusterOrder Order) : CallRequest
 
     public bool ChangesState => Order.Action != ClusterAction.Status && !Order.IsForReplica;
 
-    public static DikeConfigurationException TooOld(PendingCall call, NodeLink link) =>
-        new($"Node '{link.NodeName}' runs a release of Dike without this feature. Upgrade all nodes first.", CommandId.None, call.OutcomeIfNotNow);
-
     public ClusterOrder FrameOf(PendingCall call, long correlation, int timeoutMs) => Order with
     {
         Correlation = correlation,

@@ -305,9 +305,9 @@ internal static class Fail
         NodeLink[] endpoints = [.. links.Endpoints.Select(links.At)];
         if (members.Count == 0 && links.AreAllRefused)
         {
+            string remedy = AreTooOld(links) ? "" : " Correct the endpoints or the client option ClusterName.";
             return new DikeConfigurationException(
-                $"Every node refused this client: {Join(endpoints.Select(Describe))}. {Unsent(call.RetryId, call.OutcomeIfNotNow)} "
-                + "Correct the endpoints or the client option ClusterName.",
+                $"Every node refused this client: {Join(endpoints.Select(Describe))}. {Unsent(call.RetryId, call.OutcomeIfNotNow)}{remedy}",
                 call.RetryId,
                 call.OutcomeIfNotNow);
         }
@@ -365,6 +365,8 @@ internal static class Fail
                 "The connected nodes may be starting, or may lack a quorum. 'dike status' says which. Call again afterwards.",
             _ => "Bring up nodes until a majority of the members is reachable, then call again.",
         };
+
+    private static bool AreTooOld(LinkTable links) => links.Endpoints.All(address => ProtocolRefusal.NamesUpgrade(links.At(address).Problem));
 
     /// <summary>Nodes give these causes one status, so only their text tells them apart.</summary>
     private static string AdviceOnMismatch(string message) =>

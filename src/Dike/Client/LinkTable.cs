@@ -154,8 +154,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
 
         link.State = LinkState.Ready;
         link.NodeName = welcome.NodeName;
-        link.Protocol = welcome.Extensions.Protocol;
-        link.Limits = welcome.Extensions.Limits ?? NodeLimits.Unknown;
+        link.Limits = welcome.Extensions.Limits;
         link.AwaitsRestore = welcome.Extensions.AwaitsRestore;
         link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);

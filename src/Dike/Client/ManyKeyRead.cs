@@ -79,7 +79,7 @@ internal sealed class ManyKeyRead<T>(
         return shares.SelectMany(share => share.Results).Concat(singles!).ToDictionary(result => result!.Key, result => result!);
     }
 
-    /// <summary>It leaves the remaining keys to single calls if the node is of an earlier release, or if an answer does not fit a frame.</summary>
+    /// <summary>It leaves the remaining keys to single calls if an answer does not fit a frame.</summary>
     private async Task ReadTogetherAsync(RingRoute ring, Share share)
     {
         try
@@ -89,11 +89,6 @@ internal sealed class ManyKeyRead<T>(
                 string[] asked = NextKeysOf(share);
                 var aim = new Aim(new Scan(ScanKind.ChosenKeys) { Keys = new(asked) }, share.Partition, null) { Ring = ring };
                 CallResult answer = await _calls.AskAsync(request, aim, cancellationToken).ConfigureAwait(false);
-                if (ReferenceEquals(answer, CallResult.NoChosenKeys))
-                {
-                    return;
-                }
-
                 List<KeyOutcome> outcomes = KeyOutcome.ReadAll(answer.Value.Span);
                 WireFormat.Require(outcomes.Count > 0 && outcomes.Count <= asked.Length);
                 share.Results.AddRange(outcomes.Select((outcome, index) => ResultOf(asked[index], outcome, answer.Slot)));

@@ -25,9 +25,6 @@ internal sealed class NodeLink(string address)
     /// <summary>The name the node gave in its Welcome.</summary>
     public string? NodeName { get; set; }
 
-    /// <summary>The protocol version of the current connection.</summary>
-    public ushort Protocol { get; set; }
-
     /// <summary>The contracts that it named there.</summary>
     public BuildContracts? Contracts { get; set; }
 

@@ -31,7 +31,6 @@ internal static class ReleaseRequests
         return new ToolRequest("A release of results", Make)
         {
             Timeout = Timeout,
-            LeastProtocol = Protocols.AbandonedCalls,
             Ring = ring.Name,
             Partition = partition,
             Layout = ring,

@@ -4,7 +4,7 @@ namespace Dike.Client;
 
 /// <summary>
 /// Decides when a group is told that it need not keep results. A session's next command usually says so for free. A release costs a log entry,
-/// so it is only for sessions that are retired, held back or idle. At most one is under way to each group. Owned by <see cref="CallFlow"/>.
+/// so it is only for sessions that are retired, held back or idle. At most one is under way to each group. Owned by <see cref="ResultReleases"/>.
 /// </summary>
 internal sealed class ReleaseSchedule(Alarm alarm)
 {

@@ -13,8 +13,6 @@ internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
 {
     public override FrameKind AnswerKind => FrameKind.CallResult;
 
-    public ushort LeastProtocol { get; init; } = Protocols.Backup;
-
     public string? Ring { get; init; }
 
     public int Partition { get; init; }
@@ -32,7 +30,4 @@ internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
 
     /// <summary>What it releases.</summary>
     public ImmutableArray<SessionRelease> Releases { get; init; } = [];
-
-    public DikeConfigurationException TooOld(NodeLink link) =>
-        new($"{Name} needs a newer release of Dike on node '{link.NodeName}'. Upgrade all nodes first.", CommandId.None);
 }

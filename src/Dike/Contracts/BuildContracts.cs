@@ -16,7 +16,7 @@ internal sealed class BuildContracts(string node, string text)
 
     public string Node => node;
 
-    /// <summary>The line by which a node tells its peers the revision of a machine. Older releases take it for a comment.</summary>
+    /// <summary>The line by which a node tells its peers the revision of a machine.</summary>
     public static string RevisionLine(string machine, string revision) => $"# {machine} revision | {revision}\n";
 
     /// <summary>That line; null if the node has sent none.</summary>

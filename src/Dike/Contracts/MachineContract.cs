@@ -141,16 +141,6 @@ public sealed class MachineContract
     /// <summary>What a node tells its clients.</summary>
     internal string Published => Schema.Text + CallNotes + (HasPackables ? Schema.HiddenDefaults() : "");
 
-    /// <summary>
-    /// The same for clients before release 0.4. They ignore methods for results and whole objects, and would guess. So such calls get a result
-    /// that no client can convert, and are refused before they are sent.
-    /// </summary>
-    internal string PublishedToOlder => Schema.Sheet.Methods
-        .Where(line => Schema.Notes(SchemaNote.Migrate, line.Name + "()").Any()
-            || SchemaNote.AllIn(Schema.Excerpt(line.Name), Name).Any(note => note.Kind == SchemaNote.Reshape))
-        .Aggregate(Published, (text, line) => text.Replace(
-            $"{line}\n", $"{line with { Fields = [line.Fields[0], line.Fields[1], "{UpgradeTheDikePackage}"] }}\n", StringComparison.Ordinal));
-
     internal ContractSheet? Sheet => Text.Length == 0 ? null : field ??= new ContractSet(Text).Find(Name);
 
     /// <summary>For <see cref="MigrationMethods"/>.</summary>

@@ -1,6 +1,6 @@
 namespace Dike.Wire;
 
-/// <summary>The answer to any request that its sender may not make. Sent only over TLS, which clients of protocol 1 do not speak.</summary>
+/// <summary>The answer to any request that its sender may not make. Sent only over TLS.</summary>
 internal sealed record AccessDenied(long Correlation, string Reason) : Frame
 {
     public override FrameKind Kind => FrameKind.AccessDenied;

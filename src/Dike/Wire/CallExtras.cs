@@ -33,38 +33,31 @@ internal sealed record CallExtras
 
     public Scan? Scan { get; init; }
 
-    /// <summary>Needs <see cref="Protocols.Extras"/>.</summary>
     public string? IdempotencyKey { get; init; }
 
-    /// <summary>How long to keep the idempotency key, if not as long as the leader would. Needs <see cref="Protocols.CallRetention"/>.</summary>
+    /// <summary>How long to keep the idempotency key, if not as long as the leader would.</summary>
     public TimeSpan? Retention { get; init; }
 
-    /// <summary>The hash of the user to whom a plain command's idempotency key belongs. Needs <see cref="Protocols.KeyOwners"/>.</summary>
+    /// <summary>The hash of the user to whom a plain command's idempotency key belongs.</summary>
     public UInt128? Owner { get; init; }
 
     /// <summary>Whether the group only binds the key to this transaction's arguments, and runs nothing.</summary>
     public bool IsClaim { get; init; }
 
-    /// <summary>
-    /// The part of a transaction in whose ring the coordinator must claim the key, or null if the client has. Needs <see cref="Protocols.Claims"/>.
-    /// </summary>
+    /// <summary>The part of a transaction in whose ring the coordinator must claim the key, or null if the client has.</summary>
     public byte? HomePart { get; init; }
 
-    /// <summary>Whether the group only answers with the key's stored result, and logs nothing. Needs <see cref="Protocols.Claims"/>.</summary>
+    /// <summary>Whether the group only answers with the key's stored result, and logs nothing.</summary>
     public bool IsLookup { get; init; }
 
-    /// <summary>The caller's span, or default. Needs <see cref="Protocols.Extras"/>.</summary>
+    /// <summary>The caller's span, or default.</summary>
     public ActivityContext Trace { get; init; }
 
     public ActivityContext? TraceOrNull => Trace == default ? null : Trace;
 
-    /// <summary>Needs <see cref="Protocols.Polls"/>.</summary>
     public Poll? Poll { get; init; }
 
-    /// <summary>
-    /// The layout of the arguments and of the wanted answer, if only the node has the migration methods between that and its own.
-    /// Needs <see cref="Protocols.CallerSchema"/>.
-    /// </summary>
+    /// <summary>The layout of the arguments and of the wanted answer, if only the node has the migration methods between that and its own.</summary>
     public string? CallerSchema { get; init; }
 
     /// <summary>The most that it adds to a call.</summary>
@@ -107,10 +100,6 @@ internal sealed record CallExtras
             Owner = (more & OwnerFlag) == 0 ? null : reader.UInt128(),
         };
     }
-
-    /// <summary>A node of an earlier release lets all callers share an idempotency key, as its whole cluster still does.</summary>
-    public static CallExtras? WithoutUnknownOwner(CallExtras? extras, ushort protocol) =>
-        protocol < Protocols.KeyOwners && extras?.Owner is not null ? extras with { Owner = null } : extras;
 
     public void WriteAfterScan(WireWriter writer)
     {

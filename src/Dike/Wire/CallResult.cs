@@ -70,7 +70,7 @@ internal sealed record CallResult(
     /// <summary>With <see cref="CallStatus.LeadershipLost"/>: the first call under this idempotency key has no result yet.</summary>
     public const string InProgressCode = "in-progress";
 
-    /// <summary>The code of an overload that lasts for as many ticks as <see cref="Slot"/> says. Clients before protocol 4 ignore both.</summary>
+    /// <summary>The code of an overload that lasts for as many ticks as <see cref="Slot"/> says.</summary>
     public const string FullCode = "full";
 
     /// <summary>With <see cref="CallStatus.ContractMismatch"/>: the call may repeat one that was made in another layout.</summary>
@@ -88,12 +88,9 @@ internal sealed record CallResult(
     /// <summary>The answer if a look-up finds no match, or a coordinator leaves the claim of an idempotency key to the client.</summary>
     public static CallResult Unclaimed { get; } = new(0, CallStatus.Aborted, Outcome.Refused, 0, "unclaimed", "", default);
 
-    /// <summary>What a client answers itself if a node lacks <see cref="ScanKind.ChosenKeys"/>. It is never on the wire.</summary>
-    public static CallResult NoChosenKeys { get; } = new(0, CallStatus.Done, Outcome.NotApplied, 0, "", "", default);
-
     public bool IsUnclaimed => Status == CallStatus.Aborted && Code == Unclaimed.Code;
 
-    /// <summary>The message of a node that is shutting down. Nodes of 0.1 send it with <see cref="CallStatus.Overloaded"/>.</summary>
+    /// <summary>The message of a node that is shutting down.</summary>
     public const string NodeStops = "This node stops.";
 
     public override FrameKind Kind => FrameKind.CallResult;

@@ -2,7 +2,7 @@ namespace Dike.Wire;
 
 /// <summary>
 /// Tells a node that the caller of the connection's call with this correlation waits no more. A command that has a slot still runs, and keeps its
-/// result for a retry. A <see cref="CallResult"/> answers it at once. Needs <see cref="Protocols.AbandonedCalls"/>.
+/// result for a retry. A <see cref="CallResult"/> answers it at once.
 /// </summary>
 internal sealed record CancelCall(long Correlation, int Group) : Frame
 {

@@ -25,7 +25,7 @@ internal enum ClusterAction : byte
 }
 
 /// <summary>
-/// An operator's order about nodes, rings or replicas, from protocol 2. A <see cref="CallResult"/> answers it. Its slot is the directory's version
+/// An operator's order about nodes, rings or replicas. A <see cref="CallResult"/> answers it. Its slot is the directory's version
 /// after the order, or the slot of the replica's snapshot. For a status, its value is the <see cref="ClusterStatus"/> as JSON.
 /// </summary>
 internal sealed record ClusterOrder(ClusterAction Action) : Frame
@@ -52,14 +52,6 @@ internal sealed record ClusterOrder(ClusterAction Action) : Frame
     public bool IsForReplica => Action is ClusterAction.Snapshot or ClusterAction.Inspect or ClusterAction.Purge;
 
     public bool IsAboutSplit => Action is ClusterAction.Split or ClusterAction.CancelSplit;
-
-    public ushort LeastProtocol => Action switch
-    {
-        ClusterAction.Split or ClusterAction.CancelSplit => Protocols.Splits,
-        ClusterAction.Purge => Protocols.Background,
-        >= ClusterAction.Inspect => Protocols.Findings,
-        _ => Protocols.Layout,
-    };
 
     /// <summary>
     /// For a purge: the slot before which the node must keep nothing of each group. <see cref="Slot"/> names the attempt, and

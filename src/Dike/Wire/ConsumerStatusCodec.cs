@@ -1,18 +1,13 @@
-using System.Collections.Immutable;
-
 namespace Dike.Wire;
 
 /// <summary>A <see cref="DikeConsumerStatus"/> in a status page or a list of outbox items.</summary>
 internal static class ConsumerStatusCodec
 {
-    /// <summary>In the state's byte: the fields of <see cref="Protocols.Background"/> follow the others.</summary>
+    /// <summary>In the state's byte: the fields from <see cref="DikeConsumerStatus.ParkedEvents"/> on follow the others.</summary>
     private const int ExtendedBit = 0x80;
 
     /// <summary>The time of an event's sequence, or null for 0.</summary>
     public static DateTimeOffset? TimeOf(long sequence) => sequence <= 0 ? null : new(Math.Min(sequence, DateTime.MaxValue.Ticks), TimeSpan.Zero);
-
-    public static ImmutableArray<DikeConsumerStatus> ForProtocol(this ImmutableArray<DikeConsumerStatus> consumers, ushort protocol) =>
-        protocol >= Protocols.Background ? consumers : [.. consumers.Select(WithoutExtension)];
 
     public static DikeConsumerStatus Read(ref WireReader reader)
     {

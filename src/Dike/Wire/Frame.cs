@@ -14,9 +14,6 @@ internal abstract record Frame
     /// <summary>Writes the body, in the order of the fields. Texts for people are shortened to their limit: a long message must not cost the connection.</summary>
     public abstract void Write(WireWriter writer);
 
-    /// <summary>This answer without the fields that a connection of that version does not know.</summary>
-    public virtual Frame ForProtocol(ushort protocol) => this;
-
     /// <summary>What to send instead when the body is larger than the connection may carry, or null if there is nothing sensible.</summary>
     public virtual Frame? InsteadOfTooLarge(int bodyBytes, int maxBodyBytes) => null;
 }

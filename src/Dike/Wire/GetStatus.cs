@@ -40,11 +40,9 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
 
     public override FrameKind Kind => FrameKind.StatusPage;
 
-    /// <summary>Null before <see cref="Protocols.LevelsInStatus"/>.</summary>
-    public FeatureLevelStatus? FeatureLevel { get; init; }
+    public FeatureLevelStatus FeatureLevel { get; init; } = new(FeatureLevels.Newest, FeatureLevels.Newest, null);
 
-    /// <summary>Null before <see cref="Protocols.Findings"/>. The groups' revisions follow it, and are left out with it.</summary>
-    public NodeNotices? Notices { get; init; }
+    public NodeNotices Notices { get; init; } = NodeNotices.None;
 
     /// <summary>How many bytes a group takes in a page, at most.</summary>
     public static int BytesOf(GroupStatus group) =>
@@ -76,33 +74,23 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
 
         var page = new StatusPage(correlation, boot, shortage, [], reader.Bool())
         {
-            FeatureLevel = reader.Remaining == 0 ? null : new(reader.Int32(), reader.Int32(), OrNull(reader.String(MaxReasonBytes))),
-            Notices = reader.Remaining == 0 ? null : new(ReadTexts(ref reader), ReadTexts(ref reader)),
+            FeatureLevel = new(reader.Int32(), reader.Int32(), OrNull(reader.String(MaxReasonBytes))),
+            Notices = new(ReadTexts(ref reader), ReadTexts(ref reader)),
         };
-        for (int index = 0; page.Notices is not null && index < groups.Count; index++)
+        for (int index = 0; index < groups.Count; index++)
         {
             groups[index] = ReadDeploy(ref reader, groups[index]);
         }
 
-        NodeNotices? notices = reader.Remaining == 0 ? page.Notices : page.Notices! with { Outboxes = reader.List(RingOutboxCodec.Read) };
-        notices = reader.Remaining == 0 ? notices : notices! with { Consumers = reader.List(ConsumerStatusCodec.Read) };
+        NodeNotices notices = reader.Remaining == 0 ? page.Notices : page.Notices with { Outboxes = reader.List(RingOutboxCodec.Read) };
+        notices = reader.Remaining == 0 ? notices : notices with { Consumers = reader.List(ConsumerStatusCodec.Read) };
         if (reader.Remaining > 0)
         {
-            notices = notices! with { Backup = new(reader.Int64() is >= 0 and long age ? new TimeSpan(age) : null, reader.Bool()) };
+            notices = notices with { Backup = new(reader.Int64() is >= 0 and long age ? new TimeSpan(age) : null, reader.Bool()) };
         }
 
         return page with { Groups = groups.MoveToImmutable(), Notices = notices };
     }
-
-    public override Frame ForProtocol(ushort protocol) => this with
-    {
-        FeatureLevel = protocol < Protocols.LevelsInStatus ? null : FeatureLevel,
-        Notices = protocol < Protocols.Findings || Notices is null ? null : Notices with
-        {
-            Consumers = Notices.Consumers.ForProtocol(protocol),
-            Backup = protocol < Protocols.Background ? null : Notices.Backup,
-        },
-    };
 
     public override void Write(WireWriter writer)
     {
@@ -127,23 +115,17 @@ internal sealed record StatusPage(long Correlation, ulong Boot, string? Shortage
         }
 
         writer.Bool(HasMore);
-        if (FeatureLevel is { } level)
+        writer.Int32(FeatureLevel.Active);
+        writer.Int32(FeatureLevel.Supported);
+        writer.String(FrameLimits.Shorten(FeatureLevel.PendingReason ?? "", MaxReasonBytes));
+        WriteTexts(writer, Notices.Findings);
+        WriteTexts(writer, Notices.Warnings);
+        WriteDeploys(writer);
+        WriteOutboxes(writer, Notices);
+        if (Notices.Backup is { } backup)
         {
-            writer.Int32(level.Active);
-            writer.Int32(level.Supported);
-            writer.String(FrameLimits.Shorten(level.PendingReason ?? "", MaxReasonBytes));
-            if (Notices is { } notices)
-            {
-                WriteTexts(writer, notices.Findings);
-                WriteTexts(writer, notices.Warnings);
-                WriteDeploys(writer);
-                WriteOutboxes(writer, notices);
-                if (notices.Backup is { } backup)
-                {
-                    writer.Int64(backup.Age?.Ticks ?? -1);
-                    writer.Bool(backup.IsRunning);
-                }
-            }
+            writer.Int64(backup.Age?.Ticks ?? -1);
+            writer.Bool(backup.IsRunning);
         }
     }
 

@@ -4,7 +4,7 @@ namespace Dike.Wire;
 
 /// <summary>
 /// The extensible part of <see cref="Hello"/> and <see cref="Welcome"/>: a line <c>#dike name=value ...</c> before the contracts, in the same string.
-/// Protocol 1 refuses bytes after a frame's last field, but ignores this line as a comment. Readers skip names that they do not know.
+/// Readers skip names that they do not know.
 /// </summary>
 /// <param name="Protocol">In a Hello, the newest version that the sender speaks. In a Welcome, the version chosen for the connection.</param>
 /// <param name="FeatureLevel">The highest level that the sender's build supports.</param>
@@ -12,8 +12,8 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
 {
     private const string Prefix = "#dike ";
 
-    /// <summary>What a handshake without the line means.</summary>
-    public static HandshakeExtensions None => new(1, FeatureLevels.Initial);
+    /// <summary>What a handshake without the line means. Release 0.1 sends none, and must still hear why it is refused.</summary>
+    private static HandshakeExtensions None => new(1, FeatureLevels.Initial);
 
     public static HandshakeExtensions OfThisBuild => new(Protocols.Newest, FeatureLevels.Newest);
 
@@ -70,7 +70,7 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
         string awaits = AwaitsRestore ? " awaits=restore" : "";
         string line = string.Create(
             CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}{culture}{awaits}\n");
-        writer.String(this == None ? contracts : line + contracts);
+        writer.String(line + contracts);
     }
 
     private static ushort Number(string name, string value) =>

@@ -28,7 +28,7 @@ internal sealed record Hello(
     /// <summary>A member names the contracts of its machines here; empty from others.</summary>
     public string Contracts { get; init; } = "";
 
-    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.None;
+    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.OfThisBuild;
 
     public static Hello Read(ref WireReader reader) => new(
         reader.UInt16(),

@@ -9,7 +9,7 @@ namespace Dike.Wire;
 /// <param name="Next">The configuration that it starts.</param>
 internal readonly record struct LogBreak(long Slot, uint Before, uint Next);
 
-/// <summary>Which log a watched value comes from. It is the <see cref="CallResult.Code"/> of the value, which earlier releases leave empty.</summary>
+/// <summary>Which log a watched value comes from. It is the <see cref="CallResult.Code"/> of the value.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Configuration">The configuration after the value's slot.</param>
 /// <param name="Breaks">The latest ones, as far back as the replica knows them.</param>

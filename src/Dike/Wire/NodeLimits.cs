@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace Dike.Wire;
 
-/// <summary>The settings of a node that an import depends on. A <see cref="Welcome"/> has them from <see cref="Protocols.Background"/> on.</summary>
+/// <summary>The settings of a node that an import depends on. A client gets them in the <see cref="Welcome"/>.</summary>
 internal sealed record NodeLimits(int RetentionSeconds, int IdempotencyBytes, int CommandBytes)
 {
-    /// <summary>For an older node: the shortest retention that it can have, and no sizes, which it enforces itself.</summary>
+    /// <summary>Before the first handshake: the shortest retention that a node can have, and no sizes, which it enforces itself.</summary>
     public static NodeLimits Unknown { get; } = new(60, int.MaxValue, int.MaxValue);
 
     /// <summary>

@@ -16,6 +16,6 @@ internal sealed record NodeNotices(ImmutableArray<string> Findings, ImmutableArr
     /// <inheritdoc cref="NodeStatus.Consumers"/>
     public ImmutableArray<DikeConsumerStatus> Consumers { get; init; } = [];
 
-    /// <summary>Null without a schedule, and before <see cref="Protocols.Background"/>.</summary>
+    /// <summary>Null without a schedule.</summary>
     public DikeBackupStatus? Backup { get; init; }
 }

@@ -32,7 +32,7 @@ internal sealed record ReplicaPosition
 
     public long Last { get; init; }
 
-    /// <summary>By this and the following sizes a client estimates the pause of a split. Earlier releases leave them out.</summary>
+    /// <summary>By this and the following sizes a client estimates the pause of a split.</summary>
     public long Keys { get; init; }
 
     public long IdempotencyKeys { get; init; }

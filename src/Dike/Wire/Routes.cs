@@ -46,10 +46,6 @@ internal sealed record Routes(long Correlation, RoutingTable Table) : Frame
         return new Routes(correlation, new RoutingTable(version, nodes.MoveToImmutable(), rings.MoveToImmutable()));
     }
 
-    public override Frame ForProtocol(ushort protocol) => protocol >= Protocols.Splits
-        ? this
-        : this with { Table = Table with { Rings = [.. Table.Rings.Select(ring => ring with { Earlier = [] })] } };
-
     public override void Write(WireWriter writer)
     {
         writer.Int64(Correlation);

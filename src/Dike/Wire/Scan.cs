@@ -114,7 +114,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
 
     public bool ReadsEvents => Kind is ScanKind.KeyEvents or ScanKind.PartitionEvents;
 
-    /// <summary>A count with a prefix asks only for the slot of its answer, and gets 0. Nodes before 0.3 ignore the prefix.</summary>
+    /// <summary>A count with a prefix asks only for the slot of its answer, and gets 0.</summary>
     public bool AsksOnlyForSlot => Kind == ScanKind.Count && Prefix.Length > 0;
 
     /// <summary>The most keys that an answer lists.</summary>
@@ -127,7 +127,7 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     public int Bytes => (2 * sizeof(uint)) + sizeof(long) + Encoding.UTF8.GetByteCount(Prefix) + Encoding.UTF8.GetByteCount(After)
         + (Index?.Bytes ?? 0) + (Keys?.Bytes ?? 0);
 
-    /// <summary>Both travel as a negative read index, which nodes before protocol 4 ignore: they list more keys, and fail at a rejection.</summary>
+    /// <summary>Both travel as a negative read index.</summary>
     public Scan Limited(int limit, bool skipsRejected) => this with { ReadIndex = ~((2L * limit) + (skipsRejected ? 1 : 0)) };
 
     public static Scan? Read(ref WireReader reader) => (ScanKind)reader.Byte() is > 0 and var kind

@@ -13,7 +13,7 @@ internal sealed record Welcome(Guid ClusterId, string NodeName, ulong Incarnatio
     /// <summary>The contracts of the node's machines, for a client; empty for others.</summary>
     public string Contracts { get; init; } = "";
 
-    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.None;
+    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.OfThisBuild;
 
     public static Welcome Read(ref WireReader reader) => new(
         reader.Guid(), reader.String(FrameLimits.MaxNameBytes), reader.UInt64(), reader.UInt64(), reader.UInt64(), reader.Int64(), reader.Int32())

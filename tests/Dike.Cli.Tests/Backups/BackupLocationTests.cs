@@ -71,13 +71,11 @@ public sealed class BackupLocationTests : IDisposable
     public void Parts_StayWithinTheLimitsOfS3(long length) => Assert.True(S3Store.PartBytes(length) >= Math.Max(5 << 20, length / 10_000.0));
 
     [Fact]
-    public void Status_ForAnEarlierClient_HasItsOldBytes()
+    public void Status_CarriesTheScheduledBackup()
     {
-        var plain = new StatusPage(1, 1, null, [], false) { FeatureLevel = new(1, 1, null), Notices = NodeNotices.None };
-        StatusPage page = plain with { Notices = NodeNotices.None with { Backup = new(null, true) } };
+        var page = new StatusPage(1, 1, null, [], false) { Notices = NodeNotices.None with { Backup = new(null, true) } };
 
-        Assert.Equal(page.Notices.Backup, Payloads.Decode(Payloads.Encode(page.Write), StatusPage.Read).Notices!.Backup);
-        Assert.Equal(Payloads.Encode(plain.Write).ToArray(), Payloads.Encode(page.ForProtocol(Protocols.Findings).Write).ToArray());
+        Assert.Equal(page.Notices.Backup, Payloads.Decode(Payloads.Encode(page.Write), StatusPage.Read).Notices.Backup);
     }
 
     public void Dispose() => _files.Dispose();

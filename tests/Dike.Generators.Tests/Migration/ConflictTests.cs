@@ -166,21 +166,6 @@ public sealed class ConflictTests
         Assert.Null(new BuildComparison(builds[0], builds[2]).Conflicts.Concat(new BuildComparison(builds[2], builds[0]).Conflicts).FirstOrDefault());
     }
 
-    [Theory]
-    [InlineData("Result", "Total", true)]
-    [InlineData("Split", "Get", true)]
-    [InlineData("ResultUnit", "Total", false)]
-    public void ClientOfAnEarlierRelease_IsRefusedWhatOnlyAMethodConverts(string name, string method, bool isRefused)
-    {
-        var client = MachineSchema.Parse(MachineProbe.Of(Compiled.Value[0], $"Case{name}.M").Released(), "M");
-        string published = MachineProbe.Of(Compiled.Value[2], $"Case{name}.M").Contract.PublishedToOlder;
-
-        // That release reads no note of a result's method.
-        var node = MachineSchema.Parse(string.Join('\n', published.Split('\n').Where(line => !line.StartsWith('#'))), "M");
-
-        Assert.Equal(isRefused, CallFit.Of(client, node, method, "node")?.Refusal is not null);
-    }
-
     [Fact]
     public void CallsOfAnEarlierRelease_ConvertAsTheyDid_UnlessAMethodShowsThatToBeWrong()
     {

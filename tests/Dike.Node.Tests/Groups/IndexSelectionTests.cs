@@ -36,13 +36,13 @@ public sealed class IndexSelectionTests
     }
 
     [Fact]
-    public void ToolOfAnEarlierRelease_IsRefused_BecauseItWouldNotFold()
+    public void PlainRange_IsRefused_BecauseItWouldNotFold()
     {
         IndexRange range = new IndexQuery(Index, ["Ann"]).Range;
 
         Assert.Null(IndexReads.FindMismatch(new Scan(ScanKind.SelectKeys) { Index = range }, _tags.Applier));
         Assert.Matches(
-            "ByName.*needs a caller with Dike 0.5",
+            "ByName.*answers no plain range",
             IndexReads.FindMismatch(new Scan(ScanKind.InspectIndex) { Index = range with { Selection = null } }, _tags.Applier));
     }
 }

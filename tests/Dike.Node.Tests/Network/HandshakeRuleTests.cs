@@ -22,11 +22,12 @@ public sealed class HandshakeRuleTests
     [Fact]
     public void Refuse_BuildBelowTheActiveFeatureLevel_RefusedAsPeerOnly()
     {
-        _local.Features.Applied(2);
+        _local.Features.Applied(8);
+        Hello released = Peer("b", 2) with { Extensions = new(6, 7) };
 
-        Assert.Contains("node 'b' supports only level 1", HandshakeRule.Refuse(Peer("b", 2), _local), StringComparison.Ordinal);
-        Assert.Null(HandshakeRule.Refuse(Peer("b", 2) with { Extensions = HandshakeExtensions.OfThisBuild }, _local));
-        Assert.Null(HandshakeRule.Refuse(Peer("", 0) with { Role = ConnectionRole.Client }, _local));
+        Assert.Contains("node 'b' supports only level 7", HandshakeRule.Refuse(released, _local), StringComparison.Ordinal);
+        Assert.Null(HandshakeRule.Refuse(Peer("b", 2), _local));
+        Assert.Null(HandshakeRule.Refuse(released with { Role = ConnectionRole.Client }, _local));
     }
 
     [Fact]
@@ -84,7 +85,7 @@ public sealed class HandshakeRuleTests
         string? reason = HandshakeRule.Refuse(Peer("b", 2) with { Protocol = 9 }, _local);
 
         Assert.Contains("protocol 9", reason, StringComparison.Ordinal);
-        Assert.Contains("protocol 1", reason, StringComparison.Ordinal);
+        Assert.Contains("protocol 6", reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class OlderToolTests
     private static async Task<CallResult> CaptureAsync(TestCluster cluster, ushort level)
     {
         await using RawCaller tool = await RawCaller.ConnectAsync(cluster, new DikeTlsOptions());
-        await tool.AskAsync(RawCaller.ClientHello() with { Extensions = new(Protocols.BackupFormat5, level) });
+        await tool.AskAsync(RawCaller.ClientHello() with { Extensions = new(Protocols.Oldest, level) });
         return Assert.IsType<CallResult>(await tool.AskAsync(new BackupCall(1, 1, BackupAction.Capture, level, 4 << 20, 30_000, new byte[4])));
     }
 }

@@ -171,21 +171,6 @@ public sealed class AccessRulesTests : IDisposable
     }
 
     [Fact]
-    public async Task BackupOfAnOutbox_ByAClientOfAnEarlierRelease_IsRefused()
-    {
-        await using TestCluster cluster = await _ca.StartAsync(1);
-        await cluster.Client.Tally("k").AddAsync(1);
-        await cluster.Client.Admin.PauseEffectsAsync();
-        await using RawCaller old = await RawCaller.ConnectAsync(cluster, _ca.WithToken(null).Tls);
-        Hello hello = RawCaller.ClientHello(TestAuthority.AdminToken);
-        await old.AskAsync(hello with { Extensions = hello.Extensions with { Protocol = Protocols.Extras } });
-
-        Frame? answer = await old.AskAsync(new BackupCall(1, 1, BackupAction.Capture, 1, 4 << 20, 30_000, new byte[4]));
-
-        Assert.Matches("Use release 0.3", Assert.IsType<CallResult>(answer).Message);
-    }
-
-    [Fact]
     public async Task HostRule_JudgesCallsScansAndEveryTransactionStep()
     {
         var seen = new ConcurrentQueue<AccessRequest>();

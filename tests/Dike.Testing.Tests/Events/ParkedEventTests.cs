@@ -1,5 +1,4 @@
 using Dike.Node;
-using Dike.Wire;
 
 namespace Dike.Testing.Tests.Events;
 
@@ -87,17 +86,6 @@ public sealed class ParkedEventTests : ConsumerScript
         Assert.Matches("level 6", (await admin.RewindConsumerAsync("ear", null)).Problems.Single());
         Assert.Matches("'new' has not started", string.Concat((await admin.GetStatusAsync()).Single().Warnings));
         Assert.Matches("has not started", await RefusalAsync(admin.PauseConsumerAsync("new")));
-    }
-
-    [Fact]
-    public void Status_ForAClientOfProtocol4_HasItsOldBytes()
-    {
-        var old = new DikeConsumerStatus("Bell", "ear", DikeConsumerState.Paused);
-        NodeNotices notices = NodeNotices.None with { Consumers = [old with { ParkedEvents = 1, MissedUntil = DateTimeOffset.UnixEpoch }] };
-
-        var page = (StatusPage)new StatusPage(1, 1, null, [], false) { Notices = notices }.ForProtocol(4);
-
-        Assert.Equal(44, Payloads.Encode(page.Notices!.Consumers[0].Write).Length);
     }
 
     private async Task ParkAsync(int count)

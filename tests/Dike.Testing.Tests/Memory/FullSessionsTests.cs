@@ -1,6 +1,3 @@
-using Dike.Node;
-using Dike.Node.Shards;
-using Dike.Testing.Virtual;
 using Dike.Wire;
 
 namespace Dike.Testing.Tests.Memory;
@@ -93,24 +90,6 @@ public sealed class FullSessionsTests : IAsyncDisposable
         Assert.Equal(results, SessionBytes / Archive.ResultBytes);
     }
 
-    [Fact]
-    public async Task ClientOfRelease04_ThatPilesUpResults_IsRefusedBeforeOthers()
-    {
-        await StartAsync(FeatureLevels.Newest);
-        await Client.Archive("a").FetchAsync();
-        var old = new OldConnection(_cluster);
-        await old.SendAsync(nameof(Archive.Wait));
-        int kept = 0;
-        while (await old.SendAsync(nameof(Archive.Fetch)) is { Status: CallStatus.Done })
-        {
-            Assert.InRange(++kept, 1, 30);
-        }
-
-        Assert.Equal((CallStatus.Overloaded, Outcome.NotApplied), (old.Last!.Status, old.Last.Outcome));
-        await Client.Archive("a", new DikeCallOptions { CommandId = new CommandId(_cluster.Now.UtcTicks, ++_nonce, 1) }).FetchAsync();
-        Assert.Equal(kept + 2, await Client.Archive("a").FetchesAsync());
-    }
-
     private async Task<int> FillAsync(bool isComputed)
     {
         for (int kept = 0; ; kept++)
@@ -136,29 +115,4 @@ public sealed class FullSessionsTests : IAsyncDisposable
             .Configure(node => node.Cluster.MaxFeatureLevel = level));
 
     private async Task<IEnumerable<string>> FindingsAsync() => (await Client.Admin.GetStatusAsync()).SelectMany(node => node.Findings);
-
-    /// <summary>One session that acknowledges nothing, on a connection of protocol 5.</summary>
-    private sealed class OldConnection(DikeTestCluster cluster) : IAnswerSink
-    {
-        private readonly long _start = cluster.Now.UtcTicks;
-        private ulong _sequence;
-
-        public ushort Protocol => Protocols.Claims;
-
-        public CallResult? Last { get; private set; }
-
-        public void Answer(Frame answer) => Last = (CallResult)answer;
-
-        public async Task<CallResult?> SendAsync(string method)
-        {
-            VirtualNode leader = cluster.LeaderOf<Archive>("a").Node;
-            uint tag = leader.Shard!.Groups.Find(1)!.Core.Applier.Contract.Methods.Single(one => one.Name == method).Tag;
-            var id = new CommandId(_start, 0, ++_sequence);
-            var call = new Call((long)_sequence, 1, nameof(Archive), tag, false, Consistency.Linearizable, id, 0, 1, 60_000, "a", default);
-            Last = null;
-            leader.Runtime!.Parts.Queue.Post(new CallReceived(new CallTicket(this, call.Correlation), call));
-            await cluster.AdvanceTimeAsync(TimeSpan.FromMilliseconds(100));
-            return Last;
-        }
-    }
 }

@@ -99,21 +99,6 @@ public sealed class OriginTests
     }
 
     [Fact]
-    public void ClientOfAnEarlierRelease_GetsItemsWithoutOrigins()
-    {
-        Assert.Equal(Items(origin: null), Items(new IdSecret(7)));
-
-        static string[] Items(IdSecret? origin)
-        {
-            var table = new RecordTable(new MachineType<Club>());
-            table.Timers.Add(new PendingTimer(new(9, new(1), 0), "key", 5, new byte[] { 3 }) { IdOrigin = origin });
-            table.Outbox.Append(new OutboxItem(WorkKind.Effect, "key", 5, new byte[] { 3 }) { IdOrigin = origin });
-            IEnumerable<BackupItem> items = RecordTable.Kinds.SelectMany(kind => kind.Capture(table, out _), (_, item) => item.WithoutOrigin());
-            return [.. items.Select(item => $"{item.Kind} {item.Key} {Convert.ToHexString(item.Body.Span)}")];
-        }
-    }
-
-    [Fact]
     public void ItemsAndDeliveries_KeepTheirBytes()
     {
         var origin = new IdSecret(new UInt128(1, 2));

@@ -67,19 +67,6 @@ internal sealed partial class CardCheckout
     }
 }
 
-/// <summary>Like a workflow on a node of release 0.4, it has the status query and no index of statuses.</summary>
-[StateMachine]
-internal sealed partial class UnindexedFlow
-{
-    private int _phase;
-
-    [Command]
-    public void Begin() => _phase++;
-
-    [Query("WorkflowStatus")]
-    public int Status() => _phase;
-}
-
 /// <summary>Sends heartbeats until its token is cancelled, and notes what the cancel says.</summary>
 [StateMachine]
 internal sealed partial class LongCopy

@@ -115,19 +115,6 @@ public sealed class StepControlTests
         Assert.Matches("answers only plain ranges", refusal.ToString());
     }
 
-    [Fact]
-    public async Task ListFromALeaderWithoutTheIndex_NamesTheUpgrade()
-    {
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<UnindexedFlow>(nodes: 1);
-        await cluster.Client.UnindexedFlow("key").StatusAsync();
-        ContractSheet sheet = ToolChannel.Of(cluster.Client.Admin).Contract(nameof(UnindexedFlow))!.Sheet;
-        var listing = new WorkflowListing(PublishedCalls.Open(cluster.Client, sheet, "*", new()), sheet, default);
-
-        var refusal = await Assert.ThrowsAsync<DikeUnavailableException>(() => listing.ReadPageAsync(WorkflowPhase.Running, 10, null));
-
-        Assert.Matches("Dike 0.4 leads.*dike workflows list", refusal.Message);
-    }
-
     private static Task<DikeTestCluster> StartAsync(ScriptedBank bank, int? level = null) => DikeTestCluster.StartAsync(
         new DikeTestClusterOptions { Services = bank }.Configure(node => node.Cluster.MaxFeatureLevel = level)
             .AddStateMachine<CardPayment>(ring => ring.Partitions = 1).AddStateMachine<CardCheckout>(ring => ring.Partitions = 1));

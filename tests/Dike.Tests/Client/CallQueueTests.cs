@@ -110,7 +110,7 @@ public sealed class CallQueueTests
         Assert.Equal(Outcome.NotApplied, shell.Error<DikeCanceledException>(queued).Outcome);
         Assert.Equal(1000, shell.TakeCall("a").TimeoutMs);
         shell.Advance(TimeSpan.FromSeconds(1), Table);
-        Assert.Equal("last", shell.TakeCall("a").Key);
+        Assert.Equal("last", Assert.Single(shell.Sent.Select(one => one.Frame).OfType<Call>(), call => call.Purpose != CallPurpose.Release).Key);
     }
 
     [Fact]

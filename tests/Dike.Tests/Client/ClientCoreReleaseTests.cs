@@ -8,12 +8,10 @@ public sealed class ClientCoreReleaseTests
 {
     private static readonly RoutingTable Three = FakeShell.Table("a", 1, "a", "b", "c");
 
-    [Theory]
-    [InlineData(5, 0)]
-    [InlineData(6, 1)]
-    public void Cancel_TellsOnlyANodeThatUnderstands(ushort protocol, int expected)
+    [Fact]
+    public void Cancel_TellsTheNode_AndReleasesTheOtherResults()
     {
-        FakeShell shell = Ready(protocol);
+        FakeShell shell = Ready();
         long id = shell.Begin();
         Call waiting = shell.TakeCall("a");
         Pass(shell, 3);
@@ -21,8 +19,8 @@ public sealed class ClientCoreReleaseTests
         shell.Core.Cancel(id, CancellationToken.None);
         shell.Advance(TimeSpan.FromSeconds(0.2));
 
-        Assert.Equal(expected, shell.Sent.Count(sent => sent.Frame == new CancelCall(waiting.Correlation, 7)));
-        Assert.Equal(expected, shell.Sent.Count(sent => sent.Frame is Call { Purpose: CallPurpose.Release }));
+        Assert.Single(shell.Sent, sent => sent.Frame == new CancelCall(waiting.Correlation, 7));
+        Assert.Single(shell.Sent, sent => sent.Frame is Call { Purpose: CallPurpose.Release });
         Assert.Equal(0, shell.Core.Count);
     }
 
@@ -92,9 +90,9 @@ public sealed class ClientCoreReleaseTests
     private static SessionRelease ReleaseOf(Call call) =>
         Assert.Single(Payloads.Decode(call.Arguments[1..], static (ref reader) => reader.List(SessionRelease.Read)));
 
-    private static FakeShell Ready(ushort protocol = Protocols.AbandonedCalls)
+    private static FakeShell Ready()
     {
-        var shell = new FakeShell("a") { Extensions = new HandshakeExtensions(protocol, FeatureLevels.Newest) };
+        var shell = new FakeShell("a");
         shell.Begin();
         shell.Settle(Three);
         shell.Answer("a", shell.TakeCall("a"), CallStatus.Done);

@@ -317,6 +317,23 @@ public sealed class DikeClientTests
         Assert.Contains("belongs to cluster 'orders', not to 'billing'", e.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("1")]
+    [InlineData("1 to 5")]
+    public async Task Connect_NodeOfAnOldRelease_SaysWhatToUpgrade(string spoken)
+    {
+        await using var node = new ScriptedNode("a") { Refusal = $"protocol 6 is not spoken here; node 'a' speaks protocol {spoken}" };
+
+        DikeConfigurationException error = await Assert.ThrowsAsync<DikeConfigurationException>(
+            () => DikeClient.ConnectAsync([node.Address], new DikeClientOptions { Timeout = TimeSpan.FromSeconds(1) }).WaitAsync(Bound.Time));
+
+        Assert.EndsWith(
+            $"node 'a' speaks protocol {spoken}, so it runs Dike 0.4 or earlier. Upgrade the nodes to 0.5 or later. "
+            + "Until then, use a client or tool of their release. Nothing was sent.",
+            error.Message,
+            StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Call_MemberIsOfAnotherCluster_IsNeverAsked()
     {

@@ -59,8 +59,6 @@ internal sealed class FakeShell : IClientShell
     /// <summary>The contracts that the node at an address names in its handshake.</summary>
     public Dictionary<string, string> Contracts { get; } = [];
 
-    public HandshakeExtensions Extensions { get; init; } = HandshakeExtensions.None;
-
     public static RoutingTable Table(string? leader = "a", long version = 1, params string[] members) => new(
         version,
         [.. members.Select(member => new NodeRoute(member, member + ":1"))],
@@ -129,7 +127,7 @@ internal sealed class FakeShell : IClientShell
 
             Core.OnConnected(linkId, Now);
             Assert.IsType<Hello>(Take(address));
-            Core.OnFrame(linkId, WelcomeOf(address) with { Contracts = Contracts.GetValueOrDefault(address, ""), Extensions = Extensions }, Now);
+            Core.OnFrame(linkId, WelcomeOf(address) with { Contracts = Contracts.GetValueOrDefault(address, "") }, Now);
         }
 
         Connects.Clear();

@@ -6,9 +6,9 @@ namespace Dike.Tests.Client;
 public sealed class KeyReaderTests
 {
     [Fact]
-    public async Task NodeOfAnEarlierRelease_IsNotAskedForWork_AndTheListsSaySo()
+    public async Task ListsThatCannotBeRead_SayWhy()
     {
-        await using var node = new ScriptedNode("a") { Extensions = HandshakeExtensions.None with { Protocol = Protocols.Inspection } };
+        await using var node = new ScriptedNode("a");
         node.Table = ScriptedNode.TableOf("a", node);
         node.Answer = frame => frame switch
         {
@@ -21,7 +21,7 @@ public sealed class KeyReaderTests
         KeyReport report = await new KeyReader(client.Admin, new([]), CancellationToken.None).ReadAsync("Counter", "k");
 
         Assert.Null(report.StateError);
-        Assert.All([report.Timers.Gaps[0], report.Pending.Gaps[0], report.DeadLetters.Gaps[0]], gap => Assert.Matches("newer release", gap));
+        Assert.All([report.Timers.Gaps[0], report.Pending.Gaps[0], report.DeadLetters.Gaps[0]], gap => Assert.Matches("not for you", gap));
         Assert.Matches("not for you", report.Events!.Gaps[0]);
     }
 }

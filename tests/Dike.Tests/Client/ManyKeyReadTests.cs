@@ -6,13 +6,13 @@ namespace Dike.Tests.Client;
 public sealed class ManyKeyReadTests
 {
     [Fact]
-    public async Task NodeOfAnEarlierRelease_GetsOneCallForEachKey()
+    public async Task AnswerTooLargeForAFrame_LeadsToOneCallForEachKey()
     {
-        await using var node = new ScriptedNode("a") { Extensions = HandshakeExtensions.None with { Protocol = Protocols.Claims } };
+        await using var node = new ScriptedNode("a");
         node.Table = ScriptedNode.TableOf("a", node);
         node.Answer = frame => frame switch
         {
-            Call { Scan: not null } call => new AccessDenied(call.Correlation, "release 0.4 cannot read this frame"),
+            Call { Scan: not null } call => new CallResult(call.Correlation, CallStatus.ReplyFailed, Outcome.Applied, 1, "", "Too large.", default),
             Call { Key: "none" } call => new CallResult(call.Correlation, CallStatus.Rejected, Outcome.Refused, 1, "not-found", "", default),
             Call call => new CallResult(call.Correlation, CallStatus.Done, Outcome.Applied, 1, "", "", CounterContract.ValueOf(call.Key.Length)),
             _ => null,

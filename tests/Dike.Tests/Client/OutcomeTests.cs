@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Dike.Client;
 using Dike.Wire;
 
@@ -23,62 +22,6 @@ public sealed class OutcomeTests
         Assert.IsType(expected, retry);
         AssertUnknown(retry);
         Assert.Equal(Outcome.NotApplied, AnswerAlways(FakeShell.Command(), Enum.Parse<CallStatus>(status)).Outcome);
-    }
-
-    [Fact]
-    public void OldNode_GetsNoCallWithAKey_AndNoTraceContext()
-    {
-        var shell = new FakeShell("a");
-        var trace = new ActivityContext(ActivityTraceId.CreateRandom(), ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded);
-        long keyed = shell.Begin(FakeShell.Command(seconds: 0.5) with { Extras = new() { IdempotencyKey = "k" } });
-        shell.Begin(FakeShell.Command() with { Extras = new() { Trace = trace } });
-        shell.Settle(One);
-        shell.Advance(TimeSpan.FromSeconds(0.6), One);
-
-        Assert.Null(Assert.Single(shell.Sent.Select(sent => sent.Frame).OfType<Call>()).Extras);
-        Assert.Matches("no idempotency keys", shell.Error<DikeUnavailableException>(keyed).Message);
-        Assert.Equal(Outcome.Unknown, shell.Error<DikeUnavailableException>(keyed).Outcome);
-    }
-
-    [Fact]
-    public void OldNode_GetsNoPollOrEventScan_AndARunningWatchWaitsForItsUpgrade()
-    {
-        var shell = new FakeShell("a");
-        long first = shell.Begin(FakeShell.Query() with { Extras = new() { Poll = new("", 0) } });
-        long scan = shell.Begin(FakeShell.Query() with { Aim = new(new Scan(ScanKind.KeyEvents), null, null) });
-        shell.Begin(FakeShell.Query() with { Extras = new() { Poll = new("seen", 0) } });
-        shell.Settle(One);
-        shell.Advance(TimeSpan.FromMinutes(1), One);
-
-        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
-        Assert.All([first, scan], call => Assert.Matches("no watches or events", shell.Error<DikeUnavailableException>(call).Message));
-        Assert.Equal(1, shell.Core.Watching);
-    }
-
-    [Fact]
-    public void NodeOfProtocol4_GetsNoLookUp()
-    {
-        var shell = new FakeShell("a") { Extensions = new(4, 5) };
-        var scan = new Scan(ScanKind.IndexKeys) { Index = new("ByCity", "_city:String", [], [2], IsDescending: false) };
-        long call = shell.Begin(FakeShell.Query() with { Aim = new(scan, null, null) });
-        shell.Settle(One);
-        shell.Advance(TimeSpan.FromMinutes(1), One);
-
-        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
-        Assert.Matches("has no indexes", shell.Error<DikeUnavailableException>(call).Message);
-    }
-
-    [Fact]
-    public void NodeOfProtocol5_GetsNoSelection()
-    {
-        var shell = new FakeShell("a") { Extensions = new(5, 6) };
-        var range = new IndexRange("ByCity", "_city:String", [], [2], IsDescending: false) { Selection = new([], 0) { Skip = 1 } };
-        long call = shell.Begin(FakeShell.Query() with { Aim = new(new Scan(ScanKind.SelectKeys) { Index = range }, null, null) });
-        shell.Settle(One);
-        shell.Advance(TimeSpan.FromMinutes(1), One);
-
-        Assert.DoesNotContain(shell.Sent, sent => sent.Frame is Call);
-        Assert.Matches("no look-ups with an offset.*upgrade", shell.Error<DikeUnavailableException>(call).Message);
     }
 
     [Fact]
@@ -188,19 +131,6 @@ public sealed class OutcomeTests
         shell.Advance(TimeSpan.FromSeconds(5), One);
 
         Assert.Equal(isTransient, shell.Error<DikeTimeoutException>(id).IsTransient);
-    }
-
-    [Fact]
-    public void Command_NodeOfTheFirstReleaseStops_GoesToAnotherMember()
-    {
-        FakeShell shell = ClientCoreTests.Ready();
-        shell.Begin();
-        Call first = shell.TakeCall("a");
-
-        shell.Answer("a", first, CallStatus.Overloaded, "This node stops.");
-        shell.Settle(FakeShell.Table("a", 1, "a", "b", "c"));
-
-        Assert.Equal(first.CommandId, shell.TakeCall("b").CommandId);
     }
 
     private static void AssertUnknown(DikeException error)

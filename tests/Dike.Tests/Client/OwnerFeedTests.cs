@@ -31,7 +31,7 @@ public sealed class OwnerFeedTests
     private async Task<List<string>> ReadAsync(string refusal)
     {
         var page = new EventPage(new(1, 4), 6, 6, [], [new(5, 0, 0, "a", 9, default), new(6, 0, 0, "a", 9, default)]);
-        await using var node = new ScriptedNode("a") { Extensions = new(Protocols.BackupFormat5, FeatureLevels.Origins) };
+        await using var node = new ScriptedNode("a") { Extensions = new(Protocols.Oldest, FeatureLevels.Origins) };
         node.Table = ScriptedNode.TableOf("a", node);
         node.Answer = frame => frame is Call call ? Answer(call) : null;
         await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);

@@ -29,7 +29,7 @@ internal sealed class ScriptedNode : IFrameReceiver, IAsyncDisposable
 
     public string Address => _listener.Address;
 
-    public HandshakeExtensions Extensions { get; set; } = HandshakeExtensions.None;
+    public HandshakeExtensions Extensions { get; set; } = HandshakeExtensions.OfThisBuild;
 
     public RoutingTable Table { get; set; } = RoutingTable.Empty;
 

@@ -14,7 +14,7 @@ public sealed class UniqueSweepTests
     [InlineData(true, 1)]
     public async Task ClaimOfARingThatOneTableLacks_IsReleasedOnlyIfTheRingIsDeleted(bool isDeleted, int releases)
     {
-        await using var node = new ScriptedNode("a") { Extensions = HandshakeExtensions.None with { Protocol = Protocols.Newest } };
+        await using var node = new ScriptedNode("a");
         RoutingTable counters = ScriptedNode.TableOf("a", node);
         var registry = new RingRoute(UniqueContract.Name, UniqueContract.Name, [new PartitionRoute(8, ["a"], "a")]);
         RoutingTable without = counters with { Rings = [registry] };

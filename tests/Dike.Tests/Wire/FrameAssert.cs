@@ -34,7 +34,9 @@ internal static class FrameAssert
                 Assert.Equal(x.Checks, y.Checks);
                 break;
             case (StatusPage x, StatusPage y):
-                Assert.Equal(x with { Groups = [] }, y with { Groups = [] });
+                Assert.Equal(x with { Groups = [], Notices = NodeNotices.None }, y with { Groups = [], Notices = NodeNotices.None });
+                Assert.Equal(x.Notices.Findings, y.Notices.Findings);
+                Assert.Equal(x.Notices.Warnings, y.Notices.Warnings);
                 Assert.Equal(x.Groups, y.Groups);
                 break;
             case (Routes x, Routes y):

@@ -33,49 +33,17 @@ public sealed class FrameCodecGoldenTests
     }
 
     [Fact]
-    public void Frames_OfProtocol2_MatchTheGoldenBytes()
-    {
-        Frame[] frames =
-        [
-            (Hello)SampleFrames.Of(FrameKind.Hello) with { Extensions = new(2, 3), Contracts = "abc" },
-            (Welcome)SampleFrames.Of(FrameKind.Welcome) with { Extensions = new(2, 3), Contracts = "abc" },
-            (StatusPage)SampleFrames.Of(FrameKind.StatusPage) with { FeatureLevel = new(1, 2, "old") },
-        ];
-
-        foreach (Frame frame in frames)
-        {
-            string golden = Golden($"{frame.Kind}2");
-            Assert.Equal(golden, Convert.ToHexStringLower(Encode(frame.ForProtocol(2))));
-            FrameAssert.Same(frame, FrameCodec.Read(frame.Kind, Convert.FromHexString(golden)));
-        }
-
-        Assert.Equal(Golden("StatusPage"), Convert.ToHexStringLower(Encode(frames[^1].ForProtocol(1))));
-    }
-
-    [Fact]
-    public void StatusPage_OfProtocol4_EndsWithNoticesAndRevisions()
-    {
-        StatusPage page = (StatusPage)SampleFrames.Of(FrameKind.StatusPage) with { FeatureLevel = new(1, 2, "old"), Notices = new(["f"], ["w"]) };
-        page = page with { Groups = [page.Groups[0] with { Revision = "a1", BuildRevision = "b2", Deploy = DeployState.Standby }, page.Groups[1]] };
-
-        Assert.Equal(Golden("StatusPage4"), Convert.ToHexStringLower(Encode(page.ForProtocol(4))));
-        Assert.Equal(Golden("StatusPage2"), Convert.ToHexStringLower(Encode(page.ForProtocol(3))));
-        Assert.Equal(Encode(page), Encode(FrameCodec.Read(page.Kind, Convert.FromHexString(Golden("StatusPage4")))));
-    }
-
-    [Fact]
-    public void Routes_OfProtocol6_EndWithEarlierLayouts()
+    public void Routes_AfterASplit_EndWithEarlierLayouts()
     {
         var routes = (Routes)SampleFrames.Of(FrameKind.Routes);
         routes = routes with { Table = routes.Table with { Rings = [routes.Table.Rings[0] with { Earlier = [new(7, 1)] }] } };
 
-        Assert.Equal(Golden("Routes6"), Convert.ToHexStringLower(Encode(routes.ForProtocol(6))));
-        Assert.Equal(Golden("Routes"), Convert.ToHexStringLower(Encode(routes.ForProtocol(5))));
+        Assert.Equal(Golden("Routes6"), Convert.ToHexStringLower(Encode(routes)));
         FrameAssert.Same(routes, FrameCodec.Read(routes.Kind, Convert.FromHexString(Golden("Routes6"))));
     }
 
     [Fact]
-    public void Orders_AboutASplit_MatchTheGoldenBytes_AndNeedProtocol6()
+    public void Orders_AboutASplit_MatchTheGoldenBytes()
     {
         ClusterOrder[] orders =
         [
@@ -88,7 +56,6 @@ public sealed class FrameCodecGoldenTests
             string golden = Golden($"ClusterOrder{order.Action}");
             Assert.Equal(golden, Convert.ToHexStringLower(Encode(order)));
             FrameAssert.Same(order, FrameCodec.Read(order.Kind, Convert.FromHexString(golden)));
-            Assert.Equal(6, order.LeastProtocol);
         }
     }
 
@@ -123,7 +90,7 @@ public sealed class FrameCodecGoldenTests
         return buffer.WrittenSpan.ToArray();
     }
 
-    private static string Golden(string kind)
+    internal static string Golden(string kind)
     {
         IEnumerable<string> lines = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Wire", kind + ".hex"));
         return string.Concat(lines.Select(line => line.Split('#')[0].Trim()));

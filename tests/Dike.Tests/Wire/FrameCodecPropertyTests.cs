@@ -107,7 +107,7 @@ public sealed class FrameCodecPropertyTests
     }
 
     [Fact]
-    public void Owner_EndsACall_AndIsLeftOutForAnEarlierRelease()
+    public void Owner_EndsACall()
     {
         var plain = (Call)SampleFrames.Of(FrameKind.Call) with { Extras = null };
         var shared = new CallExtras { IdempotencyKey = "k" };
@@ -117,7 +117,6 @@ public sealed class FrameCodecPropertyTests
 
         Assert.Equal([.. FrameCodecGoldenTests.Encode(plain), 129, 2, 1, 0, 0, 0, (byte)'k', .. new byte[8], 7, .. new byte[7]], body);
         Assert.Equal(owned, ((Call)FrameCodec.Read(FrameKind.Call, body)).Extras);
-        Assert.Equal(shared, CallExtras.WithoutUnknownOwner(owned, Protocols.KeyOwners - 1));
         byte[] keyless = FrameCodecGoldenTests.Encode(plain with { Extras = owned with { IdempotencyKey = null } });
         Assert.Throws<InvalidFrameException>(() => FrameCodec.Read(FrameKind.Call, keyless));
     }

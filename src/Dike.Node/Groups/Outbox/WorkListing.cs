@@ -10,7 +10,7 @@ namespace Dike.Node.Groups;
 /// <summary>Describes pending work for an operator, with the attempts and errors that only the leader knows. Only reads.</summary>
 internal sealed class WorkListing(Applier applier, OutboxJob job)
 {
-    public DikeOutboxEntry Describe(OutboxItem item, int protocol, long utcTicks)
+    public DikeOutboxEntry Describe(OutboxItem item, long utcTicks)
     {
         (int attempts, string? error) = job.Describe(item);
         string? method = item.Kind == WorkKind.Message
@@ -19,12 +19,12 @@ internal sealed class WorkListing(Applier applier, OutboxJob job)
             : item.Ask?.Command ?? applier.Contract.Find(item.Method)?.Name;
         OutboxEntryKind kind = item.Kind switch
         {
-            WorkKind.Wait when protocol >= Protocols.Background => OutboxEntryKind.Request,
-            WorkKind.Message or WorkKind.Wait => OutboxEntryKind.Message,
-            WorkKind.ParkedEvent when protocol >= Protocols.Background => OutboxEntryKind.Event,
-            WorkKind.Effect or WorkKind.ParkedEvent => OutboxEntryKind.Effect,
-            WorkKind.FailedTimer when protocol >= Protocols.Background => OutboxEntryKind.Timer,
-            WorkKind.Received or WorkKind.FailedTimer => OutboxEntryKind.Received,
+            WorkKind.Wait => OutboxEntryKind.Request,
+            WorkKind.Message => OutboxEntryKind.Message,
+            WorkKind.ParkedEvent => OutboxEntryKind.Event,
+            WorkKind.Effect => OutboxEntryKind.Effect,
+            WorkKind.FailedTimer => OutboxEntryKind.Timer,
+            WorkKind.Received => OutboxEntryKind.Received,
             _ => OutboxEntryKind.Result,
         };
         string id = new OutboxEntryId(applier.Description.Group.Value, item.Sequence).ToString();
@@ -51,7 +51,7 @@ internal sealed class WorkListing(Applier applier, OutboxJob job)
         ImmutableArray<KeyWork.Item> items =
         [
             .. byFailure[true].Take(KeyWork.MostItems + 1).Concat(failingFirst.Take(KeyWork.MostItems + 1))
-                .Select(item => new KeyWork.Item(Describe(item, Protocols.Newest, utcTicks), ArgumentsOf(item, schemas))),
+                .Select(item => new KeyWork.Item(Describe(item, utcTicks), ArgumentsOf(item, schemas))),
         ];
         ImmutableArray<KeyWork.Scheduled> timers = [.. applier.Timers.Of(key).Take(KeyWork.MostItems + 1).Select(Describe)];
         return new KeyWork(table.Head.IsPaused, applier.Transactions.IsLocked(key), [.. schemas], items, timers);

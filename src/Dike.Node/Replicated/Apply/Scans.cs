@@ -62,12 +62,8 @@ internal static class Scans
             // Operators see what is stored.
             if (scan.Kind != ScanKind.InspectKeys && applier.IsGone(key, utcTicks))
             {
+                seen++;
                 skipped = key;
-                if (++seen > KeyExpiry.MostPerScan)
-                {
-                    return StillExpiring(applier);
-                }
-
                 continue;
             }
 
@@ -93,10 +89,7 @@ internal static class Scans
 
         return null;
 
-        // A client that does not skip rejected keys may be one before release 0.4, which takes a page without a key for the last.
-        bool IsFull() => (listed > 0 || skipped is null || scan.SkipsRejected) && HasReachedLimit();
-
-        bool HasReachedLimit() =>
+        bool IsFull() =>
             seen >= PageKeys || listed >= scan.Limit || output.WrittenCount >= PageBytes || applier.States.ImportedBytes >= importLimit;
     }
 

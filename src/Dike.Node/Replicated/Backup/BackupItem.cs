@@ -6,14 +6,6 @@ namespace Dike.Node.Replicated;
 /// <summary>One record as a backup holds it.</summary>
 internal readonly record struct BackupItem(BackupItemKind Kind, string Key, ReadOnlyMemory<byte> Body)
 {
-    /// <summary>The item for a client that writes no format with origins.</summary>
-    public BackupItem WithoutOrigin() => Kind switch
-    {
-        BackupItemKind.TimerWithOrigin => new(BackupItemKind.Timer, Key, Body[IdSecret.Bytes..]),
-        BackupItemKind.Outbox when Body.Span[0] == OutboxCodec.OriginPrefix => this with { Body = Body[(sizeof(byte) + IdSecret.Bytes)..] },
-        _ => this,
-    };
-
     /// <summary>The item for a release that reads no <see cref="KeyTag"/> in a backup.</summary>
     public BackupItem WithoutTags()
     {

@@ -29,8 +29,8 @@ internal static class IndexReads
         IndexDefinition found = applier.States.Indexes.DefinitionAt(position);
         return range.Selection switch
         {
-            // A tool of release 0.4 sends a node's own definition back, but would not fold a value, and would list a key for each item.
-            null when found.NeedsSelection => $"its index {found} needs a caller with Dike 0.5 or later",
+            // A plain range would not fold a value, and would list a key for each item.
+            null when found.NeedsSelection => $"its index {found} answers no plain range",
 
             // Distinct values are read from the members of a state, and here that would be an instance's whole history.
             not null when found == WorkflowIndex.Definition => $"its index {found.Name} answers only plain ranges",

@@ -33,7 +33,7 @@ internal sealed class OutboxHeadRecord() : RecordKind<OutboxHead>(SnapshotSectio
 
     protected override void Write(WireWriter writer, OutboxHead record, bool hasMessages) => record.Write(writer, hasMessages);
 
-    /// <summary>Backups have no chains, so that clients of release 0.3 can still take them. The record is a copy.</summary>
+    /// <summary>Backups have no chains, because their format 3 has no place for them. The record is a copy.</summary>
     protected override string WriteItem(WireWriter writer, OutboxHead record)
     {
         record.LoopsStoppedAt = 0;

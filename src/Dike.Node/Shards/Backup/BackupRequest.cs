@@ -23,8 +23,6 @@ internal sealed record BackupRequest(IAnswerSink Client, BackupCall Call) : Shar
     public ImmutableArray<PendingMethods> Methods { get; } =
         Call is { Action: BackupAction.Describe, Payload.IsEmpty: false } ? Payloads.Decode(Call.Payload, PendingMethods.ReadAll) : [];
 
-    public bool KnowsOutbox => Client.Protocol >= Protocols.Outbox;
-
     public CallTicket Ticket => new(Client, Call.Correlation);
 
     public long DeadlineMs { get; set; }

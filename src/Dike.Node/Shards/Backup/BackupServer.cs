@@ -75,7 +75,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     private void WriteBuild(WireWriter writer, BackupRequest request)
     {
         new NodeBuild(setup.Identity.Name, setup.Machines.Schemas, _running.MaxPayloadBytes).Write(writer);
-        if (request.Call.Payload.IsEmpty || request.Client.Protocol < Protocols.UnsizedRings || setup.Scaling is not { } scaling)
+        if (request.Call.Payload.IsEmpty || setup.Scaling is not { } scaling)
         {
             return;
         }
@@ -175,7 +175,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         return request.Call.Action switch
         {
             BackupAction.Rings =>
-                routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).ForProtocol(request.Client.Protocol).Write)) : null,
+                routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
             BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions, request.Scope) =>
                 request.Done(request.Call.Payload) with { Slot = core.Applied.Value },
             BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
@@ -209,8 +209,8 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     {
         RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with
         {
-            IsPaused = request.KnowsOutbox && applier.Outbox.Head.IsPaused,
-            HasEffects = request.KnowsOutbox && ActsOutside(applier.Contract.Name),
+            IsPaused = applier.Outbox.Head.IsPaused,
+            HasEffects = ActsOutside(applier.Contract.Name),
         };
         setup.RestoreGate.Note(status);
         if (request.Call.Action == BackupAction.Open && status.Id == request.Call.Id && !status.IsClosed)

@@ -26,22 +26,21 @@ internal sealed class GroupCapture
     private readonly WireWriter _writer;
     private long _counted;
 
-    public GroupCapture(Applier applier, BackupSpool spool, string node, bool keepsOrigins)
+    public GroupCapture(Applier applier, BackupSpool spool, string node)
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
-        bool keepsTags = keepsOrigins && applier.Tables.Level >= FeatureLevels.ErasedKeys;
+        bool keepsTags = applier.Tables.Level >= FeatureLevels.ErasedKeys;
         (IEnumerable<BackupItem> Items, int Count, bool HasTags)[] kinds =
         [
             .. RecordTable.Kinds.Where(kind => keepsTags || kind is not (ErasureRecords or ErasedKeyRecords))
                 .Select(kind => (kind.Capture(applier.Tables, out int count), count, HasTags(kind))),
         ];
         _frozen = _states.Dirty?.Freeze(applier.Applied);
-        IEnumerable<BackupItem> records = kinds.SelectMany(kind => kind.Items, (_, item) => keepsOrigins ? item : item.WithoutOrigin())
-            .Select(item => keepsTags ? item : item.WithoutTags());
+        IEnumerable<BackupItem> records = kinds.SelectMany(kind => kind.Items).Select(item => keepsTags ? item : item.WithoutTags());
         _others = records.Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
         Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier)) with
         {
-            NeedsFormat5 = NeedsFormat5(applier, keepsOrigins) || (keepsTags && kinds.Any(kind => kind is { HasTags: true, Count: > 0 })),
+            NeedsFormat5 = NeedsFormat5(applier) || (keepsTags && kinds.Any(kind => kind is { HasTags: true, Count: > 0 })),
             NeedsFormat6 = NeedsFormat6(applier),
         };
         _writer = new WireWriter(_head);
@@ -101,9 +100,9 @@ internal sealed class GroupCapture
 
     private static bool HasTags(RecordKind kind) => kind is IdempotencyRecords or ErasureRecords or ErasedKeyRecords;
 
-    private static bool NeedsFormat5(Applier applier, bool keepsOrigins) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
+    private static bool NeedsFormat5(Applier applier) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
         || applier.Outbox.Effects.All.Concat(applier.Outbox.DeadLetters.All).Any(item => item.Control is not null)
-        || (keepsOrigins && (applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null)));
+        || applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null);
 
     /// <summary>Any workflow counts, because only a pass over all states could tell the rules of their histories.</summary>
     private static bool NeedsFormat6(Applier applier)

@@ -39,28 +39,14 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
             return request.Failed(failure);
         }
 
-        // Nearly every timer has an origin, and the backups of an older tool must not fail for that.
-        bool knowsFormat5 = request.Client.Protocol >= Protocols.BackupFormat5;
-        PartitionSummary summary = spool.Capture(applier, setup.Identity.Name, keepsOrigins: knowsFormat5);
+        PartitionSummary summary = spool.Capture(applier, setup.Identity.Name);
         if (summary.NeedsFormat6 && request.Client.FeatureLevel < FeatureLevels.EventDeletions)
         {
             return request.Failed(
                 "this client cannot back up workflows, failed timers or a deleted key's events at feature level 8. Use release 0.6 or later");
         }
 
-        if (summary.NeedsFormat5 && !knowsFormat5)
-        {
-            return request.Failed("this client cannot back up an effect with a stop, a limit or a heartbeat. Use release 0.5 or later");
-        }
-
-        if (summary.NeedsFormat4 && request.Client.Protocol < Protocols.Background)
-        {
-            return request.Failed("it uses a feature, such as schedules, that this client cannot back up. Use release 0.4 or later");
-        }
-
-        return summary.NeedsFormat3 && !request.KnowsOutbox
-            ? request.Failed("it holds messages, effects, events or migrated results, which this client cannot back up. Use release 0.3 or later")
-            : request.Done(Payloads.Encode(summary.WriteCaptured));
+        return request.Done(Payloads.Encode(summary.WriteCaptured));
     }
 
     /// <summary>Null while a shard exports. The answer must be sent before the next read, which reuses its buffer.</summary>

@@ -17,7 +17,7 @@ internal sealed class SessionGuard(ShardSetup setup, GroupTable groups)
     /// <summary>From this fraction on, a command that frees a result is refused too, because it may answer the tickets of abandoned calls.</summary>
     private const int OverfullDivisor = 5;
 
-    /// <summary>From this fraction on, sessions that a waiting command holds back stop growing. It is also the limit while a heap is full.</summary>
+    /// <summary>The limit while a heap is full.</summary>
     private const int CrowdedDivisor = 16;
 
     /// <summary>Below this fraction, counting every <see cref="LookTicks"/> is enough.</summary>
@@ -25,11 +25,8 @@ internal sealed class SessionGuard(ShardSetup setup, GroupTable groups)
 
     private const int LookTicks = 5;
 
-    /// <summary>What a session that is held back may always keep.</summary>
-    private const int HeldBackBytes = 64 << 10;
-
     private const string Cause = "Cancelled and timed-out commands keep their results for a retry, until their session has been idle for an hour.";
-    private const string Remedy = "Abandon fewer calls, upgrade clients and nodes, or raise the heap limit.";
+    private const string Remedy = "Abandon fewer calls, or raise the heap limit.";
 
     private readonly long _heapBytes = setup.Heap?.Limit ?? long.MaxValue;
     private long _bytes;
@@ -71,11 +68,6 @@ internal sealed class SessionGuard(ShardSetup setup, GroupTable groups)
         }
 
         bool isFull = isHeapFull || _bytes >= _heapBytes / FullDivisor;
-        return isFull || IsHoarding(session, incoming.Ticket) ? Growth.Refuse(incoming.Ticket, call, $"{Usage} {Cause} {Remedy}") : null;
+        return isFull ? Growth.Refuse(incoming.Ticket, call, $"{Usage} {Cause} {Remedy}") : null;
     }
-
-    /// <summary>Whether a client that sends no releases piles up results after a command that waits. It is refused before all others are.</summary>
-    private static bool IsHoarding(Session? session, CallTicket ticket) =>
-        ticket.Owner is IAnswerSink { Protocol: < Protocols.AbandonedCalls }
-        && session is { Memory.Bytes: >= HeldBackBytes, Open: [(_, { IsDeferred: true } or { Reply.HasEnded: false }), ..] };
 }

@@ -8,9 +8,6 @@ internal interface IAnswerSink
     /// <summary>What the caller's connection may hold on this node; null for one without a connection.</summary>
     ConnectionBudget? Budget => null;
 
-    /// <summary>The version of the wire that the caller speaks.</summary>
-    ushort Protocol => Protocols.Newest;
-
     /// <summary>The highest feature level that the caller's build supports.</summary>
     ushort FeatureLevel => FeatureLevels.Newest;
 

@@ -24,9 +24,6 @@ internal sealed record ScalingSetup
     /// <summary>Starts an attempt, with or without the files that groups share. Null only where the log cannot purge.</summary>
     public Func<bool, PurgeFiles>? BeginPurge { get; init; }
 
-    /// <summary>Whether a client is connected that knows nothing of splits.</summary>
-    public Func<bool> HasOlderClient { get; init; } = static () => false;
-
     public required int MaxMoves { get; init; }
 
     public required int MaxFrameBytes { get; init; }

@@ -17,12 +17,6 @@ internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
     /// <param name="parents">This node's replicas of its ring.</param>
     public string? Find(RingSplit split, GroupHost[] parents)
     {
-        if (setup.Scaling!.HasOlderClient())
-        {
-            // Such a client would continue a scan in a child, take it for the parent, and miss the keys of the other children.
-            return $"A client of a release before 0.5 is connected to node '{Node}'. Upgrade or stop it, and split the ring then.";
-        }
-
         if (parents.Length == 0)
         {
             return null;

@@ -24,7 +24,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
 
     private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
     {
-        ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, core.Options, utcTicks).Consumers.ForProtocol(Sink.Protocol);
+        ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, core.Options, utcTicks).Consumers;
         (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));
         IEnumerable<OutboxItem>[] lists =
         [
@@ -33,7 +33,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
         ];
         IEnumerable<DikeOutboxEntry> first = lists.SelectMany(list => list.Take(Question.MaxItems))
             .OrderBy(item => (item.Failure is null, item.Sequence)).Take(Question.MaxItems)
-            .Select(item => core.Listing.Describe(item, Sink.Protocol, utcTicks))
+            .Select(item => core.Listing.Describe(item, utcTicks))
             .TakeWhile(entry => (room -= Payloads.Encode(writer => OutboxPage.Write(writer, entry)).Length) >= 0);
         return new OutboxPage(OutboxWatch.TotalsOf(core, core.Options, utcTicks), lists.Sum(list => list.Count()), [.. first], consumers);
     }

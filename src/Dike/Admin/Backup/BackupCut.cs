@@ -77,8 +77,7 @@ internal sealed class BackupCut(BackupCalls calls, string[] chosen, UnusedRings 
     private async Task<long> StepAsync(RingPartition at, BackupAction action, long number, ReadOnlyMemory<byte> scope)
     {
         CallResult answer = await calls.ToLeaderAsync(at, action, number, scope).ConfigureAwait(false);
-        return answer.Value.Length == scope.Length ? answer.Slot : throw new DikeConfigurationException(
-            $"A backup of chosen rings needs release 0.3 on the leader of {at}. Upgrade all nodes, or back up all rings.", CommandId.None);
+        return answer.Slot;
     }
 
     private async Task<CallResult> RequireLeaderAsync(RingPartition at)

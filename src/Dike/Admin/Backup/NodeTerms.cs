@@ -4,8 +4,8 @@ using Dike.Wire;
 namespace Dike.Backup;
 
 /// <summary>
-/// What a node's settings and code mean for a backup or restore. From <see cref="Protocols.UnsizedRings"/> on, it follows the
-/// <see cref="NodeBuild"/> when <see cref="BackupAction.Describe"/> has a payload.
+/// What a node's settings and code mean for a backup or restore. It follows the <see cref="NodeBuild"/> when
+/// <see cref="BackupAction.Describe"/> has a payload.
 /// </summary>
 /// <param name="Unsized">The rings that the node leaves to the restore.</param>
 /// <param name="IdlePeriods">The <see cref="StateMachineAttribute.ExpireAfter"/> of the request's machines that have one, in ticks.</param>
@@ -28,7 +28,7 @@ internal sealed record NodeTerms(ImmutableArray<UnsizedRing> Unsized, ImmutableA
     {
         writer.List(Unsized, ring => ring.Write(writer));
 
-        // An older tool refuses a backup or restore with warnings only if the node asks for that.
+        // A tool of 0.5 refuses a backup or restore with warnings only if the node asks for that.
         writer.Bool(true);
         writer.List(IdlePeriods, period =>
         {

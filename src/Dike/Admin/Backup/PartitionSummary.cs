@@ -91,7 +91,7 @@ internal sealed record PartitionSummary(
         ? this with { IdempotencyKeys = count }
         : throw new InvalidFrameException($"a number of group {Group} is out of range");
 
-    /// <summary>A node's answer to a capture. An older client refuses it only if it could not carry the data.</summary>
+    /// <summary>A node's answer to a capture.</summary>
     public void WriteCaptured(WireWriter writer)
     {
         Write(writer);

@@ -117,7 +117,6 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         ];
         if (expiring.Length > 0)
         {
-            // A node of an earlier release does not tell its period. With 0, every key whose timer is due counts.
             Dictionary<int, long> periods = expiring.SelectMany(
                 ring => ring.Partitions,
                 (ring, partition) => (partition.Group, _terms.IdlePeriods.FirstOrDefault(one => one.Machine == ring.Machine).Ticks)).ToDictionary();
@@ -275,7 +274,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
 
     private async Task CreateRingsAsync(RoutingTable table, int? replicas)
     {
-        // In their first order, so that a repeated transaction finds its coordinator at once, also from a client of release 0.2.
+        // In their first order, so that a repeated transaction finds its coordinator at once.
         IEnumerable<ManifestRing> missing = plan.Rings.ExceptBy(table.Rings.Select(ring => ring.Name), ring => ring.Name);
         foreach (ManifestRing ring in missing.OrderBy(ring => ring.Partitions[0].Group))
         {

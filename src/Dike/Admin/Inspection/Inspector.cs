@@ -22,7 +22,6 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
         {
             Node = node,
             Timeout = timeout,
-            LeastProtocol = Protocols.Inspection,
         };
         return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, ActivityReport.Read);
     }
@@ -89,10 +88,10 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
     }
 
     public async Task<KeyWork> ReadWorkAsync(RingRoute ring, string key) =>
-        Payloads.Decode(await AskLeaderAsync(ring, key, ScanKind.InspectWork, Protocols.Background).ConfigureAwait(false), KeyWork.Read);
+        Payloads.Decode(await AskLeaderAsync(ring, key, ScanKind.InspectWork).ConfigureAwait(false), KeyWork.Read);
 
     public async Task<ImmutableArray<AttemptReport>> ReadAttemptsAsync(RingRoute ring, string key) =>
-        Payloads.Decode(await AskLeaderAsync(ring, key, ScanKind.InspectAttempts, Protocols.Attempts).ConfigureAwait(false), AttemptReport.ReadAll);
+        Payloads.Decode(await AskLeaderAsync(ring, key, ScanKind.InspectAttempts).ConfigureAwait(false), AttemptReport.ReadAll);
 
     public static void RequireKey(string key)
     {
@@ -115,22 +114,6 @@ internal sealed class Inspector(IDikeAdmin admin, CancellationToken cancellation
             ?? throw new DikeConfigurationException($"There is no ring '{name}'. The cluster has: {all}.", CommandId.None);
     }
 
-    /// <summary>A tool's request fails at once at a node of an earlier release, where a query would wait for its deadline.</summary>
-    private async Task<ReadOnlyMemory<byte>> AskLeaderAsync(RingRoute ring, string key, ScanKind kind, ushort leastProtocol)
-    {
-        var request = new ToolRequest("Reading a key's timers and outbox", Make)
-        {
-            Ring = ring.Name,
-            Partition = ring.PartitionOf(key),
-            Timeout = _tools.Timeout,
-            LeastProtocol = leastProtocol,
-        };
-        return (await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value;
-
-        Frame Make(long correlation, int group, int timeoutMs) =>
-            new Call(correlation, group, ring.Machine, 0, IsQuery: true, State.Consistency, CommandId.None, 0, Attempt: 1, timeoutMs, key, default)
-            {
-                Scan = new Scan(kind),
-            };
-    }
+    private async Task<ReadOnlyMemory<byte>> AskLeaderAsync(RingRoute ring, string key, ScanKind kind) =>
+        (await AskAsync(ring, State, key, new Aim(new Scan(kind), null, null)).ConfigureAwait(false)).Value;
 }

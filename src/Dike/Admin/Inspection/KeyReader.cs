@@ -132,7 +132,7 @@ internal sealed class KeyReader(IDikeAdmin admin, RepairCommands repairs, Cancel
             .Cut(KeyWork.MostItems, $"Only the newest {KeyWork.MostItems} are shown. See 'dike events'.");
     }
 
-    /// <summary>None from a leader of release 0.4, whose entries then show only their last error.</summary>
+    /// <summary>None if the leader does not answer. The entries then show only their last error.</summary>
     private async Task<ILookup<Guid?, AttemptReport>> ReadAttemptsAsync(RingRoute ring, string key, KeyWork? work)
     {
         ImmutableArray<AttemptReport> found = default;

@@ -15,7 +15,7 @@ internal sealed class WorkflowListing(KeyChannel channel, ContractSheet sheet, C
 {
     private readonly ContractLine _status = sheet.Find(LineKind.Command, GeneratedCommands.StatusQuery)!;
 
-    /// <exception cref="DikeException">A partition does not answer, or its leader has release 0.4.</exception>
+    /// <exception cref="DikeException">A partition does not answer.</exception>
     public async Task<Dictionary<WorkflowPhase, long>> CountAsync()
     {
         WorkflowPhase[] phases = Enum.GetValues<WorkflowPhase>();
@@ -27,21 +27,8 @@ internal sealed class WorkflowListing(KeyChannel channel, ContractSheet sheet, C
     public IndexScan<ListedWorkflow> In(WorkflowPhase phase) => ScanOf(phase, ScanKind.IndexValues);
 
     /// <summary>One page of <see cref="In"/>.</summary>
-    /// <exception cref="DikeUnavailableException">A leader has release 0.4, which keeps no such index.</exception>
-    public async Task<DikeKeyPage<ListedWorkflow>> ReadPageAsync(WorkflowPhase phase, int size, string? cursor)
-    {
-        try
-        {
-            return await In(phase).ReadPageAsync(size, cursor, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DikeException error) when (error.Message.Contains($"no index {WorkflowIndex.Definition.Name}", StringComparison.Ordinal))
-        {
-            throw new DikeUnavailableException(
-                "Workflows cannot be listed by status yet, because a node with Dike 0.4 leads a partition of this ring. They run as usual. "
-                    + "Finish the upgrade. Until then, look an instance up by its key, or run 'dike workflows list', which scans the keys.",
-                CommandId.None);
-        }
-    }
+    public Task<DikeKeyPage<ListedWorkflow>> ReadPageAsync(WorkflowPhase phase, int size, string? cursor) =>
+        In(phase).ReadPageAsync(size, cursor, cancellationToken);
 
     private IndexScan<ListedWorkflow> ScanOf(WorkflowPhase phase, ScanKind kind)
     {

@@ -23,7 +23,6 @@ internal sealed class ConsumerCalls(IDikeAdmin admin, string? ring, Cancellation
     {
         ArgumentNullException.ThrowIfNull(name);
         bool needsOneRing = action is ConsumerAction.Remove or ConsumerAction.Rewind;
-        _calls.LeastProtocol = action >= ConsumerAction.Rewind ? Protocols.Background : Protocols.Outbox;
         (ImmutableArray<DikeConsumerStatus> all, PartitionProblem[] silent) = await ReadAsync().ConfigureAwait(false);
         ImmutableArray<DikeConsumerStatus> named = all.RemoveAll(one => one.Name != name);
         string[] rings = [.. named.Select(one => one.Ring).Distinct()];

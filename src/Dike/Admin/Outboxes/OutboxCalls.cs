@@ -10,9 +10,6 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
     private readonly ToolChannel _tools = ToolChannel.Of(admin);
     private readonly Lock _gate = new();
 
-    /// <summary>The protocol that a node must speak for this request.</summary>
-    public ushort LeastProtocol { get; set; } = Protocols.Outbox;
-
     public async Task<OutboxReport> ListAsync(int maxEntries)
     {
         (List<RingOutbox> totals, ImmutableArray<DikeOutboxEntry> first, long selected) = ([], [], 0);
@@ -95,15 +92,12 @@ internal sealed class OutboxCalls(IDikeAdmin admin, OutboxFilter filter, Cancell
             Ring = at.Ring,
             Partition = at.Partition,
             Timeout = _tools.Timeout,
-            LeastProtocol = LeastProtocol,
         };
         return Payloads.Decode((await _tools.CallAsync(request, cancellationToken).ConfigureAwait(false)).Value, OutboxPage.Read);
     }
 
     private async Task<CallResult> SendAsync(byte[] arguments, RingPartition at, string machine)
     {
-        // This fails clearly at a node of an earlier release, which would take the order for a malformed transaction.
-        await ReadAsync(at, OutboxLists.None, 0).ConfigureAwait(false);
         var request = new KeyedRequest(at.Ring, machine, OutboxOrder.Command, Consistency.Linearizable, "outbox", arguments, null)
         {
             Aim = new Aim(null, at.Partition, null),

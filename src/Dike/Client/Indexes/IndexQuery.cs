@@ -52,7 +52,7 @@ internal sealed record IndexQuery
         Selection = new IndexSelection(_equal, equal.Count) { Choice = choice };
         Range = new IndexRange(index.Name, index.Text, _equal, IndexEncoding.After(_equal), IsDescending: false)
         {
-            // Nodes of release 0.4 can answer all other look-ups.
+            // All other look-ups are plain ranges.
             Selection = choice is not null || index.NeedsSelection ? Selection : null,
         };
     }

@@ -41,7 +41,7 @@ internal sealed class IndexDefinition(string name, string text)
     /// <summary>The place of the member that has a value for each item of a collection, or -1.</summary>
     public int Collection { get; } = Array.FindIndex(text.Split(' '), member => member.Contains(IndexMember.Items, StringComparison.Ordinal));
 
-    /// <summary>Whether a caller of release 0.4 would misread it.</summary>
+    /// <summary>Whether a plain range would misread it, because it has a collection or ignores case.</summary>
     public bool NeedsSelection => Collection >= 0 || text.Contains(IndexMember.Folded, StringComparison.Ordinal);
 
     public static IndexDefinition[] AllIn(string notes, string machine) =>

@@ -37,7 +37,6 @@ public sealed class ExpiredScanTests
         for (string? after = ""; after is not null;)
         {
             var page = new ScanPage<string>(Run(scan with { After = after }).Value.Span, scan.Kind, (key, _) => key);
-            Assert.True(skipsRejected || page.Items.Count > 0 || page.GoesOnAfter is null, "An older client would stop at this page.");
             keys.AddRange(page.Items.Select(item => item.Key));
             after = page.GoesOnAfter;
         }
@@ -78,11 +77,13 @@ public sealed class ExpiredScanTests
     }
 
     [Fact]
-    public void TooManyExpiredKeys_MakeTheClientRepeatTheScan()
+    public void TooManyExpiredKeys_MakeTheClientRepeatACount_AndEndAPageWithoutAKey()
     {
         Fill(KeyExpiry.MostPerScan + 1);
         Assert.Equal(CallStatus.NoQuorum, Answer.Of(default, Run(new Scan(ScanKind.Count))).Status);
-        Assert.Equal(CallStatus.NoQuorum, Answer.Of(default, Run(new Scan(ScanKind.Keys))).Status);
+        var page = new ScanPage<string>(Run(new Scan(ScanKind.Keys)).Value.Span, ScanKind.Keys, (key, _) => key);
+        Assert.Empty(page.Items);
+        Assert.StartsWith("gone ", page.GoesOnAfter, StringComparison.Ordinal);
 
         _badges.Fire(most: 1);
 
