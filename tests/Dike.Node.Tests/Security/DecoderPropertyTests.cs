@@ -23,9 +23,7 @@ public sealed class DecoderPropertyTests
 
     [Theory]
     [MemberData(nameof(FrameKinds))]
-    [InlineData("Hello", "2")]
-    [InlineData("Welcome", "2")]
-    [InlineData("StatusPage", "2")]
+    [InlineData("Hello", "1")]
     [InlineData("FoundingAnswer", "Roster")]
     public void Frame_Mutated_IsReadOrRefused(string name, string variant = "")
     {

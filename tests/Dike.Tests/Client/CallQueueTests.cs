@@ -108,9 +108,16 @@ public sealed class CallQueueTests
         shell.Advance(TimeSpan.Zero, Table);
 
         Assert.Equal(Outcome.NotApplied, shell.Error<DikeCanceledException>(queued).Outcome);
-        Assert.Equal(1000, shell.TakeCall("a").TimeoutMs);
+        Assert.Equal(1000, TakeCommand().TimeoutMs);
         shell.Advance(TimeSpan.FromSeconds(1), Table);
-        Assert.Equal("last", Assert.Single(shell.Sent.Select(one => one.Frame).OfType<Call>(), call => call.Purpose != CallPurpose.Release).Key);
+        Assert.Equal("last", TakeCommand().Key);
+
+        // An abandoned command retires its session, whose release takes no place.
+        Call TakeCommand()
+        {
+            shell.Sent.RemoveAll(one => one.Frame is Call { Purpose: CallPurpose.Release });
+            return shell.TakeCall("a");
+        }
     }
 
     [Fact]
