@@ -8,7 +8,7 @@ namespace Dike.Storage;
 /// in the same transaction, and their space is used again; so this store asks for checkpoints only when its file is nearly full. Chosen by <c>UseLmdbStorage</c>.
 /// </summary>
 /// <remarks>Payloads must not change until they are synced. Nothing bounds the queue: the node bounds what it has in flight.</remarks>
-public sealed class LmdbLogStore : ILogStore
+internal sealed class LmdbLogStore : ILogStore
 {
     /// <summary>Positions of the last run that never reached the disk are not known any more, and must not be handed out again.</summary>
     private const long RunGap = 1L << 32;

@@ -7,7 +7,7 @@ namespace Dike.Storage;
 /// <see cref="Complete"/>; if it is disposed without that, or its process ends, no snapshot is there.
 /// </summary>
 /// <remarks>One thread at a time. There may be several drafts at once, also of one group.</remarks>
-public interface ISnapshotDraft : IDisposable
+internal interface ISnapshotDraft : IDisposable
 {
     /// <summary>The blocks that it has from an earlier process and that need not be written again, in order. None in a store that keeps no drafts over a restart.</summary>
     IReadOnlyList<int> Resumed { get; }

@@ -4,7 +4,7 @@ namespace Dike.Storage;
 
 /// <summary>A snapshot of an <see cref="ISnapshotStore"/>, read block by block, so that nobody has to hold all of it.</summary>
 /// <remarks>One thread at a time.</remarks>
-public interface ISnapshotReader : IDisposable
+internal interface ISnapshotReader : IDisposable
 {
     /// <summary>What it is.</summary>
     SnapshotInfo Snapshot { get; }

@@ -7,7 +7,7 @@ namespace Dike.Storage;
 /// there until the log says that the new one stands.
 /// </summary>
 /// <remarks>Safe from any thread, but one <see cref="ISnapshotDraft.Complete"/> of a group at a time.</remarks>
-public interface ISnapshotStore
+internal interface ISnapshotStore
 {
     /// <summary>How many snapshots of a group are kept.</summary>
     const int Kept = 2;

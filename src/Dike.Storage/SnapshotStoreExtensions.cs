@@ -3,7 +3,7 @@ using Dike.Paxos;
 namespace Dike.Storage;
 
 /// <summary>What can be said with the calls of an <see cref="ISnapshotStore"/>.</summary>
-public static class SnapshotStoreExtensions
+internal static class SnapshotStoreExtensions
 {
     /// <summary>Makes a snapshot durable whose content is there as a whole: it survives any crash once this returns. Drops what is older than the last two.</summary>
     /// <param name="store">The store.</param>

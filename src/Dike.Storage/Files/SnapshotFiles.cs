@@ -9,7 +9,7 @@ namespace Dike.Storage;
 /// so a name that ends in <c>.snapshot</c> stands for a whole snapshot; what a crash left beside it is gone on with, or deleted. Opened by the node.
 /// </summary>
 /// <remarks>Where there are hundreds of small ones, the older of them are gathered into packs, which are written in the same way: thousands of groups do not mean thousands of files.</remarks>
-public sealed class SnapshotFiles : ISnapshotStore
+internal sealed class SnapshotFiles : ISnapshotStore
 {
     internal const string DirectoryName = "snapshots";
     private const string Suffix = ".snapshot";

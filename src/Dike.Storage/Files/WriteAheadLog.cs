@@ -10,7 +10,7 @@ namespace Dike.Storage;
 /// The file format is described in docs/internals/formats.md.
 /// </summary>
 /// <remarks>Payloads must not change until they are synced. Nothing bounds the queue: the node bounds what it has in flight.</remarks>
-public sealed class WriteAheadLog : ILogStore, IPurgeableLog
+internal sealed class WriteAheadLog : ILogStore, IPurgeableLog
 {
     private readonly JournalFiles _files;
     private readonly WriteAheadLogOptions _options;

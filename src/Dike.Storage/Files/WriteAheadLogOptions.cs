@@ -3,7 +3,7 @@ using Dike.Storage.Files;
 namespace Dike.Storage;
 
 /// <summary>The journal's sizes and times. Checked when a journal is opened.</summary>
-public sealed record WriteAheadLogOptions
+internal sealed record WriteAheadLogOptions
 {
     private const int MaxSegmentBytes = 1 << 30;
 

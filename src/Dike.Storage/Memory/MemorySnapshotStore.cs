@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Storage;
 
 /// <summary>Snapshots in memory: the readable reference of what <see cref="ISnapshotStore"/> promises, and a store for tests and for groups that live in memory.</summary>
-public sealed class MemorySnapshotStore : ISnapshotStore
+internal sealed class MemorySnapshotStore : ISnapshotStore
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<GroupId, List<(SnapshotInfo Snapshot, ReadOnlyMemory<byte>[] Blocks)>> _groups = [];
