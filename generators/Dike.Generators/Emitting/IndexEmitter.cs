@@ -13,7 +13,7 @@ internal sealed class IndexEmitter(CodeWriter writer, MachineModel machine)
 
     private const string Values = "global::Dike.DikeKeyPage<global::Dike.DikeValueCount<TBound>>";
 
-    /// <summary>The body of a member that release 0.4 lacked, so that a test double of that release still compiles.</summary>
+    /// <summary>The body of a member that a test double may leave out. It is in the hash of every library that has an index.</summary>
     private const string Missing = "    throw new global::System.NotSupportedException(\"This test double does not implement the look-up.\");";
 
     private const int NoList = -1;

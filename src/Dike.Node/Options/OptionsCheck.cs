@@ -1,6 +1,7 @@
 using System.Text;
 using Dike.Client;
 using Dike.Node.Backups;
+using Dike.Node.Replicated;
 using Dike.Settings;
 using Dike.Wire;
 
@@ -131,11 +132,13 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         string durabilities = string.Join(", ", Enum.GetNames<Durability>());
         foreach (string name in machines.Names)
         {
-            string? part = machines.Find(name)!.MissingPart;
+            MachineType type = machines.Find(name)!;
+            string? part = type.MissingPart;
             Require(
                 part is null,
                 $"The state machine {name}",
-                $"lacks {part}, which Dike generates: an earlier Dike compiled it, or a generator failed. Compile its project with this Dike");
+                $"lacks {part}, which Dike generates: an earlier Dike compiled it, or a generator failed. "
+                + $"Recompile {type.Assembly.GetName().Name} with this Dike");
         }
 
         foreach ((string name, StateMachineOptions machine) in machines.Options)

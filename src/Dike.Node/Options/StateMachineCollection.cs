@@ -146,9 +146,6 @@ public sealed class StateMachineCollection
         ? new(new Retention(options.EventRetention.Ticks, options.MaxEventBytes), [.. options.Consumers])
         : FeedPolicy.Default;
 
-    /// <summary>Replicas with and without a recompiled workflow would run it differently, so the level waits for all nodes to have that.</summary>
-    internal int? LimitLevel(int? configured) => _byName.Values.Select(type => type.MaxLevel).Append(configured).Min();
-
     /// <summary>Whether <see cref="AddRing"/> declares the machine's ring. Programs without it may create the unique ring themselves.</summary>
     internal bool IsAddedRing(string name) =>
         _addedRings.Contains(name) || (_addedRings.Count > 0 && Find(name) is MachineType<Uniqueness.UniqueMachine>);

@@ -106,7 +106,10 @@ internal sealed record SchemaNote(string Kind, string Place, string Value)
     /// <summary>A reference in a call or an event that is not declared to exclude null. Only clients get this note and the next two.</summary>
     public const string Nullable = "nullable";
 
-    /// <summary>A stored member that <c>[JsonIgnore]</c> hides. Nothing reads it, but it is in the hash of a machine's library.</summary>
+    /// <summary>
+    /// A stored member that <c>[JsonIgnore]</c> hides. Nothing reads it, but it is in the hash of a machine's library. Without it, the upgrade
+    /// of every unchanged machine that calls such a library would be refused.
+    /// </summary>
     public const string Ignored = "ignored";
 
     /// <summary>The documentation id of a method whose name in C# is not its wire name.</summary>

@@ -36,7 +36,7 @@ public interface IStateMachine<TSelf>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual string VersionGuards => "";
 
-    /// <summary>Hashes of a workflow's code that harmless edits leave alone. Empty if it has none, or a generator before 0.5 compiled it.</summary>
+    /// <summary>Hashes of a workflow's code that harmless edits leave alone. A node refuses a workflow that has none.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     static virtual string WorkflowOutlines => "";
 

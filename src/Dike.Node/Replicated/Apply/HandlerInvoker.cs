@@ -87,12 +87,6 @@ internal sealed class HandlerInvoker
                 + "Start this node with the build that the other members run.");
         }
 
-        if (_type.MaxLevel is { } most && _tables.Level > most)
-        {
-            throw new GroupHaltedException(
-                at.Slot, $"An earlier Dike has compiled the workflow {_type.Contract.Name}, for feature levels up to {most}. Recompile its project.");
-        }
-
         Invariant.Require(at.Slot >= _at.Slot, $"slot {at.Slot} after {_at.Slot}");
         Invariant.Require(_lines is null, $"lines of an earlier handler at slot {at.Slot}");
         _key = entry.Key;

@@ -98,9 +98,6 @@ internal abstract class MachineType
 
     public bool HasUniqueRules => Contract.UniqueRules.Length > 0;
 
-    /// <summary>Null unless an earlier Dike has compiled its workflow, which then lacks what the feature levels above this one need.</summary>
-    public int? MaxLevel { get; protected init; }
-
     /// <summary>Whether its workflow awaits a signal.</summary>
     public bool HasSignals { get; protected init; }
 
@@ -260,14 +257,13 @@ internal abstract class MachineType
 internal sealed class MachineType<T> : MachineType
     where T : class, IStateMachine<T>
 {
-    // Generated code of 0.4 gives access to its engine in no other way.
+    // Generated code exposes its engine in no other way, and a new member would change the hash of every library with a workflow.
     private readonly WorkflowEngine<T>? _workflow = T.FindRefusal?.Target as WorkflowEngine<T>;
     private FrozenSet<uint>? _advancing;
 
     public MachineType()
     {
         Guards = T.VersionGuards;
-        MaxLevel = _workflow?.MaxLevel;
         HasSignals = _workflow is { HasSignals: true };
     }
 
@@ -287,7 +283,9 @@ internal sealed class MachineType<T> : MachineType
         { Contract.Text.Length: 0 } => null,
         { CodeHashes.Length: 0 } => "the hashes of its code",
         { HasWorkflow: true } when T.WorkflowOutlines.Length == 0 => "the outlines of its workflow",
-        { _workflow.HasBlockTables: false } => "the list of its workflow's catch and finally blocks",
+        { HasWorkflow: true } when !BlockTable.AreListedIn(Assembly) || !BlockTable.AreCheckedIn(Assembly) =>
+            "the list of its workflow's catch and finally blocks",
+        { HasSignals: true, _workflow.Signals.Count: 0 } => "the commands of its workflow's signals",
         _ => null,
     };
 
