@@ -10,13 +10,13 @@ public sealed class LayersTests
     [Theory]
     [InlineData(
         "src/Dike",
-        "Model Errors Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Uniqueness "
+        "Model Errors Legacy Compatibility Migration Contracts Wire Security Transport Workflows Settings Json Divergence Client Uniqueness "
         + "Admin Hosting")]
     [InlineData("src/Dike/Admin", "Outboxes Inspection Backup Transactions Erasure Import")]
     [InlineData(
         "src/Dike.Node",
         "Model Platform Diagnostics Packed Stored Replicated Groups Liveness Wire Persistence Uniqueness Backups Options Identity Directory "
-        + "Planning Shards Replies Security Network Founding Recovery Runtime Hosting")]
+        + "Planning Shards Replies Security Network Founding Recovery Legacy Runtime Hosting")]
     [InlineData(
         "src/Dike.Node/Groups",
         "Messages Disk Divergence Poison Model Members Log Watches Calls Versions Leader Snapshots Deploys Outbox Timers Events "

@@ -84,9 +84,6 @@ internal static partial class NodeLog
         "Node {Node} starts with a rebuilt assembly, so it first checks that the logs of {Machine} in {Groups} groups replay to the same state")]
     public static partial void CheckingReplay(ILogger logger, string node, string machine, int groups);
 
-    [LoggerMessage(2120, LogLevel.Warning, "Node {Node} stops without noting what its logs have come to, so the next build is checked less: {Reason}")]
-    public static partial void CheckNotSaved(ILogger logger, string node, string reason);
-
     [LoggerMessage(2113, LogLevel.Information, "Node {Node} has got back slots {First} to {Last} of group {Group}, which its disk had lost")]
     public static partial void EntriesRepaired(ILogger logger, string node, long first, long last, int group);
 

@@ -1,5 +1,6 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
+using Dike.Node.Legacy;
 using Dike.Node.Recovery;
 using Dike.Node.Shards;
 using Dike.Paxos;
@@ -75,6 +76,5 @@ internal sealed class BuildAdmission(NodeParts parts)
 
         // What a run with output gates wrote at its start also covers the groups that have halted.
         _stops.Write(parts.Local.Features.Active >= FeatureLevels.Revisions && !parts.Options.SavesBeforeAnswering ? Stops : []);
-        _checks.Save(shard.MakeReplayChecks);
     }
 }

@@ -1,5 +1,6 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
+using Dike.Node.Legacy;
 using Dike.Node.Network;
 using Dike.Node.Persistence;
 using Dike.Node.Recovery;
@@ -83,7 +84,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
             });
             LogLevel level = records > 0 ? LogLevel.Information : LogLevel.Debug;
             NodeLog.Recovered(parts.Logger, level, identity.NodeName, records, recovered.Count);
-            new SubclassHistory(parts).Admit(recovered.Keys);
+            new SubclassHistory(parts.Files.Directory, parts.Local, parts.Options.StateMachines).Admit(recovered.Keys);
             var snapshots = SnapshotFiles.Open(parts.Files.Directory);
             if (!parts.IsAlone)
             {

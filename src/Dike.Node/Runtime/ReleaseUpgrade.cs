@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dike.Compatibility;
 using Dike.Migration;
+using Dike.Node.Persistence;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dike.Node.Runtime;
@@ -28,7 +29,7 @@ internal sealed class ReleaseUpgrade
         _parts = parts;
 
         // A lost document is logged when the build is admitted.
-        var stored = new StoredContracts(parts.Files.Directory, Node, Options.StateMachines, _ => false, NullLogger.Instance);
+        var stored = new ContractsDocument(parts.Files.Directory, Node, NullLogger.Instance);
         if (parts.Files.Membership is null || stored.ReadLatest() is not { Count: > 0 } contracts)
         {
             return;

@@ -1,9 +1,8 @@
 using Dike.Compatibility;
-using Dike.Node.Diagnostics;
+using Dike.Node.Legacy;
 using Dike.Node.Persistence;
 using Dike.Node.Replicated;
 using Dike.Storage;
-using Dike.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Runtime;
@@ -19,10 +18,8 @@ namespace Dike.Node.Runtime;
 /// <param name="logger">Told of what goes unchecked.</param>
 internal sealed class StoredContracts(DataDirectory directory, string node, StateMachineCollection machines, Predicate<string> hasSnapshotOf, ILogger logger)
 {
-    /// <summary>The name of the document.</summary>
-    public const string DocumentName = "contracts";
-
-    private const byte Format = 1;
+    private readonly ContractsDocument _document = new(directory, node, logger);
+    private readonly EarlierContracts _earlier = new(directory.Location, node, machines, hasSnapshotOf, logger);
 
     /// <summary>See <see cref="ReleaseUpgrade.Note"/>. Empty for no such comment.</summary>
     public string Release { get; init; } = "";
@@ -36,72 +33,26 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
     /// <exception cref="IOException">The document cannot be read or written.</exception>
     public void Admit(Predicate<MachineType>? isGuarded = null)
     {
-        Stored[]? stored = Read();
-        Stored[] own = [.. machines.Names.Select(name => new Stored(TextOf(name, stored), HasStates: true)).Where(one => one.Text.Length > 0)];
-        Stored[] next = [.. (stored ?? []).Except(own).Select(one => WhatIsLeftOf(one, isGuarded)).OfType<Stored>().Distinct(), .. own];
+        StoredContract[]? stored = _document.Read();
+        StoredContract[] own =
+            [.. machines.Names.Select(name => new StoredContract(TextOf(name, stored), HasStates: true)).Where(one => one.Text.Length > 0)];
+        StoredContract[] next =
+            [.. (stored ?? []).Except(own).Select(one => _earlier.WhatIsLeftOf(one, isGuarded)).OfType<StoredContract>().Distinct(), .. own];
         if (stored is null || !stored.SequenceEqual(next))
         {
-            Write(next);
-        }
-    }
-
-    /// <summary>Null unless an earlier contract may tell of data that the one of this build does not: behind a build that was taken back, the next one must still fit what that has written.</summary>
-    private Stored? WhatIsLeftOf(Stored stored, Predicate<MachineType>? isGuarded)
-    {
-        ContractSheet earlier = new ContractSet(stored.Text).Sheets.Single();
-        if (machines.Find(earlier.Machine)?.Contract is not { Sheet: { } own } contract)
-        {
-            return stored;
-        }
-
-        if (isGuarded?.Invoke(machines.Find(contract.Name)!) == true)
-        {
-            return null;
-        }
-
-        string? ofState = stored.HasStates ? ContractDiff.FindConflictOfState(earlier, own) : null;
-        if ((ContractDiff.FindConflictOfLog(earlier, own) ?? (ofState is not null && hasSnapshotOf(contract.Name) ? ofState : null)) is not { } conflict)
-        {
-            Stored left = stored with { HasStates = stored.HasStates && ofState is null && !ContractDiff.ReadsStatesOf(earlier, own) };
-            return left.HasStates || !ContractDiff.ReadsLogOf(earlier, own) ? left : null;
-        }
-
-        if (!contract.Hash.Equals(machines.AcceptedContractOf(contract.Name), StringComparison.OrdinalIgnoreCase))
-        {
-            throw Refusal.Configuration(
-                $"The data in '{directory.Location}' was used by a build whose contract of {contract.Name} differs. "
-                + $"This build would misread the data, because {conflict}. "
-                + "Data from before feature level 5 is not migrated. Start the old code on this version of Dike, wait for the level, and then "
-                + "deploy the change. If you do not need the data, start with an empty directory. "
-                + $"If you know that nothing stored is affected, set Dike:StateMachines:{contract.Name}:AcceptedContract to {contract.Hash}.");
-        }
-
-        NodeLog.BreakAccepted(logger, node, contract.Name, conflict);
-        return null;
-    }
-
-    /// <summary>By machine, the contract of the last build that had it. Null if there is no document.</summary>
-    public Dictionary<string, string>? ReadLatest() => Read()?
-        .GroupBy(one => new ContractSet(one.Text).Sheets.Single().Machine).ToDictionary(builds => builds.Key, builds => builds.Last().Text);
-
-    /// <summary>Replaces a comment, durably.</summary>
-    public void Replace(string before, string after)
-    {
-        if (Read() is { } stored)
-        {
-            Write([.. stored.Select(one => one with { Text = one.Text.Replace(before, after, StringComparison.Ordinal) })]);
+            _document.Write(next);
         }
     }
 
     /// <exception cref="DikeConfigurationException">A member has the name that another had before a rename.</exception>
-    private string NoteFormerNames(MachineType type, Stored[]? stored)
+    private string NoteFormerNames(MachineType type, StoredContract[]? stored)
     {
         if (type.Contract.Sheet is null)
         {
             return "";
         }
 
-        Stored? last = stored?.LastOrDefault(one => new ContractSet(one.Text).Sheets.Single().Machine == type.Contract.Name);
+        StoredContract? last = stored?.LastOrDefault(one => one.ReadSheet().Machine == type.Contract.Name);
         var names = new FormerNames(type.Schema, last?.Text ?? "");
         if (names.Reuse is { } reuse && !IsRescue)
         {
@@ -111,44 +62,10 @@ internal sealed class StoredContracts(DataDirectory directory, string node, Stat
         return names.Notes;
     }
 
-    private string TextOf(string machine, Stored[]? stored)
+    private string TextOf(string machine, StoredContract[]? stored)
     {
         MachineType type = machines.Find(machine)!;
         string text = type.Contract.Text + SubclassHistory.NoteOf(type) + NoteFormerNames(type, stored);
         return text.Length == 0 || Release.Length == 0 ? text : text + new SchemaNote(ReleaseUpgrade.NoteKind, "", Release).ToLine(machine);
     }
-
-    private void Write(Stored[] all) => Documents.Write(directory, DocumentName, writer =>
-    {
-        writer.Byte(Format);
-        writer.Int32(all.Length);
-        foreach (Stored one in all)
-        {
-            writer.String(one.Text);
-            writer.Bool(one.HasStates);
-        }
-    });
-
-    private Stored[]? Read()
-    {
-        if (Documents.ReadUnlessLost(directory, DocumentName, path => NodeLog.CheckLost(logger, node, path)) is not { } document)
-        {
-            return null;
-        }
-
-        var reader = new WireReader(document);
-        Documents.RequireFormat(reader.Byte(), Format, "list of contracts");
-        var all = new Stored[reader.Count(sizeof(int) + 1)];
-        for (int index = 0; index < all.Length; index++)
-        {
-            all[index] = new Stored(reader.String(int.MaxValue), reader.Bool());
-        }
-
-        reader.End();
-        return all;
-    }
-
-    /// <param name="Text">The lines of one machine.</param>
-    /// <param name="HasStates">Whether what they say of the state counts. What they say of commands always does.</param>
-    private sealed record Stored(string Text, bool HasStates);
 }

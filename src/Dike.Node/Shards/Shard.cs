@@ -1,7 +1,6 @@
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Shards.Backup;
@@ -167,9 +166,6 @@ internal sealed class Shard
             _journal.End(_groups.All, 0);
         }
     }
-
-    /// <summary>What the next start is to check, behind <see cref="End"/>.</summary>
-    public IReadOnlyList<(string Machine, ReplayCheck Check)> MakeReplayChecks() => _isWhole ? _groups.MakeReplayChecks() : [];
 
     /// <summary>The node has ended, however: its groups are not here any more.</summary>
     public void Close()

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Identity;
 using Dike.Node.Persistence;
@@ -40,7 +39,6 @@ public sealed class DocumentFormatsTests : IDisposable
     [InlineData("log-store")]
     [InlineData("store")]
     [InlineData("contracts")]
-    [InlineData("replay")]
     [InlineData("clean-stop")]
     [InlineData("set-aside")]
     public void Write_EachDocument_GivesTheGoldenBytes(string name)
@@ -73,7 +71,6 @@ public sealed class DocumentFormatsTests : IDisposable
         new StoreWitness(_directory).Recovered("MyStore", records: 1);
         StateMachineCollection machines = new StateMachineCollection().Add(new ContractAlone("Purse machine | key | 1 | 1\n"));
         new StoredContracts(_directory, "a", machines, _ => false, NullLogger.Instance).Admit();
-        new ReplayChecks(_directory, "a", machines, NullLogger.Instance).Save(() => [("Purse", new ReplayCheck(Group, 3, new Slot(9), 0x77, new UInt128(0xA1, 0xA2)))]);
         new CleanStops(_directory, Self).Write(new Dictionary<GroupId, CleanStop> { [Group] = new(new Slot(9), 0xA1) });
         SettingAside.Begin(_directory, "damaged-11");
         var output = new System.Buffers.ArrayBufferWriter<byte>();

@@ -76,32 +76,6 @@ internal sealed partial class GreedyPurse
     public long Read() => _sum;
 }
 
-/// <summary>A build whose process lacks the memory for the command.</summary>
-[StateMachine("Purse")]
-internal sealed partial class StarvedPurse
-{
-    private long _sum;
-
-    [Command]
-    public long Add(long n) => n > 0 ? throw new InsufficientMemoryException("no room") : _sum += n;
-
-    [Query]
-    public long Read() => _sum;
-}
-
-/// <summary>A build that has lost the command.</summary>
-[StateMachine("Purse")]
-internal sealed partial class ClosedPurse
-{
-    private long _sum;
-
-    [Command]
-    public void Clear() => _sum = 0;
-
-    [Query]
-    public long Read() => _sum;
-}
-
 /// <summary>A build that tells by its answers under which version it runs.</summary>
 [StateMachine("Purse", Version = 2, MinVersion = 1)]
 internal sealed partial class SecondPurse

@@ -1,3 +1,4 @@
+using Dike.Node.Persistence;
 using Dike.Node.Runtime;
 using Dike.Node.Tests.Running;
 using Dike.Storage;
@@ -29,13 +30,13 @@ public sealed class StoredContractsTests : IDisposable
     public void Admit_BuildThatWouldMisread_IsRefusedAndNotNoted(string build, bool hasSnapshot, string words)
     {
         Start(First);
-        byte[]? before = _directory.ReadDocument(StoredContracts.DocumentName);
+        byte[]? before = _directory.ReadDocument(ContractsDocument.DocumentName);
 
         DikeConfigurationException refused = Assert.Throws<DikeConfigurationException>(() => Start(build, hasSnapshot));
 
         Assert.Contains($"This build would misread the data, because {words}. ", refused.Message, StringComparison.Ordinal);
         Assert.EndsWith("set Dike:StateMachines:Purse:AcceptedContract to ab12.", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(before, _directory.ReadDocument(StoredContracts.DocumentName));
+        Assert.Equal(before, _directory.ReadDocument(ContractsDocument.DocumentName));
     }
 
     [Theory]
@@ -98,14 +99,14 @@ public sealed class StoredContractsTests : IDisposable
     {
         string third = $"{First},state fees | 2 | Int64 = initial,command Pay | 00000007 | () | void";
         Start(third);
-        byte[]? alone = _directory.ReadDocument(StoredContracts.DocumentName);
-        File.Delete(_directory.DocumentPath(StoredContracts.DocumentName));
+        byte[]? alone = _directory.ReadDocument(ContractsDocument.DocumentName);
+        File.Delete(_directory.DocumentPath(ContractsDocument.DocumentName));
 
         Start(First);
         Start($"{First},state fees | 2 | Int64 = initial");
         Start(third);
 
-        Assert.Equal(alone, _directory.ReadDocument(StoredContracts.DocumentName));
+        Assert.Equal(alone, _directory.ReadDocument(ContractsDocument.DocumentName));
     }
 
     [Fact]
@@ -125,7 +126,7 @@ public sealed class StoredContractsTests : IDisposable
     public void Admit_DamagedDocument_IsSaidAndMadeAnew()
     {
         Start(First);
-        string path = _directory.DocumentPath(StoredContracts.DocumentName);
+        string path = _directory.DocumentPath(ContractsDocument.DocumentName);
         byte[] bytes = File.ReadAllBytes(path);
         bytes[bytes.AsSpan().IndexOf("Purse"u8)] ^= 1;
         File.WriteAllBytes(path, bytes);

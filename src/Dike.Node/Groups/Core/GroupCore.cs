@@ -259,9 +259,6 @@ internal sealed class GroupCore
     /// <summary>The live machine of a key (of any key for partition-scoped machines), or null. For the node's own use on the shard's thread: the directory is read so.</summary>
     public object? Peek(string key) => _applier.States.Find(key);
 
-    /// <inheritdoc cref="ApplyLoop.MakeCheck"/>
-    public ReplayCheck? MakeReplayCheck(ref long budget) => _loop.MakeCheck(ref budget);
-
     /// <summary>Applies what recovery decided. Call once, first.</summary>
     /// <exception cref="GroupHaltedException">This replica was found to differ from the others before.</exception>
     public void Start(Moment now, GroupOutputs outputs)

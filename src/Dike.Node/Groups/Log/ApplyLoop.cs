@@ -206,16 +206,6 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         QuarantineReason = null;
     }
 
-    /// <summary>
-    /// The check for the next build; null if that applies nothing again, or the state is about to be made anew. MemoryPack may write one state as different bytes, and does so once a type has a member more.
-    /// </summary>
-    /// <param name="budget">See <see cref="ReplayCheck.Of"/>.</param>
-    public ReplayCheck? MakeCheck(ref long budget) =>
-        applier.Applied > (replica.Snapshot?.Slot ?? Slot.None) && !_rebuild.IsWaiting && !applier.Contract.HasPackables && budget > (replica.Snapshot?.Bytes ?? 0)
-        && Gate.IsOpen && budget > applier.Tables.DiskBytes
-            ? ReplayCheck.Of(applier, ref budget)
-            : null;
-
     /// <summary>This replica has caught up with a leader since it started.</summary>
     public void CaughtUp() => guard.CaughtUp();
 

@@ -1,5 +1,4 @@
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
 using Dike.Paxos;
 using Dike.Storage;
 
@@ -97,21 +96,5 @@ internal sealed class GroupTable
         }
 
         return slots;
-    }
-
-    /// <summary>Of as many groups as a stop has time for, those with small snapshots first. The directory has no code of the user's.</summary>
-    public List<(string Machine, ReplayCheck Check)> MakeReplayChecks()
-    {
-        long budget = ReplayCheck.MostBytes;
-        List<(string, ReplayCheck)> made = [];
-        foreach (GroupHost host in All.Where(host => !host.IsHalted && host.Description.Group != GroupId.Directory).OrderBy(host => host.Core.Snapshot?.Bytes ?? 0))
-        {
-            if (host.Core.MakeReplayCheck(ref budget) is { } check)
-            {
-                made.Add((host.Core.Machine, check));
-            }
-        }
-
-        return made;
     }
 }

@@ -62,20 +62,6 @@ public sealed class PoisonTests
         Assert.NotNull(node.Core.QuarantineReason);
     }
 
-    /// <summary>That is when a new build comes in a hurry.</summary>
-    [Fact]
-    public void MakeReplayCheck_InQuarantine_IsOfWhatLiesBeforeIt()
-    {
-        (GroupHarness harness, HarnessNode node, Slot poison) = Quarantined();
-        long budget = long.MaxValue;
-        Assert.Equal(poison.Value - 1, node.Core.MakeReplayCheck(ref budget)?.Slot.Value);
-
-        node.Skip(poison);
-        harness.RunUntil(() => node.Core.QuarantineReason is null && node.Core.Applied == node.Core.Decided);
-
-        Assert.Equal(node.Core.Applied, node.Core.MakeReplayCheck(ref budget)?.Slot);
-    }
-
     [Fact]
     public void Skip_GroupOfOne_RejectsThatCommandAndGoesOn()
     {

@@ -54,8 +54,6 @@ public sealed class SkipRebuildTests
         Assert.Contains("made anew", Refusal(Calls.Query(Ledger.Read)), StringComparison.Ordinal);
         Assert.Contains("made anew", Refusal(Calls.Query(Ledger.Read, consistency: Consistency.Stale)), StringComparison.Ordinal);
         Assert.Contains("made anew", Refusal(_harness.NewCaller().Command(Ledger.Add, 1)), StringComparison.Ordinal);
-        long budget = long.MaxValue;
-        Assert.Null(node.Core.MakeReplayCheck(ref budget));
 
         node.ReleaseSnapshotReads();
         Assert.Equal(_sum, Calls.Value(_harness.CallLeader(Calls.Query(Ledger.Read))));

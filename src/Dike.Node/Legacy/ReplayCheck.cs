@@ -5,7 +5,7 @@ using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
 
-namespace Dike.Node.Groups.Divergence;
+namespace Dike.Node.Legacy;
 
 /// <summary>
 /// What the log of a replica had come to when its node was stopped. Another build must come to the same with it: a changed handler would otherwise change the past, and no other replica would
@@ -18,14 +18,9 @@ namespace Dike.Node.Groups.Divergence;
 /// <param name="Hash">Of the timers and the states of all keys. Not of results: their types may change while no caller waits for one.</param>
 internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long LogTime, UInt128 Hash)
 {
-    /// <summary>How much a node exports when it stops: supervisors kill who takes long.</summary>
-    public const long MostBytes = 128 << 20;
-
     /// <summary>Exports all states of a group.</summary>
-    /// <param name="applier">The group.</param>
-    /// <param name="budget">How many bytes may still be exported; less afterwards.</param>
-    /// <returns>Null if those are too few, or a state cannot be written.</returns>
-    public static ReplayCheck? Of(Applier applier, ref long budget)
+    /// <returns>Null if a state cannot be written.</returns>
+    public static ReplayCheck? Of(Applier applier)
     {
         var hash = new StateHash();
         var output = new ArrayBufferWriter<byte>();
@@ -34,12 +29,12 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         foreach (PendingTimer timer in applier.Timers.All)
         {
             TimerCodec.Write(writer, timer);
-            budget -= Flush();
+            Flush();
         }
 
         foreach (string key in applier.States.Keys)
         {
-            if (budget < 0 || !applier.States.TryExportRecord(key, out KeyRecord record, out _))
+            if (!applier.States.TryExportRecord(key, out KeyRecord record, out _))
             {
                 return null;
             }
@@ -47,18 +42,16 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
             ReadOnlySpan<byte> state = record.Bytes.Span;
             writer.String(key);
             writer.Int32(state.Length);
-            budget -= Flush() + state.Length;
+            Flush();
             hash.Item(state);
         }
 
         return new ReplayCheck(applier.Description.Group, applier.Description.Partition, applier.Applied, applier.LogTime, hash.End());
 
-        int Flush()
+        void Flush()
         {
-            int bytes = output.WrittenCount;
             hash.Item(output.WrittenSpan);
             output.ResetWrittenCount();
-            return bytes;
         }
     }
 
@@ -109,8 +102,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
             applier.Apply(batch, batch.Last < Slot ? batch.Last : Slot, [], new ApplyOutputs());
         }
 
-        long unlimited = long.MaxValue;
-        return IsSound() && applier.LogTime == LogTime && Of(applier, ref unlimited) != this;
+        return IsSound() && applier.LogTime == LogTime && Of(applier) != this;
 
         bool IsSound() => applier.Version.StalledReason is null && applier.Skipped.Overdue is null;
     }

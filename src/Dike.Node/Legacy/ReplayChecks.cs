@@ -1,6 +1,5 @@
 using Dike.Compatibility;
 using Dike.Node.Diagnostics;
-using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Persistence;
 using Dike.Node.Replicated;
@@ -9,11 +8,12 @@ using Dike.Storage;
 using Dike.Wire;
 using Microsoft.Extensions.Logging;
 
-namespace Dike.Node.Runtime;
+namespace Dike.Node.Legacy;
 
 /// <summary>
-/// Keeps the <see cref="ReplayCheck"/> of each group from a planned stop to the starts behind it, and refuses a build that fails one. That is found out before the node takes part, at the price of applying
-/// the logs twice: whatever such a build did in any group, a version, a snapshot or a command, would bar the way back. Used by who starts the node, then by who stops it.
+/// Reads the <see cref="ReplayCheck"/> of each group, which releases up to 0.5 wrote at a clean stop, and refuses a build that fails one.
+/// A log from before revisions has no other guard against edited code. The check runs before the node takes part, because whatever such a build
+/// did in any group would bar the way back.
 /// </summary>
 internal sealed class ReplayChecks
 {
@@ -79,36 +79,6 @@ internal sealed class ReplayChecks
         }
     }
 
-    /// <summary>Writes the document. A group without a newer check keeps its old one.</summary>
-    /// <param name="make">Exports the states, which may take more memory than there is.</param>
-    /// <exception cref="IOException">It could not be written, for another reason than a full disk.</exception>
-    public void Save(Func<IReadOnlyList<(string Machine, ReplayCheck Check)>> make)
-    {
-        try
-        {
-            IReadOnlyList<(string Machine, ReplayCheck Check)> made = make();
-            foreach ((string machine, ReplayCheck check) in made.Where(one => IsNewest(one.Check)))
-            {
-                MachineType type = _machines.Find(machine)!;
-                _byGroup[check.Group.Value] = (new Maker(type.Build, type.Contract.Text), check);
-            }
-
-            if (made.Count > 0)
-            {
-                Documents.Write(_directory, DocumentName, Write);
-            }
-        }
-        catch (Exception error) when (error is DiskFullException || HandlerFailure.IsOfTheProcess(error))
-        {
-            // The older checks are still true, and the stop goes on.
-            NodeLog.CheckNotSaved(_logger, _node, error.Message);
-        }
-    }
-
-    /// <summary>A replica that has stalled, or is stopped early, has applied less than it had before. Fewer slots at a later time are another log, as after a recovery.</summary>
-    private bool IsNewest(ReplayCheck check) =>
-        !_byGroup.TryGetValue(check.Group.Value, out (Maker, ReplayCheck Check) kept) || check.Slot >= kept.Check.Slot || check.LogTime > kept.Check.LogTime;
-
     private bool Fails(ReplayCheck check, MachineType type, RecoveredState log, ISnapshotStore snapshots, CancellationToken cancellationToken)
     {
         try
@@ -129,7 +99,7 @@ internal sealed class ReplayChecks
         }
     }
 
-    /// <summary>The machine of this build, if that is another one and must write equal states and timers alike. Whether it may do otherwise is the business of <see cref="StoredContracts"/>.</summary>
+    /// <summary>The machine of this build, if that is another one and must write equal states and timers alike. Whether it may do otherwise is the business of <see cref="EarlierContracts"/>.</summary>
     private MachineType? FindSuccessor(Maker maker) =>
         new ContractSet(maker.Contract).Sheets.FirstOrDefault() is { } earlier
         && _machines.Find(earlier.Machine) is { Contract: { Sheet: { } own, HasPackables: false } } type
@@ -139,28 +109,6 @@ internal sealed class ReplayChecks
             : null;
 
     private ILookup<Maker, ReplayCheck> ByMaker() => _byGroup.Values.ToLookup(kept => kept.Maker, kept => kept.Check);
-
-    private void Write(WireWriter writer)
-    {
-        ILookup<Maker, ReplayCheck> byMaker = ByMaker();
-        writer.Byte(Format);
-        writer.Int32(byMaker.Count);
-        foreach (IGrouping<Maker, ReplayCheck> checks in byMaker)
-        {
-            writer.String(checks.Key.Build);
-            writer.String(checks.Key.Contract);
-            writer.Int32(checks.Count());
-            foreach (ReplayCheck check in checks)
-            {
-                writer.Int32(check.Group.Value);
-                writer.Int32(check.Partition);
-                writer.Int64(check.Slot.Value);
-                writer.Int64(check.LogTime);
-                writer.UInt64((ulong)(check.Hash >> 64));
-                writer.UInt64((ulong)check.Hash);
-            }
-        }
-    }
 
     /// <summary>The machine that has made a check: its <see cref="MachineType.Build"/>, and the text of its contract.</summary>
     private sealed record Maker(string Build, string Contract);

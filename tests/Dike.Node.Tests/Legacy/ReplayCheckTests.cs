@@ -1,11 +1,12 @@
 using Dike.Node.Groups;
-using Dike.Node.Groups.Divergence;
+using Dike.Node.Legacy;
 using Dike.Node.Replicated;
+using Dike.Node.Tests.Groups;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
 
-namespace Dike.Node.Tests.Groups.Divergence;
+namespace Dike.Node.Tests.Legacy;
 
 /// <summary>A log with another command stands for another build.</summary>
 public sealed class ReplayCheckTests
@@ -67,18 +68,6 @@ public sealed class ReplayCheckTests
         Assert.False(check.CanReplay(LogOf(log[0] with { Payload = default, Lost = new LostPayload(9, 9) }, log[1])));
     }
 
-    [Fact]
-    public void Of_MoreThanTheBudget_IsGivenUpBehindTheKeyThatUsesItUp()
-    {
-        Applier applier = Make();
-        CheckOf(applier, [Batch(1, _caller.Command(Ledger.Add, 1, "a")), Batch(2, _caller.Command(Ledger.Add, 1, "b"))]);
-        (long ample, long scarce) = (1000, 1);
-
-        Assert.NotNull(ReplayCheck.Of(applier, ref ample));
-        Assert.Null(ReplayCheck.Of(applier, ref scarce));
-        Assert.Equal(1000 - ample, 2 * (1 - scarce));
-    }
-
     private static Applier Make() => new(new GroupDescription(new GroupId(1), "ledger", 4, [], ReplicaId.None), Machine, new Holder(100, 1));
 
     private static ReplayCheck CheckOf(params EntryBatch[] log) => CheckOf(Make(), log);
@@ -86,8 +75,7 @@ public sealed class ReplayCheckTests
     private static ReplayCheck CheckOf(Applier applier, EntryBatch[] log)
     {
         Array.ForEach(log, batch => applier.Apply(batch, [], new GroupOutputs()));
-        long budget = ReplayCheck.MostBytes;
-        return ReplayCheck.Of(applier, ref budget)!;
+        return ReplayCheck.Of(applier)!;
     }
 
     private static RecoveredState LogOf(params EntryBatch[] log) => RecoveredState.Empty with { Log = [.. log] };

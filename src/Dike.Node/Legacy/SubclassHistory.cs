@@ -1,25 +1,26 @@
 using Dike.Compatibility;
+using Dike.Node.Network;
+using Dike.Node.Persistence;
 using Dike.Node.Replicated;
 using Dike.Storage;
 using Dike.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace Dike.Node.Runtime;
+namespace Dike.Node.Legacy;
 
 /// <summary>
 /// Finds each machine's <see cref="SubclassRule"/>. The stored contract of the last build tells it: subclasses that it does not list failed.
 /// This build replaces that contract, so it keeps the rule in a comment, which also tells the nodes that join with an empty directory.
 /// </summary>
-internal sealed class SubclassHistory(NodeParts parts)
+internal sealed class SubclassHistory(DataDirectory directory, LocalNode local, StateMachineCollection machines)
 {
     private const string NoteKind = "subclasses";
 
     private readonly Lock _gate = new();
-    private readonly MachineType[] _machines = [.. parts.Options.StateMachines.Names.Select(name => parts.Options.StateMachines.Find(name)!)];
+    private readonly MachineType[] _machines = [.. machines.Names.Select(name => machines.Find(name)!)];
 
     // A lost document is logged when the build is admitted.
-    private readonly StoredContracts _stored =
-        new(parts.Files.Directory, parts.Files.Identity.Name, parts.Options.StateMachines, _ => false, NullLogger.Instance);
+    private readonly ContractsDocument _stored = new(directory, local.Identity.Name, NullLogger.Instance);
 
     /// <summary>The comment that is stored with a machine's contract.</summary>
     public static string NoteOf(MachineType type) => type is { Subclasses: { } rule, Contract.Sheet: not null }
@@ -35,7 +36,7 @@ internal sealed class SubclassHistory(NodeParts parts)
         foreach (MachineType type in _machines)
         {
             string name = type.Contract.Name;
-            type.Subclasses = parts.Options.StateMachines.Options.GetValueOrDefault(name)?.LoggedBy switch
+            type.Subclasses = machines.Options.GetValueOrDefault(name)?.LoggedBy switch
             {
                 StateMachineOptions.FirstRelease => SubclassRule.Fail,
                 StateMachineOptions.SecondRelease => SubclassRule.Succeed,
@@ -45,7 +46,7 @@ internal sealed class SubclassHistory(NodeParts parts)
             Announce(type);
         }
 
-        parts.Local.OnPeer += Learn;
+        local.OnPeer += Learn;
     }
 
     private static SubclassRule OfDirectory(string contract, string machine, bool hasLogs) => Noted(contract, machine) switch
@@ -69,7 +70,7 @@ internal sealed class SubclassHistory(NodeParts parts)
     {
         if (type.Subclasses == SubclassRule.Fail)
         {
-            parts.Local.Contracts += NoteOf(type);
+            local.Contracts += NoteOf(type);
         }
     }
 
@@ -78,11 +79,10 @@ internal sealed class SubclassHistory(NodeParts parts)
     {
         lock (_gate)
         {
-            bool isReleased = peer.Extensions.FeatureLevel < FeatureLevels.Records;
             foreach (MachineType type in _machines.Where(type => type is { Subclasses: SubclassRule.Open, Contract.Sheet: not null }))
             {
                 string name = type.Contract.Name;
-                if ((isReleased ? OfRelease(peer.Contracts, name) : Noted(peer.Contracts, name)) == SubclassRule.Fail)
+                if (Noted(peer.Contracts, name) == SubclassRule.Fail)
                 {
                     _stored.Replace(NoteOf(type), new SchemaNote(NoteKind, "", nameof(SubclassRule.Fail)).ToLine(name));
                     type.Subclasses = SubclassRule.Fail;
