@@ -49,11 +49,6 @@ internal static class BuildDiff
 
         string Meanwhile(IndexDefinition? was, IndexDefinition? now)
         {
-            if (!older.SharesIndexes || !newer.SharesIndexes)
-            {
-                return "look-ups by it fail between the two builds, because nodes before Dike 0.5 keep only their own indexes";
-            }
-
             bool isRefused = (was is not null && newer.Indexed.FindConflict(was, older.Indexed) is not null)
                 || (now is not null && older.Indexed.FindConflict(now, newer.Indexed) is not null);
             return isRefused ? "nodes of the two builds refuse each other"

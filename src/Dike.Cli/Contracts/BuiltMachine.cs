@@ -21,9 +21,6 @@ internal sealed record BuiltMachine(Dictionary<string, string> Code, MachineSche
 
     public IndexedBuild Indexed => new(Schema, Indexes);
 
-    /// <summary>Whether its nodes keep the indexes of their peers' builds.</summary>
-    public bool SharesIndexes => Release is null || Release >= new Version(0, 5);
-
     public BuiltWorkflow[] Workflows { get; private init; } = [];
 
     /// <summary>The release of Dike that it was compiled with.</summary>

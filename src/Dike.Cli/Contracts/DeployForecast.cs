@@ -55,7 +55,7 @@ internal sealed class DeployForecast(BuiltMachine older, BuiltMachine newer)
     /// <summary>Whether it says more than that nothing happens.</summary>
     public bool HasNews => HandsOver || Refusals.Length > 0 || Warnings.Length > 0;
 
-    private IEnumerable<string> IndexConflicts => older.SharesIndexes && newer.SharesIndexes ? older.Indexed.ConflictsWith(newer.Indexed) : [];
+    private IEnumerable<string> IndexConflicts => older.Indexed.ConflictsWith(newer.Indexed);
 
     private string Machine => newer.Schema.Sheet.Machine;
 
