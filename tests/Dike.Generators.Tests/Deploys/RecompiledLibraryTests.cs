@@ -6,6 +6,7 @@ using Dike.Generators.Tests.Identity;
 using Dike.Node;
 using Dike.Testing;
 using Dike.Testing.Virtual;
+using Dike.Wire;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 

@@ -1,4 +1,5 @@
 using Dike.Node.Persistence;
+using Dike.Wire;
 
 namespace Dike.Node.Tests.Running;
 
