@@ -33,7 +33,8 @@ internal sealed class EarlierContracts(string location, string node, StateMachin
         }
 
         string? ofState = stored.HasStates ? ContractDiff.FindConflictOfState(earlier, own) : null;
-        if ((ContractDiff.FindConflictOfLog(earlier, own) ?? (ofState is not null && hasSnapshotOf(contract.Name) ? ofState : null)) is not { } conflict)
+        string? conflict = ContractDiff.FindConflictOfLog(earlier, own) ?? (ofState is not null && hasSnapshotOf(contract.Name) ? ofState : null);
+        if (conflict is null)
         {
             StoredContract left = stored with { HasStates = stored.HasStates && ofState is null && !ContractDiff.ReadsStatesOf(earlier, own) };
             return left.HasStates || !ContractDiff.ReadsLogOf(earlier, own) ? left : null;

@@ -99,7 +99,10 @@ internal sealed class ReplayChecks
         }
     }
 
-    /// <summary>The machine of this build, if that is another one and must write equal states and timers alike. Whether it may do otherwise is the business of <see cref="EarlierContracts"/>.</summary>
+    /// <summary>
+    /// The machine of this build, if that is another one and must write equal states and timers alike. Whether it may do otherwise is the business
+    /// of <see cref="EarlierContracts"/>.
+    /// </summary>
     private MachineType? FindSuccessor(Maker maker) =>
         new ContractSet(maker.Contract).Sheets.FirstOrDefault() is { } earlier
         && _machines.Find(earlier.Machine) is { Contract: { Sheet: { } own, HasPackables: false } } type

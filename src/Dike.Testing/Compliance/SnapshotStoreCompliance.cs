@@ -4,7 +4,7 @@ using Dike.Testing.Compliance;
 
 namespace Dike.Testing;
 
-/// <summary>What every <see cref="ISnapshotStore"/> must do, as cases that run in any test framework. Whoever writes a store runs all of <see cref="Cases"/> on it.</summary>
+/// <summary>What every <see cref="ISnapshotStore"/> must do.</summary>
 internal static class SnapshotStoreCompliance
 {
     /// <summary>The cases. Each needs a place of its own; they open the store again without closing it, as it has nothing to close.</summary>
