@@ -97,7 +97,7 @@ public sealed partial class RecompiledLibraryTests
 
     [Fact]
     public void Generator_StillNotesAMemberThatJsonIgnores_BecauseItIsInTheHashOfALibrary() => Assert.Contains(
-        "ignored Card.Pin | true",
+        "ignored {Card}.Pin | true",
         Consumer.Of("""
             public sealed class Card { [System.Text.Json.Serialization.JsonIgnore] public int Pin { get; set; } }
             [StateMachine] public partial class M { [Command] public int Take(Card card) => card.Pin; }
