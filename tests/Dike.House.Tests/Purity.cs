@@ -49,6 +49,8 @@ internal static class Purity
         "src/Dike/Client/RouteCache.cs",
         "src/Dike/Client/PendingCall.cs",
         "src/Dike/Client/Session.cs",
+        "src/Dike/Client/Unique/ClaimAction.cs",
+        "src/Dike/Client/Unique/ClaimFlow.cs",
         "src/Dike/Client/Unique/ClaimRules.cs",
         "src/Dike/Client/Unique/ValueClaim.cs",
     ];

@@ -16,9 +16,6 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
     /// <summary>A claim keeps its keys locked, and leaves its caller time for more tries.</summary>
     private const int TriesOfCaller = 4;
 
-    /// <summary>More values are claimed side by side, because one after another they would outlast the timeout.</summary>
-    private const int MostInOrder = 8;
-
     /// <summary>It never throws: what goes wrong is an abort.</summary>
     public async Task<StoredResult> RunAsync(UniqueCall call)
     {
@@ -60,8 +57,9 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
 
     private static StoredResult Done(string message = "") => StoredResult.Done(Slot.None, default) with { Message = message };
 
-    private static DeclaredValue ValueOf(UniqueCalls calls, RingRoute ring, UniqueValue value) =>
-        new(calls, ring, new ValueName(ring.Name, value.Rule, value.Hash));
+    private static ValueName NameOf(RingRoute ring, UniqueValue value) => new(ring.Name, value.Rule, value.Hash);
+
+    private static DeclaredValue ValueOf(UniqueCalls calls, RingRoute ring, UniqueValue value) => new(calls, ring, NameOf(ring, value));
 
     private static string[] KeysOf(IEnumerable<UniqueValue> values) => [.. values.Select(value => value.Key)];
 
@@ -95,18 +93,15 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
 
     private static async Task<StoredResult> ReleaseAsync(UniqueCalls calls, RingRoute ring, UniqueValue[] values)
     {
-        await calls.ForEachAsync(values.GroupBy(value => (value.Rule, value.Hash)), async (own, same) =>
-        {
-            await ValueOf(own, ring, same.First()).ReleaseAsync(KeysOf(same)).ConfigureAwait(false);
-            return true;
-        }).ConfigureAwait(false);
+        IEnumerable<IGrouping<ValueName, UniqueValue>> losses = values.GroupBy(value => NameOf(ring, value));
+        await calls.ForEachAsync(losses, (own, same) => new DeclaredValue(own, ring, same.Key).ReleaseAsync(KeysOf(same))).ConfigureAwait(false);
         return Done();
     }
 
     private static async Task<StoredResult> SweepAsync(UniqueCalls calls, SweepCall call) =>
         Done(await UniqueSweep.SweepPageAsync(calls, call.Group.Partition, call.After).ConfigureAwait(false) ?? "");
 
-    private async Task<StoredResult> ClaimAsync(UniqueCalls calls, RingRoute own, ClaimCall call)
+    private static async Task<StoredResult> ClaimAsync(UniqueCalls calls, RingRoute own, ClaimCall call)
     {
         List<(RingRoute Ring, UniqueValue Value)> gains = [.. call.Gained.Select(value => (own, value))];
         foreach (GroupAddress part in call.Gainers)
@@ -124,42 +119,31 @@ internal sealed class UniqueWorker(ClientShell shell, TimeSpan callerTimeout)
             gains.AddRange(gained.Select(value => (ring, value)));
         }
 
-        // All transactions claim in one order, so none waits for one that waits for it. Large ones could, until one of them times out.
-        gains = [.. gains.OrderBy(PlaceOf, StringComparer.Ordinal)];
-        if (gains.Count > MostInOrder)
+        foreach ((RingRoute Ring, UniqueValue Value)[] round in ClaimRules.Rounds(gains, static gain => NameOf(gain.Ring, gain.Value)))
         {
-            List<StoredResult?> refusals = await calls
-                .ForEachAsync(gains, (each, gain) => ClaimValueAsync(each, gain.Ring, gain.Value, call.Id.Stamp)).ConfigureAwait(false);
-            return refusals.Find(one => one is not null) ?? Done();
-        }
-
-        foreach ((RingRoute ring, UniqueValue value) in gains)
-        {
-            if (await ClaimValueAsync(calls, ring, value, call.Id.Stamp).ConfigureAwait(false) is { } refusal)
+            // Values that are claimed one after another share the deadline.
+            List<StoredResult?> refusals = round is [var only]
+                ? [await TakeAsync(calls, only.Ring, only.Value, call.Id.Stamp).ConfigureAwait(false)]
+                : await calls.ForEachAsync(round, (each, gain) => TakeAsync(each, gain.Ring, gain.Value, call.Id.Stamp)).ConfigureAwait(false);
+            if (refusals.Find(one => one is not null) is { } refusal)
             {
                 return refusal;
             }
         }
 
         return Done();
-
-        static string PlaceOf((RingRoute Ring, UniqueValue Value) gain) => $"{gain.Ring.Name} {gain.Value.Rule} {gain.Value.Hash}";
     }
 
     /// <returns>Null if the value is claimed.</returns>
-    private async Task<StoredResult?> ClaimValueAsync(UniqueCalls calls, RingRoute ring, UniqueValue value, string stamp)
+    private static async Task<StoredResult?> TakeAsync(UniqueCalls calls, RingRoute ring, UniqueValue value, string stamp)
     {
-        int registry = await shell.Readiness.WaitAsync(calls, ring, value.Rule, value.RuleId).ConfigureAwait(false);
-        if (!await ValueOf(calls, ring, value).TryClaimAsync(value.Key, stamp).ConfigureAwait(false))
+        ClaimOutcome outcome = await ValueOf(calls, ring, value).TakeAsync(value, stamp).ConfigureAwait(false);
+        ClaimInvariant.Require(outcome != ClaimOutcome.None, "a claim has ended without an outcome");
+        return outcome switch
         {
-            return StoredResult.Rejected(Slot.None, UniqueContract.TakenCode, UniqueRefusal.Of(value));
-        }
-
-        if (shell.Ring(UniqueContract.Name)?.Origin != registry)
-        {
-            return UniqueResults.Pending(Slot.None, $"the ring '{UniqueContract.Name}' was replaced");
-        }
-
-        return null;
+            ClaimOutcome.Claimed => null,
+            ClaimOutcome.Taken => StoredResult.Rejected(Slot.None, UniqueContract.TakenCode, UniqueRefusal.Of(value)),
+            _ => UniqueResults.Pending(Slot.None, $"the ring '{UniqueContract.Name}' was replaced"),
+        };
     }
 }

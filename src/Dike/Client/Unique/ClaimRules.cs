@@ -1,12 +1,27 @@
 namespace Dike.Client;
 
 /// <summary>
-/// Decides what becomes of a stored claim, from what its keys have answered. It sends nothing: <see cref="DeclaredValue"/> asks the keys that a
-/// method named <c>AskedTo…</c> gives, and carries the step out. A key gains a value only under a new stamp, so an answer that a key does not hold
+/// Decides what becomes of a stored claim, from what its keys have answered. A <see cref="ClaimFlow"/> has the keys asked that a
+/// method named <c>AskedTo…</c> gives, and the step carried out. A key gains a value only under a new stamp, so an answer that a key does not hold
 /// the value stays true for as long as the claim is unchanged.
 /// </summary>
 internal static class ClaimRules
 {
+    /// <summary>More values are claimed side by side, because one after another they would outlast the timeout.</summary>
+    private const int MostInOrder = 8;
+
+    /// <summary>
+    /// Divides the values of a transaction into rounds, of which each begins once the last has claimed all of its values. All transactions claim
+    /// in one order, so none waits for one that waits for it. Large ones could, until one of them times out.
+    /// </summary>
+    public static T[][] Rounds<T>(IEnumerable<T> gains, Func<T, ValueName> nameOf)
+    {
+        T[] ordered = [.. gains.OrderBy(gain => PlaceOf(nameOf(gain)), StringComparer.Ordinal)];
+        return [.. ordered.Chunk(ordered.Length > MostInOrder ? ordered.Length : 1)];
+
+        static string PlaceOf(ValueName name) => $"{name.Ring} {name.Rule} {name.Hash}";
+    }
+
     public static string[] AskedToTake(ValueClaim claim, string key) => Array.FindAll(claim.Keys, other => other != key);
 
     /// <summary>For a key that a prepared transaction gives the value to.</summary>
@@ -66,7 +81,9 @@ internal static class ClaimRules
         }
 
         // The new stamp voids every scan that has missed these keys, also where the claim names none of them.
-        return Replace(claim, Trimmed(claim, asked, stamp).With(holders), asked);
+        ValueClaim next = Trimmed(claim, asked, stamp).With(holders);
+        ClaimInvariant.Require(next.IsCrowded || !holders.Except(next.Keys).Any(), "a claim leaves out a key that the backfill has found");
+        return Replace(claim, next, asked);
     }
 
     /// <summary>The suspects in the claim, and its first key, because no new stamp may replace the one under which that is gaining.</summary>
@@ -112,6 +129,9 @@ internal static class ClaimRules
         return found.IsCrowded && found.Keys.SequenceEqual(claim.Keys) ? new ClaimStep.Keep() : Replace(claim, found, []);
     }
 
+    /// <summary>For a sweep: whether only a scan can tell if the claim is still needed, because none of its witnesses holds the value.</summary>
+    public static bool MayBeUnused(ValueClaim claim, string[] holders) => claim.IsCrowded && holders.Length == 0;
+
     public static string[] HoldersIn(AskedKey[] asked) => [.. asked.Where(one => one.Is.Holds).Select(one => one.Key)];
 
     /// <summary>Whether the key's answer may be out of date for a caller, or is about to be for the claim.</summary>
@@ -132,6 +152,9 @@ internal static class ClaimRules
         return new(next);
     }
 
-    private static void RequireAsked(string[] keys, AskedKey[] asked) =>
+    private static void RequireAsked(string[] keys, AskedKey[] asked)
+    {
         ClaimInvariant.Require(!keys.Except(asked.Select(one => one.Key)).Any(), "a claim is judged without the answer of one of its keys");
+        ClaimInvariant.Require(!asked.Any(one => one.Is.IsGaining(stamp: "")), "a key is about to gain a value without a transaction");
+    }
 }

@@ -109,8 +109,11 @@ internal sealed class DuplicateSearch(UniqueCalls calls, RingRoute ring, string 
             }
         }
 
-        await calls.ForEachAsync(crowds, (own, crowd) => new DeclaredValue(own, ring, crowd.Name).TrySettleAsync(crowd.Claim, found[crowd.Name.Hash]))
-            .ConfigureAwait(false);
+        await calls.ForEachAsync(crowds, async (own, crowd) =>
+        {
+            await new DeclaredValue(own, ring, crowd.Name).SettleAsync(crowd.Claim, found[crowd.Name.Hash]).ConfigureAwait(false);
+            return true;
+        }).ConfigureAwait(false);
         return crowds.ConvertAll(crowd => found[crowd.Name.Hash].Keys);
     }
 

@@ -69,7 +69,7 @@ internal static class UniqueSweep
 
         var claim = ValueClaim.Parse(owner);
         string[] holders = await new DeclaredValue(calls, ring, name).TrimAsync(claim).ConfigureAwait(false);
-        return claim.IsCrowded && holders.Length == 0 ? new CrowdedRule(ring, name.Rule) : null;
+        return ClaimRules.MayBeUnused(claim, holders) ? new CrowdedRule(ring, name.Rule) : null;
     }
 
     private sealed record CrowdedRule(RingRoute Ring, string Name);
