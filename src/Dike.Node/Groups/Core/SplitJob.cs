@@ -81,6 +81,12 @@ internal sealed class SplitJob(Replica replica, Applier applier, Proposer propos
     public override void Follow(in Moment now, GroupOutputs outputs)
     {
         _view = options.SplitOf(applier.Description.Group.Value);
+        if (Seal is { IsSpoiled: false } seal)
+        {
+            bool isDrained = applier.Transactions.IsIdle && applier.Outbox.Messages.Count == 0;
+            Invariant.Require(isDrained, $"the group has a lock or a message under the seal of split {seal.Split}");
+        }
+
         Drain.IsHeld = _view.Order is not null;
         if (_view.Order is not { } order || !replica.IsLeader)
         {

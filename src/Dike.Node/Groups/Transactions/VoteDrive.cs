@@ -112,6 +112,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout, 
     {
         if (ReferenceEquals(call, _claim))
         {
+            Invariant.Require(_votes == _values.Length && Agent is null, $"the claim of {Transaction.Id} ends after {_votes} votes");
             _isClaimed = result.Status == CallStatus.Done;
             _refusal ??= _isClaimed ? null : result;
         }

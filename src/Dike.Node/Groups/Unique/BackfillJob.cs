@@ -61,8 +61,9 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         }
 
         term.UnderWay = null;
-        if (call is BackfillCall)
+        if (call is BackfillCall page)
         {
+            Invariant.Require(term.Pass?.Rule == page.Rule && term.Pass.After == page.After, $"a page of '{page.Rule.Name}' is of another pass");
             TakePage(term, result, nowMs);
         }
         else
@@ -87,6 +88,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
 
         if (term.ToLog is { } claimed)
         {
+            Invariant.Require(claimed.Registry != 0, $"rule {claimed.Rule} is claimed in no ring");
             if (!Log([new MarkClaimed(claimed)], now, outputs))
             {
                 return false;

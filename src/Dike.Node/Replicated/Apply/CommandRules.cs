@@ -104,7 +104,12 @@ internal sealed class CommandRules(Applier applier, HandlerInvoker handler, Eras
     {
         if (outcome.Result.KeepsChanges)
         {
-            applier.NoteLost(_unique?.Changes.Lost ?? []);
+            if (_unique is { Changes: var changes })
+            {
+                Invariant.Require(changes.Gained.IsEmpty, $"the key of slot {context.At.Slot} has gained a unique value without a claim");
+                applier.NoteLost(changes.Lost);
+            }
+
             return true;
         }
 

@@ -92,8 +92,21 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
         };
         if (next is not null)
         {
-            Invariant.Require(next.Id == split.Id && next.Phase > split.Phase, $"split {split.Id} goes from {split.Phase} to {next.Phase}");
+            RequireSound(split, next, map);
             writer.Split(map.Version, next, static _ => { }, now);
+        }
+    }
+
+    private static void RequireSound(RingSplit split, RingSplit next, ClusterMap map)
+    {
+        bool follows = next.Phase == split.Phase + 1 || next.Phase == DikeSplitPhase.Cancelled;
+        Invariant.Require(next.Id == split.Id && split.IsUnderWay() && follows, $"split {split.Id} goes from {split.Phase} to {next.Phase}");
+        if (next.Phase == DikeSplitPhase.Done)
+        {
+            // Progress is judged by the parents in the layout, so one that is missing there would count as copied.
+            int parents = SplitSteps.ParentsOf(split, map.Layout).Length;
+            Invariant.Require(parents == split.Parents, $"split {split.Id} switches with {parents} of {split.Parents} parents");
+            Invariant.Require(next.Index > 0, $"split {split.Id} switches without an index for its children");
         }
     }
 

@@ -42,7 +42,9 @@ internal sealed class SplitDriver(ShardSetup setup, GroupTable groups, GroupOpen
     /// <summary>A copy has ended, perhaps after its split.</summary>
     public void Copied(GroupId parent, PartitionCopied answer)
     {
-        _copying.Remove(parent.Value);
+        bool wasCopying = _copying.Remove(parent.Value);
+        Invariant.Require(wasCopying, $"a copy of group {parent} has ended that had not begun");
+        Invariant.Require(answer.Failure is null || answer.Children.IsEmpty, $"a failed copy of group {parent} has left children");
         if (_copying.Count == 0)
         {
             opener.HeldGroups = default;
@@ -204,6 +206,12 @@ internal sealed class SplitDriver(ShardSetup setup, GroupTable groups, GroupOpen
 
     private void Begin(GroupHost host, SnapshotInfo snapshot, RingSplit split, GroupPlacement parent, int[] kept)
     {
+        Seal? seal = host.Core.Applier.Tables.Seal;
+        Invariant.Require(
+            seal is { IsSpoiled: false } && seal.Split == split.Id && snapshot.Slot.Value >= seal.Slot,
+            $"split {split.Id} copies slot {snapshot.Slot} of group {parent.Group} under {seal}");
+        Invariant.Require(
+            _copying.Count == 0 || opener.HeldGroups.FirstGroup == split.FirstChild, $"split {split.Id} copies beside an earlier split");
         int first = split.FirstChildOf(parent.Group);
         var place = new SplitPlace(first - split.FirstChild, split.Factor(), split.Children);
         var founding = new LogConfiguration(new(RingSplit.ChildConfiguration), DirectoryAgent.FoundersOf(SplitSteps.FoundersOf(parent, first)));
@@ -256,6 +264,8 @@ internal sealed class SplitDriver(ShardSetup setup, GroupTable groups, GroupOpen
         }
 
         SnapshotInfo snapshot = saved.Snapshot;
+        Invariant.Require(
+            snapshot.Configuration.Value == RingSplit.ChildConfiguration, $"child {child} starts in configuration {snapshot.Configuration}");
         RecoveredState log = RecoveredState.Empty with
         {
             Configuration = snapshot.Configuration,
