@@ -10,7 +10,7 @@ internal sealed record Gauge(string Name, Func<Sample, double> Read)
     public static Gauge[] All { get; } =
     [
         // Under load, the logs of all groups fill and are cut back at their own times.
-        new("heap in MiB", sample => sample.HeapBytes / MiB) { UnderLoad = 12, AtRest = 3 },
+        new("heap in MiB", sample => sample.HeapBytes / MiB) { UnderLoad = 12, AtRest = 2 },
         new("handles", sample => sample.Handles) { UnderLoad = 8, AtRest = 8 },
 
         // The thread pool adds and retires threads as it tunes itself.

@@ -82,7 +82,8 @@ internal static class SoakNode
                     break;
             }
 
-            Console.WriteLine(JsonSerializer.Serialize(Sample.Take(directory, calls)));
+            long erasedKeyBytes = node.Monitor.Replicas?.ErasedKeyBytes ?? 0;
+            Console.WriteLine(JsonSerializer.Serialize(Sample.Take(directory, calls, erasedKeyBytes)));
         }
     }
 }

@@ -61,6 +61,9 @@ internal sealed class GroupHost
     /// <summary>As in <see cref="Summary"/>, which is too dear to make for every group in each tick.</summary>
     public long SessionBytes => Loan is { IsOut: true } ? Loan.Summary.SessionBytes : _core.Applier.Sessions.Bytes;
 
+    /// <inheritdoc cref="SessionBytes"/>
+    public long ErasedKeyBytes => Loan is { IsOut: true } ? Loan.Summary.ErasedKeyBytes : _core.Applier.Tables.ErasedKeys.MemoryBytes;
+
     /// <summary>Whether its inputs are held, and its outputs stay where they are.</summary>
     public bool IsBusy => Loan is { } loan && (loan.IsOut || loan.Step is not null || loan.Shard.IsBlocked) && !IsHalted;
 

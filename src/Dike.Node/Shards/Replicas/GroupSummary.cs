@@ -90,6 +90,9 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long MemoryBytes { get; } = core.Applier.Tables.MemoryBytes;
 
+    /// <summary>The part of <see cref="MemoryBytes"/> that remembers erased keys.</summary>
+    public long ErasedKeyBytes { get; } = core.Applier.Tables.ErasedKeys.MemoryBytes;
+
     /// <inheritdoc cref="SplitPlace.SharedBytes"/>
     public long SharedBytes { get; } = SplitPlace.SharedBytes(core.Applier);
 

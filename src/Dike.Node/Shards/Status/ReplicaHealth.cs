@@ -28,6 +28,9 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     /// <summary>The worst stage among the replicas that wait for a deploy. It is at least as new as a <see cref="Lag"/> read before it.</summary>
     public DeployState Deploy => _deploy;
 
+    /// <summary>What the replicas hold to remember erased keys. That grows for 30 days by design, so the soak leaves it out.</summary>
+    public long ErasedKeyBytes { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     public IdempotencyWatch Idempotency { get; } = new(setup, groups);
 
     public OutboxWatch Outboxes { get; } = new(setup, groups);
@@ -44,6 +47,7 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
             _untilLook = LookTicks;
             Outage = FindOutage() ?? (FindSnapshotFailure() is { } failure ? new Outage(IsTotal: false, failure) : null);
             _deploy = FindDeploy();
+            ErasedKeyBytes = groups.All.Sum(static host => host.ErasedKeyBytes);
             Lag = Lag is null ? null : Lags().FirstOrDefault();
         }
     }
