@@ -13,7 +13,8 @@ namespace Dike.Generators.Expansion;
 /// </summary>
 internal sealed class ExpandedProject
 {
-    private static readonly ConditionalWeakTable<Compilation, ExpandedProject> Projects = new();
+    // Machines are parsed in parallel. Without the Lazy, every thread would expand the whole project.
+    private static readonly ConditionalWeakTable<Compilation, Lazy<ExpandedProject>> Projects = new();
     private static readonly ConditionalWeakTable<SyntaxTree, TypeDeclarationSyntax[]> Candidates = new();
 
     private readonly Dictionary<string, (WorkflowShape Workflow, StepShape[] Steps)> _workflows = [];
@@ -53,7 +54,7 @@ internal sealed class ExpandedProject
     /// <summary>The file with the steps of generic helpers, if any has some.</summary>
     public string[] SharedSteps { get; }
 
-    public static ExpandedProject Of(Compilation source) => Projects.GetValue(source, static key => new ExpandedProject(key));
+    public static ExpandedProject Of(Compilation source) => Projects.GetValue(source, static key => new(() => new ExpandedProject(key))).Value;
 
     /// <summary>By syntax alone. What is added to such a class depends on bodies and on other machines, so its model is never kept.</summary>
     public static bool MayExpand(INamedTypeSymbol type) =>
