@@ -6,6 +6,7 @@ namespace Dike.Tests.Contracts;
 public sealed class HistoryFormatTests
 {
     private const string Rules = "02 01 00 00";
+    private const string RulesOfLevel8 = "03 0000000000000000 0400000000000000 00 00 00 00";
     private const string Stamp = "01 01000000 0100000000000000 01000000 02000000 01000000 0100000070 01";
     private const string FailureCode = "01 0100000063";
     private const string Head = "0100000061 0000000000000000 0500000000000000 0600000000000000 0700000000000000 00 00 ff 00 00 01000000";
@@ -14,46 +15,23 @@ public sealed class HistoryFormatTests
     [Fact]
     public void StampDigestAndUpdate_HaveTheGoldenBytes()
     {
-        var history = new WorkflowHistory
-        {
-            Stamp = new CodeStamp([1], [2], [("p", true)]),
-            FailureCode = "c",
-            Phase = WorkflowPhase.Running,
-            Pin = "a",
-            Seed = 5,
-            StartedAt = 6,
-            ChangedAt = 7,
-        };
-        history.Steps.Add(new StoredStep("u") { IsAwaited = true, DueAt = 8, Digest = [9] });
-        byte[] golden = Convert.FromHexString(string.Concat($"{Rules} {Stamp} {FailureCode} 01 {Head} {Update}".Split(' ')));
+        WorkflowHistory history = Running();
+        history.Stamp = new CodeStamp([1], [2], [("p", true)]);
+        history.FailureCode = "c";
 
-        Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
-        Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+        AssertBytes($"{Rules} {Stamp} {FailureCode} 01 {Head} {Update}", history);
     }
 
     [Fact]
     public void StartingSignalAndMissingInput_HaveTheGoldenBytes()
     {
         const string Starts = "03 01000000 0100000069 01000000 01000000";
-        const string RulesOfLevel8 = "03 0000000000000000 0400000000000000 00 00 00 00";
         const string Signals = "0800000000000000 ffffffff 0100000073 00000000 01 0900000000000000 ffffffff 0100000073 01000000 01";
-        var history = new WorkflowHistory
-        {
-            Rules = WorkflowRules.YieldingLosers,
-            Secret = new IdSecret(4),
-            Phase = WorkflowPhase.Running,
-            Pin = "a",
-            Seed = 5,
-            StartedAt = 6,
-            ChangedAt = 7,
-        };
+        WorkflowHistory history = RunningAtLevel8();
         history.MissingInputs.Add("i");
-        history.Steps.Add(new StoredStep("u") { IsAwaited = true, DueAt = 8, Digest = [9] });
         history.Events.AddRange([new(8, -1, "s", 0, IsUnread: true), new(9, -1, "s", 1, IsUnread: true) { Input = 1 }]);
-        byte[] golden = Convert.FromHexString(string.Concat($"{Starts} {RulesOfLevel8} 01 {Head} {Update} {Signals}".Split(' ')));
 
-        Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
-        Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+        byte[] golden = AssertBytes($"{Starts} {RulesOfLevel8} 01 {Head} {Update} {Signals}", history);
         Assert.Equal(8, HistoryCodec.LevelOf([.. golden]));
     }
 
@@ -61,25 +39,12 @@ public sealed class HistoryFormatTests
     public void RefusalAndExtraSteps_HaveTheGoldenBytes()
     {
         const string RefusalsAndStarts = "04 e8030000 01000000 00000000 02 0100000078 00000000 00000000";
-        const string RulesOfLevel8 = "03 0000000000000000 0400000000000000 00 00 00 00";
         const string Rollback = "0800000000000000 ffffffff 070000007265667573616c 01000000 00";
-        var history = new WorkflowHistory
-        {
-            Rules = WorkflowRules.YieldingLosers,
-            Secret = new IdSecret(4),
-            Phase = WorkflowPhase.Running,
-            Pin = "a",
-            Seed = 5,
-            StartedAt = 6,
-            ChangedAt = 7,
-            ExtraSteps = 1_000,
-        };
-        history.Steps.Add(new StoredStep("u") { IsAwaited = true, DueAt = 8, Digest = [9] });
+        WorkflowHistory history = RunningAtLevel8();
+        history.ExtraSteps = 1_000;
         history.Events.Add(new StoredRefusal(RefusalKind.Rollback, "x").ToEvent(8, 1));
-        byte[] golden = Convert.FromHexString(string.Concat($"{RefusalsAndStarts} {RulesOfLevel8} 01 {Head} {Update} {Rollback}".Split(' ')));
 
-        Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
-        Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+        byte[] golden = AssertBytes($"{RefusalsAndStarts} {RulesOfLevel8} 01 {Head} {Update} {Rollback}", history);
         Assert.Equal(8, HistoryCodec.LevelOf([.. golden]));
     }
 
@@ -89,5 +54,29 @@ public sealed class HistoryFormatTests
         var status = new WorkflowStatus(WorkflowPhase.Running, null, ["delay", "effect Ship"], null, false, "a", null, null);
 
         Assert.StartsWith("WorkflowStatus { Phase = Running, Progress = , WaitsFor = [delay, effect Ship], ", $"{status}", StringComparison.Ordinal);
+    }
+
+    private static WorkflowHistory Running()
+    {
+        var history = new WorkflowHistory { Phase = WorkflowPhase.Running, Pin = "a", Seed = 5, StartedAt = 6, ChangedAt = 7 };
+        history.Steps.Add(new StoredStep("u") { IsAwaited = true, DueAt = 8, Digest = [9] });
+        return history;
+    }
+
+    private static WorkflowHistory RunningAtLevel8()
+    {
+        WorkflowHistory history = Running();
+        history.Rules = WorkflowRules.YieldingLosers;
+        history.Secret = new IdSecret(4);
+        return history;
+    }
+
+    /// <summary>The history has these bytes, also after it was read from them.</summary>
+    private static byte[] AssertBytes(string hex, WorkflowHistory history)
+    {
+        byte[] golden = Convert.FromHexString(string.Concat(hex.Split(' ')));
+        Assert.Equal(golden, HistoryCodec.Write(history).ToArray());
+        Assert.Equal(golden, HistoryCodec.Write(HistoryCodec.Read([.. golden])).ToArray());
+        return golden;
     }
 }
