@@ -18,8 +18,22 @@ internal sealed class ArithmeticRing(IDikeClient dike)
     public static int ReplicasOn(int nodes) => Math.Min(MaxReplicas, nodes);
 
     /// <summary>Creates the ring; a ring of the same numbers that is there already is taken as it is.</summary>
-    public Task<RoutingTable> CreateAsync(RunSettings settings, CancellationToken cancellationToken) =>
-        dike.Admin.CreateRingAsync(Name, settings.Partitions, ReplicasOn(settings.Nodes), cancellationToken: cancellationToken);
+    public async Task<RoutingTable> CreateAsync(RunSettings settings, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource deadline = Deadline(cancellationToken);
+        while (true)
+        {
+            try
+            {
+                return await dike.Admin.CreateRingAsync(Name, settings.Partitions, ReplicasOn(settings.Nodes), cancellationToken: cancellationToken);
+            }
+            catch (DikeException error) when (error is DikeUnavailableException or DikeTimeoutException && !deadline.IsCancellationRequested)
+            {
+                // On a busy machine, the first elections can outlast a call. The call is idempotent.
+                await Task.Delay(Pause, cancellationToken);
+            }
+        }
+    }
 
     /// <summary>The partition of a key and the node that leads its group.</summary>
     /// <exception cref="RunRefusedException">Nobody leads the group for too long.</exception>
