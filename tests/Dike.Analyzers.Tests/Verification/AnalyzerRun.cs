@@ -12,13 +12,18 @@ internal static class AnalyzerRun
     public static readonly CSharpParseOptions Parse = new(LanguageVersion.CSharp14);
     public static readonly CSharpParseOptions WithProofs = Parse.WithPreprocessorSymbols("DIKE_PROOFS");
 
-    public static CSharpCompilation Compile(params IEnumerable<string> sources) => Compile(References.All, sources);
-
-    public static CSharpCompilation Compile(IEnumerable<MetadataReference> references, IEnumerable<string> sources) => CSharpCompilation.Create(
+    /// <summary>Projects that grow from this one share its references, which the compiler then binds and reads only once.</summary>
+    private static readonly CSharpCompilation Empty = CSharpCompilation.Create(
         "Machines",
-        sources.Select((source, index) => CSharpSyntaxTree.ParseText(source, Parse, $"File{index}.cs")),
-        references,
+        [],
+        References.All,
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, allowUnsafe: true, nullableContextOptions: NullableContextOptions.Enable));
+
+    public static CSharpCompilation Compile(params IEnumerable<string> sources) =>
+        Empty.AddSyntaxTrees(sources.Select((source, index) => CSharpSyntaxTree.ParseText(source, Parse, $"File{index}.cs")));
+
+    public static CSharpCompilation Compile(IEnumerable<MetadataReference> references, IEnumerable<string> sources) =>
+        Compile(sources).WithReferences(references);
 
     /// <summary>The project with its generated code.</summary>
     public static CSharpCompilation Generate(CSharpCompilation project)

@@ -38,6 +38,17 @@ internal sealed class Consumer
         MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Logging.ILogger).Assembly.Location),
     ];
 
+    // CS1591: test machines are not documented; generated members are covered by their own pragma in any case.
+    // CS1701: MemoryPack is built for an older runtime; the SDK leaves this warning out too.
+    private static readonly CSharpCompilationOptions Options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary)
+        .WithNullableContextOptions(NullableContextOptions.Enable)
+        .WithGeneralDiagnosticOption(ReportDiagnostic.Error)
+        .WithWarningLevel(9999)
+        .WithSpecificDiagnosticOptions([new("CS1591", ReportDiagnostic.Suppress), new("CS1701", ReportDiagnostic.Suppress)]);
+
+    /// <summary>Projects that grow from this one share its references, which the compiler then binds and reads only once.</summary>
+    private static readonly CSharpCompilation Empty = CSharpCompilation.Create("Consumer", [], References, Options);
+
     private readonly CSharpCompilation _output;
 
     private Consumer(GeneratorDriverRunResult result, CSharpCompilation output)
@@ -55,18 +66,8 @@ internal sealed class Consumer
     public IReadOnlyDictionary<string, string> Files =>
         Result.Results.SelectMany(result => result.GeneratedSources).ToDictionary(source => source.HintName, source => source.SourceText.ToString());
 
-    public static CSharpCompilation Compile(params string[] sources)
-    {
-        // CS1591: test machines are not documented; generated members are covered by their own pragma in any case.
-        // CS1701: MemoryPack is built for an older runtime; the SDK leaves this warning out too.
-        CSharpCompilationOptions options = new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary)
-            .WithNullableContextOptions(NullableContextOptions.Enable)
-            .WithGeneralDiagnosticOption(ReportDiagnostic.Error)
-            .WithWarningLevel(9999)
-            .WithSpecificDiagnosticOptions([new("CS1591", ReportDiagnostic.Suppress), new("CS1701", ReportDiagnostic.Suppress)]);
-        IEnumerable<SyntaxTree> trees = sources.Prepend(Usings).Select((source, index) => CSharpSyntaxTree.ParseText(source, ParseOptions, $"File{index}.cs"));
-        return CSharpCompilation.Create("Consumer", trees, References, options);
-    }
+    public static CSharpCompilation Compile(params string[] sources) =>
+        Empty.AddSyntaxTrees(sources.Prepend(Usings).Select((source, index) => CSharpSyntaxTree.ParseText(source, ParseOptions, $"File{index}.cs")));
 
     public static GeneratorDriver Driver() => CSharpGeneratorDriver.Create(
         [new DikeGenerator().AsSourceGenerator()],
