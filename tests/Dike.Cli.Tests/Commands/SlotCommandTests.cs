@@ -55,7 +55,15 @@ public sealed class SlotCommandTests
 
     private static async Task<DikeNode> StartAsync(RecordedCommandLine cli)
     {
-        var options = new DikeNodeOptions { Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") } };
+        var options = new DikeNodeOptions
+        {
+            Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") },
+            Client = { Timeout = TimeSpan.FromSeconds(60) },
+            OpenStore = SmallJournal.Open,
+
+            // After half a second of quiet, a snapshot would cover the slot, which could then not be skipped.
+            SavesAtRest = false,
+        };
         options.StateMachines.Add<SimulatedMachine>();
         DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken);
         await node.Client.Admin.CreateRingAsync("simulated", 1, 1, cancellationToken: TestContext.Current.CancellationToken);

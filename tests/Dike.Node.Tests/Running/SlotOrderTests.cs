@@ -18,7 +18,7 @@ public sealed class SlotOrderTests
     [Fact]
     public async Task SkipAsync_SlotInQuarantineAndNobodyLeads_RejectedAndTheGroupServesAgain()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, KeepTheLog);
         long slot = await QuarantineAsync(cluster);
 
         Assert.Contains($"'dike skip --node {cluster.Addresses[0]} {Group} {slot}'", cluster.Logs[0].Single(IsQuarantined).Text, StringComparison.Ordinal);
@@ -34,7 +34,7 @@ public sealed class SlotOrderTests
     [Fact]
     public async Task RetryAsync_SlotInQuarantine_AppliedAfterAll()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(1);
+        await using TestCluster cluster = await TestCluster.StartAsync(1, KeepTheLog);
         long slot = await QuarantineAsync(cluster);
 
         Assert.Equal("node-0", await cluster.Client.Admin.RetryAsync(Group, slot));
@@ -51,7 +51,7 @@ public sealed class SlotOrderTests
     [Fact]
     public async Task SkipAsync_AllHaveExecutedIt_UndoneOnAllThroughAnyNode()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3);
+        await using TestCluster cluster = await TestCluster.StartAsync(3, KeepTheLog);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.Client.Tally("poisoned").AddAsync(7);
         await cluster.Client.Tally("poisoned").AddAsync(1);
@@ -86,6 +86,9 @@ public sealed class SlotOrderTests
 
         Assert.Equal(13, await cluster.Client.Tally("k").AddAsync(1));
     }
+
+    /// <summary>After half a second of quiet, a replica's snapshot would cover the slot, which that replica could then not undo.</summary>
+    private static void KeepTheLog(int node, DikeNodeOptions options) => options.SavesAtRest = false;
 
     /// <summary>Has a node of a cluster of one start as after its process died of a command again and again.</summary>
     private static async Task<long> QuarantineAsync(TestCluster cluster)
