@@ -9,7 +9,7 @@ internal static class SmallJournal
 {
     private const int SegmentBytes = 1 << 20;
 
-    /// <summary>Opens a journal with small segments in the quick tier, and the default one in the full tier.</summary>
+    /// <summary>Opens a journal with small segments, or the default one in the full tier.</summary>
     public static NodeStore Open(DataDirectory directory, StoreIdentity identity, ILogger logger) => Tier.IsFull
         ? NodeStore.OpenJournal(directory, identity, logger)
         : NodeStore.OpenJournal(directory, identity, logger, new WriteAheadLogOptions { SegmentBytes = SegmentBytes });

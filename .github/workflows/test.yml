@@ -32,6 +32,8 @@ jobs:
       - id: build
         run: dotnet build -p:Lint=${{ runner.os == 'Linux' }}
       - run: dotnet test --no-build
+        env:
+          DIKE_TESTS: standard
       # A failed test must not hide whether packing works.
       - if: ${{ !cancelled() && steps.build.outcome == 'success' }}
         run: dotnet pack --output feed -p:ContinuousIntegrationBuild=true

@@ -68,7 +68,7 @@ public sealed class ContextFixTests
         await test.RunAsync(TestContext.Current.CancellationToken);
     }
 
-    [Fact]
+    [SlowFact]
     public Task InLambdaOfTheHandler_IsCaptured() => Verify.FixAsync<DIKE0003Fix>(
         "private List<Guid> ids = []; [Command] public void Open(int n) => ids = Enumerable.Range(0, n).Select(_ => {|DIKE0003:Guid.NewGuid()|}).ToList();",
         "private List<Guid> ids = []; [Command] public void Open(int n, CommandContext context) => ids = Enumerable.Range(0, n).Select(_ => context.NewGuid()).ToList();");

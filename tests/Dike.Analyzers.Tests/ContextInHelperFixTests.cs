@@ -66,7 +66,7 @@ public sealed class ContextInHelperFixTests
         await test.RunAsync(TestContext.Current.CancellationToken);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FixAll_HelpersInOtherFiles_AreEditedThere()
     {
         const string Machine = """
@@ -115,7 +115,7 @@ public sealed class ContextInHelperFixTests
         await test.RunAsync(TestContext.Current.CancellationToken);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CommandThatATestCalls_GetsTheParameter_AndTheTestDoesNot()
     {
         const string Test = " string Name => nameof(A); class Tests { public static Guid Test() => Check(); private static Guid Check() => new Auction().";
@@ -172,7 +172,7 @@ public sealed class ContextInHelperFixTests
     [InlineData("[Command] public Guid A() => {|DIKE0003:Make(null!)|}; static Guid Make(CommandContext context) => Guid.NewGuid();")]
     public Task HelperThatNotOnlyCommandsCall_IsLeftAlone(string members) => Verify.NoFixAsync<DIKE0003Fix>(members);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("", "", null)]
     [InlineData("CommandContext context", "context", "context.NewGuid()")]
     public async Task HelperThatAnotherProjectCalls_KeepsItsSignature(string parameter, string argument, string? replacement)

@@ -43,7 +43,7 @@ public sealed class DescriptorTests
             .Where(id => id is not (DIKE0069_GeneratedCodeUnseen.Id or DIKE0075_CouldBeStateCollection.Id or DIKE0077_ByteOrderIsUsed.Id))];
 
     /// <summary>These pages show members of a machine, or converters beside one: the wrong ones are reported on just the lines that say so, the right ones not at all.</summary>
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(RulesOfHandlers))]
     public async Task Page_ItsExamples_AreTrue(string id)
     {

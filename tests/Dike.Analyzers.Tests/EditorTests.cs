@@ -63,7 +63,7 @@ public sealed class EditorTests
             select $"{type}.{field.Name}");
     }
 
-    [Fact]
+    [SlowFact]
     public Task Fix_OfAHelperInAnotherFile_EditsThatFile()
     {
         var test = new RuleTest<DIKE0005Fix>(Source("{|DIKE0005:Rules.Join(ids)|}"), Source("Rules.Join(ids)"));

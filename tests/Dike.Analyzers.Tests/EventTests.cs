@@ -30,7 +30,7 @@ public sealed class EventTests
         }
         """));
 
-    [Fact]
+    [SlowFact]
     public async Task ContractFile_HoldsAnEvent_UntilItIsListedAsRemoved()
     {
         using UserProject project = await UserProject.ShippedAsync("""

@@ -20,7 +20,7 @@ public sealed class FormatterTests
         Assert.Equal(["DIKE0012", "DIKE0013"], (await project.DiagnosticsAsync()).Select(said => said.Id).Where(id => id != "DIKE0020").Order());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task InAnEditor_FixAllMakesOnlyTheChosenKindOfEdit()
     {
         using var project = new UserProject("[StateMachine] public partial class A { [Command] private int One() => 1; [Command] public int Two(in int n) => n; [Command] private int Three() => 3; }");

@@ -20,7 +20,7 @@ public sealed class MachineSuppressorTests
     public Task Advice_IsSuppressedOnHandlersOfMachinesAlone(string id, string handler, string helper) =>
         AssertFirstOfThreeAsync(id, Verify.InMachine(handler + helper) + $"public class Plain {{ {handler} }}");
 
-    [Fact]
+    [SlowFact]
     public Task NeverInstantiated_IsSuppressedOnConvertersAlone() => AssertFirstOfThreeAsync("CA1812", Verify.WithUsings("""
         [assembly: SurrogateConverter(typeof(Named))]
         sealed class Named : ISurrogateConverter<Random, int> { public static int ToSurrogate(Random value) => 1; public static Random FromSurrogate(int seed) => new(seed); }

@@ -94,7 +94,7 @@ public sealed class OrdinaryCodeTests
         Assert.Equal(["DIKE0004", "DIKE0012"], said.Where(one => one.Severity == DiagnosticSeverity.Error).Select(one => one.Id).Order());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("abstract")]
     [InlineData("")]
     public async Task Subclass_MayBeAdded_ButNotRemoved(string modifier)

@@ -37,7 +37,7 @@ public sealed class OutboxTests
         [Query] public int D() => kept.Value!.N++; // DIKE0052
         """));
 
-    [Fact]
+    [SlowFact]
     public async Task Send_ToAnotherAssembly_IsJudgedAsAtHome()
     {
         CSharpCompilation library = AnalyzerRun.Generate(OtherAssemblies.Library("""
@@ -60,7 +60,7 @@ public sealed class OutboxTests
         Assert.Equal("DIKE0005", Assert.Single(await OtherAssemblies.BuildAsync(AnalyzerRun.Compile(sender), library)).Id);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ContractFile_HoldsAnEffectsSignature_ButNotItsBody()
     {
         using UserProject project = await UserProject.ShippedAsync("""

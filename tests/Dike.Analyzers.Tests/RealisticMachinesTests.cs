@@ -22,7 +22,7 @@ public sealed class RealisticMachinesTests
         Assert.True(said is [{ Id: "DIKE0020" }], string.Join('\n', said.AsEnumerable()));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [MemberData(nameof(Machines))]
     public async Task Machine_WithAllMarksThatAreOffered_IsQuiet(string file)
     {

@@ -79,7 +79,7 @@ public sealed class RobustnessTests
     }
 
     /// <summary>What an editor shows the analyzers between two keystrokes: the same source with tokens missing.</summary>
-    [Fact]
+    [SlowFact]
     public Task SourceWithMissingTokens_NeverFails()
     {
         SyntaxToken[] tokens = [.. CSharpSyntaxTree.ParseText(Everything, AnalyzerRun.Parse, cancellationToken: TestContext.Current.CancellationToken).GetRoot(TestContext.Current.CancellationToken).DescendantTokens()];
@@ -160,7 +160,7 @@ public sealed class RobustnessTests
     }
 
     /// <summary>Machines of statements drawn from all that the rules look at, a line each. Each handler ends in a fault that must still be found.</summary>
-    [Fact]
+    [SlowFact]
     public async Task ThousandsOfLines_NeverFail()
     {
         const int Handlers = 20, Statements = 50;

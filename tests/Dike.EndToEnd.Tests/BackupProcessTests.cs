@@ -25,7 +25,7 @@ public sealed class BackupProcessTests
         Assert.Matches(@"(?s)restore1\.transfers (\d{3,})\b.*restore5\.transfers \1\b", output);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Tool_CreatesVerifiesAndRestores_AndRefusesWhatWouldLoseData()
     {
         using var directory = new TemporaryDirectory();

@@ -6,7 +6,7 @@ namespace Dike.EndToEnd.Tests;
 
 public sealed class BankApiTests
 {
-    [Fact]
+    [SlowFact]
     public async Task Api_WithItsLaunchSettings_AnswersAsItsReadmeSays()
     {
         await using FileStream file = File.OpenRead(Path.Combine(SampleProcess.Root, "samples", "Bank", "Properties", "launchSettings.json"));

@@ -15,7 +15,7 @@ public sealed class DevCommandTests : IDisposable
 
     private string[] Nodes => ["--node", $"{_host}:17400,{_host}:17401", "--timeout", "60"];
 
-    [Fact]
+    [SlowFact]
     public async Task Dev_OneNode_AnswersACall()
     {
         using WatchedProcess dev = Start("--project", Assembly, "--nodes", "1");

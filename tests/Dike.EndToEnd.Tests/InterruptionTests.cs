@@ -7,7 +7,7 @@ public sealed class InterruptionTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("--script", "-")]
     [InlineData("--interactive", "--nodes", "1")]
     public async Task RunAsync_InterruptedWhileInputIsAwaited_EndsAtOnce(params string[] arguments)
@@ -46,7 +46,7 @@ public sealed class InterruptionTests
         Assert.EndsWith("Interrupted.\n", terminal.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Run_ProcessInterruptedAtThePrompt_LeavesNoTemporaryDirectory()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no signal that one process could send to another.");

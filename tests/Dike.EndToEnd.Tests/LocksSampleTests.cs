@@ -9,7 +9,7 @@ public sealed class LocksSampleTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [SlowFact]
     public async Task Program_PrintsWhatItsReadmeShows()
     {
         using var program = new WatchedProcess([WatchedProcess.Sample("Locks")]);

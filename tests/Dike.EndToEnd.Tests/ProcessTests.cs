@@ -41,7 +41,7 @@ public sealed class ProcessTests
         Assert.Contains("--nonsense", run.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Run_KeptDataAcrossTwoStarts_ContinuesAndRefusesOtherNumbers()
     {
         using var directory = new TemporaryDirectory();
@@ -57,7 +57,7 @@ public sealed class ProcessTests
         Assert.Equal(new SampleRun(ExitCode.Done, "k div 2 = 8\nk read = 8\n", ""), second);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Run_Interactive_AnswersLineByLineAndGoesOnAfterAMalformedOne()
     {
         SampleRun run = await SampleProcess.RunAsync("k add 2\nk ad 2\n\n# comment\nk mult 4\nk div 0\nexit\nk add 1\n", "--interactive", "--nodes", "1");

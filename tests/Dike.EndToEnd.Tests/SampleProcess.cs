@@ -72,7 +72,7 @@ internal static class SampleProcess
         }
     }
 
-    /// <summary><c>dotnet run</c> takes seconds to evaluate the project, so the quick tier uses it only for the README's command.</summary>
+    /// <summary><c>dotnet run</c> takes seconds to evaluate the project, so the lower tiers use it only for the README's command.</summary>
     private static ProcessStartInfo RunInfo(string[] arguments) => !Tier.IsFull && arguments.Length > 0
         ? StartInfo([Path.Combine(AppContext.BaseDirectory, "Arithmetic.dll"), .. arguments])
         : StartInfo(["run", "--project", "samples/Arithmetic", "--no-build", "-c", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "--", .. arguments]);

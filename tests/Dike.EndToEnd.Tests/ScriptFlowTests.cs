@@ -10,7 +10,7 @@ public sealed class ScriptFlowTests : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [SlowFact]
     public async Task Script_FromFile_PrintsOneLinePerOperationInOrder()
     {
         string script = _directory.Write("script.txt", "# keys are any UTF-8\nschlüssel/🔑 add 9223372036854775807\nschlüssel/🔑 add 1\na[b]{c} sub 7\na[b]{c} div 2 # toward zero\nnew read\n");
@@ -47,7 +47,7 @@ public sealed class ScriptFlowTests : IDisposable
         Assert.Contains(file, Assert.Single(terminal.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries)), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Script_MajorityStopped_EndsWithTheCodeForNoQuorumAndAppliesNothingTwice()
     {
         await using ClusterHost host = await ClusterHost.StartAsync(3, _directory.Path, NullLoggerFactory.Instance, Token);
@@ -89,7 +89,7 @@ public sealed class ScriptFlowTests : IDisposable
         Assert.Equal(new Agreement(3, 0, 0), Agreement.Of(complete));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Cluster_AllNodesStopped_LosesNothingThatWasAnswered()
     {
         await using ClusterHost host = await ClusterHost.StartAsync(3, _directory.Path, NullLoggerFactory.Instance, Token);

@@ -8,7 +8,7 @@ namespace Dike.EndToEnd.Tests;
 /// <summary>A web app with a single node gets SIGTERM while requests are open. An edited build then starts on its data.</summary>
 public sealed class StopTests : IDisposable
 {
-    // The quick tier shares its cores with other tests, so only the full tier is as strict as Docker.
+    // The standard tier shares its cores with other tests, so only the full tier is as strict as Docker.
     private static readonly TimeSpan UntilKill = TimeSpan.FromSeconds(Tier.Pick(quick: 25, full: 10));
 
     private readonly TemporaryDirectory _data = new();
@@ -36,7 +36,7 @@ public sealed class StopTests : IDisposable
         await AssertEditedBuildContinuesAsync("stops", 1, 1);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RequestIgnoresTheStop_NodeSavesBeforeTheKill()
     {
         long added;

@@ -11,7 +11,7 @@ public sealed partial class TranscriptTests
             ? match.Groups["text"].Value
             : throw new InvalidOperationException("samples/Arithmetic/README.md has no ```text block with a transcript.");
 
-    [Fact]
+    [SlowFact]
     public async Task Run_WithoutArguments_PrintsTheTranscriptOfTheReadme()
     {
         SampleRun run = await SampleProcess.RunAsync("");

@@ -46,7 +46,7 @@ public sealed class WebHostTests
         }).Append(end));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Node_IsRefusedAfterItsStart_ProcessExitsWithAnError()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGTERM.");

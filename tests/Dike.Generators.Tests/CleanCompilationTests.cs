@@ -56,12 +56,12 @@ public sealed class CleanCompilationTests
     public void Generate_DefaultThatIsANegativeZero_KeepsItsSign() =>
         Assert.Contains("decimal d = -0.0m,", Consumer.Of("[StateMachine] public partial class M { [Command] public decimal F(decimal d = -0.0m) => d; }").Files.Values.Single(), StringComparison.Ordinal);
 
-    [Fact]
+    [SlowFact]
     public void Generate_ManyTypesThatReferToEachOther_AreNotTakenForEndlessOnes() => Assert.Contains("type {R99}", MachineProbe.Of(
         Consumer.Of(string.Concat(Enumerable.Range(0, 100).Select(n => $"public sealed class R{n} {{ public List<R{(n + 1) % 100}> Next = []; }}")) + "[StateMachine] public partial class M { public R0? First; }").Load(),
         "M").Contract.Text, StringComparison.Ordinal);
 
-    [Fact]
+    [SlowFact]
     public void Generate_ManyGenericTypesThatReferToEachOther_AreNotEither() => Assert.Contains("type {R39<int>}", MachineProbe.Of(
         Consumer.Of(string.Concat(Enumerable.Range(0, 40).Select(n => $"public sealed class R{n}<T> {{ public List<R{(n + 1) % 40}<T>> Next = []; }}")) + "[StateMachine] public partial class M { public R0<int>? First; }").Load(),
         "M").Contract.Text, StringComparison.Ordinal);
@@ -101,7 +101,7 @@ public sealed class CleanCompilationTests
         }
         """).AssertClean();
 
-    [Fact]
+    [SlowFact]
     public void Generate_DocumentationAndObsolete_CarriedOver()
     {
         var consumer = Consumer.Of("""

@@ -53,7 +53,7 @@ public sealed class ClientTests
         Assert.Equal("Arithmetic", dike.Contract!.Name);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Accessor_RecordsOptionsAndToken_ArePassedOn()
     {
         var dike = new LoopbackClient(MachineProbe.Of(Assembly, "Samples.Book"));

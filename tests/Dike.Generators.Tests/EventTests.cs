@@ -71,7 +71,7 @@ public sealed class EventTests
         Assert.Contains("still declared", ContractOf("Undecided").Fault, StringComparison.Ordinal);
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(", Publishes<Paid>(Name = Names.Paid)", "")]
     [InlineData("\"paid\"", "\"other\"")]
     [InlineData("int Tip", "long Tip")]

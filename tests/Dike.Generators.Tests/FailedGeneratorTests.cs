@@ -22,7 +22,7 @@ public sealed class FailedGeneratorTests
 
     private const string Rules = "public static class Rules { public static int Days() => 3; }";
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("DikeGenerator", "DikeContracts.Shipped.txt")]
     [InlineData("IdentityGenerator", "App.DikeLibraries.txt")]
     [InlineData("FactsGenerator", "Library.DikeSources.txt")]
@@ -50,7 +50,7 @@ public sealed class FailedGeneratorTests
         RefusalOf(Consumer.Built(Consumer.Compile(Machine, Rules), "DIKE_PROOFS", new BlockGenerator().AsSourceGenerator())),
         StringComparison.Ordinal);
 
-    [Fact]
+    [SlowFact]
     public void Node_WorkflowWithoutItsBlocks_IsRefusedByName() => Assert.Contains(
         "The state machine Order lacks the list of its workflow's catch and finally blocks",
         RefusalOf(Consumer.Built(Consumer.Compile(Machine, Rules), "DIKE_PROOFS", new IdentityGenerator().AsSourceGenerator())),

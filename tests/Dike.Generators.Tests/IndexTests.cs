@@ -8,7 +8,7 @@ namespace Dike.Generators.Tests;
 
 public sealed class IndexTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[StateMachine, Serializable] [StateIndex(\"A\", nameof(_n))]")]
     [InlineData("[StateMachine, Serializable, StateIndex(\"A\", \"_n\"), Dike.StateIndexAttribute(\"B\", \"_n\")]")]
     [InlineData("[StateIndex(\"A\", \"_n\"), StateMachine, StateIndex(\"B\", \"_n\"), Serializable]")]
@@ -59,7 +59,7 @@ public sealed class IndexTests
         }
         """).AssertClean();
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("int[] C { get; } = [2, 1, 2];", "C", 2, 3)]
     [InlineData("int[]? C { get; }", "C", 1, 0)]
     [InlineData("System.Collections.Immutable.ImmutableArray<long?> C { get; } = [1, null, 3];", "C", 3, 3)]
@@ -117,7 +117,7 @@ public sealed class IndexTests
         Assert.Equal(new IndexQuery(reader.Definition, [null, 3, "Oslo", 7]).Range.First, entry[..^4]);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("long N { get; set; }")]
     [InlineData("long[] N { get; set; } = [1, 2];")]
     public void State_ThatCannotBeRead_IsMarkedUntilItChanges(string member)
@@ -133,7 +133,7 @@ public sealed class IndexTests
         Assert.Null(index.FindUnreadable());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("int A { get; } int N { get; } long Z { get; }", true)]
     [InlineData("long A { get; } int N { get; }", false)]
     [InlineData("int A { get; } uint N { get; }", false)]

@@ -53,7 +53,7 @@ public sealed class JsonFuzzTests
 
     private static Layout Item => Arguments.Members[0].Layout;
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Seeds))]
     public void DamagedJson_IsRefused_OrComesBackTheSame(int seed)
     {
@@ -79,7 +79,7 @@ public sealed class JsonFuzzTests
         Assert.InRange(accepted, 100, 1_900);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public void DamagedBytes_AreRenderedForAnOperator(int seed)
     {

@@ -49,7 +49,7 @@ public sealed class ManualTests
     public static TheoryData<string> Pages { get; } =
         [.. DocsPage.All.Where(page => !page.Contains("aspire", StringComparison.OrdinalIgnoreCase) && DocsPage.Blocks(page).Length > 0)];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Pages))]
     public async Task Examples_Compiled_GiveOnlyTheErrorsThatThePageShows(string page)
     {
@@ -62,7 +62,7 @@ public sealed class ManualTests
         Assert.True(string.Join('\n', shown) == printed, $"For {page} the compiler prints:\n{printed}");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Examples_OfTheTestingGuide_Pass()
     {
         MethodInfo[] tests = Consumer.WithWorkflows(ProjectOf("docs/guides/testing.md")).Load().GetType("Examples")!

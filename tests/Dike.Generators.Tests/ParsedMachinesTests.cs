@@ -22,7 +22,7 @@ public sealed class ParsedMachinesTests
         }
         """;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("3", "33", true)]
     [InlineData("return 4;", "throw new Exception();", true)]
     [InlineData("6", "name", true)]
@@ -153,7 +153,7 @@ public sealed class ParsedMachinesTests
         Assert.Equal(["A", "C", "B"], MachinesOf(compilation.RemoveSyntaxTrees(middle).AddSyntaxTrees(middle)).Select(machine => machine.WireName));
     }
 
-    [Fact]
+    [SlowFact]
     public void Get_OptionsOrAReferencedProjectChanged_ParsesAgain()
     {
         CSharpCompilation compilation = Consumer.Compile(Machine, Other);

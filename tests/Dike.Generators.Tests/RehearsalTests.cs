@@ -183,7 +183,7 @@ public sealed class RehearsalTests
         Assert.Equal(["Keep at 2 cannot be made, for the import throws System.FormatException (Broken.)"], _said);
     }
 
-    [Fact]
+    [SlowFact]
     public void Command_ThatLacksMemoryOnTheCopyAlone_SucceedsAndSaysSo()
     {
         LoneReplica replica = Rehearsing("Forgetful");

@@ -19,11 +19,11 @@ public sealed class ReleasedManualTests
         ["docs/guides/determinism.md"] = ["DIKE0001"],
     };
 
-    /// <summary>The quick tier leaves a page to <see cref="ManualTests"/> while that compiles the same examples.</summary>
+    /// <summary>The lower tiers leave a page to <see cref="ManualTests"/> while that compiles the same examples.</summary>
     public static TheoryData<string> Pages { get; } =
         [.. Released.Keys.Where(page => Tier.IsFull || BrokenRules.ContainsKey(page) || !IsUnchanged(page))];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Pages))]
     public async Task Examples_OfTheLastRelease_BreakOnlyTheListedRules(string page)
     {

@@ -13,7 +13,7 @@ public sealed class RuleNotesTests
     private const string Skip =
         " namespace Microsoft.Extensions.Validation { public sealed class SkipValidationAttribute : Attribute; } ";
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("public record Base([Range(1, 2)] int N); public sealed record Item(int N) : Base(N);", "{'n':1}", "{'n':3}", "item.n")]
     [InlineData("public sealed class Item { private int _n; [Range(1, 2)] public int N { get => _n; set => _n = value; } }",
         "{'n':1}", "{'n':0}", "item.n")]

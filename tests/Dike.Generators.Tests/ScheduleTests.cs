@@ -45,7 +45,7 @@ public sealed class ScheduleTests
         }
         """;
 
-    [Fact]
+    [SlowFact]
     public void After_InAUnitTest_TheContextShowsWhatWasScheduled()
     {
         System.Reflection.Assembly assembly = Consumer.Of(Source).Load();

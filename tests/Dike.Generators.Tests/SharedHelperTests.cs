@@ -52,7 +52,7 @@ public sealed class SharedHelperTests
             file.Key.StartsWith($"Members.App.{name}.", StringComparison.Ordinal) && file.Value.Contains(member, StringComparison.Ordinal)));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("Far.Shared.Take(flow)", "100", true)]
     [InlineData("new Far.Holder<M>(flow).Go()", "100", true)]
     [InlineData("Far.Shared.Take(flow)", "200", false)]

@@ -98,11 +98,11 @@ public sealed class SortedStateTests
         Assert.Equal(Plain.Contract.Text, Tracked.Contract.Text);
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(StateCollectionTests.Seeds), MemberType = typeof(StateCollectionTests))]
     public void RandomCommandsAndTransactions_GiveTheSameResultsAndHashes(int seed) => StateCollectionTests.AssertAreReplicas(Plain, Tracked, seed);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("StateSet", "StateDictionary", "long", MigrationCases.AsIs)]
     [InlineData("SortedSet", "SortedList", "long", MigrationCases.AsIs)]
     [InlineData("SortedSet", "SortedDictionary", "int", MigrationCases.Converts)]
@@ -119,7 +119,7 @@ public sealed class SortedStateTests
             """);
     }
 
-    [Fact]
+    [SlowFact]
     public void EntryThatCannotBeRestored_FailsOnlyItsCommand()
     {
         var replica = new LoneReplica(Builds.Build("""

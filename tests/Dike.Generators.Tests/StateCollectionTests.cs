@@ -105,7 +105,7 @@ public sealed class StateCollectionTests
         Assert.Equal(Plain.Contract.Text, Tracked.Contract.Text);
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Seeds))]
     public void RandomCommandsAndTransactions_GiveTheSameResultsAndHashes(int seed) => AssertAreReplicas(Plain, Tracked, seed);
 
@@ -137,13 +137,13 @@ public sealed class StateCollectionTests
         Assert.Equal(3, seen.Count);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Twice", "in 'map' and in 'list'")]
     [InlineData("Local", "kind Local")]
     public void UnrestorableEntry_FailsTheCommand(string command, string words) =>
         Assert.Contains(words, new LoneReplica(Tracked).Apply(command, []).LocalMessage, StringComparison.Ordinal);
 
-    [Fact]
+    [SlowFact]
     public void CommandsRollbacksAndPrepares_SerializeOnlyWhatTheyTouch()
     {
         System.Reflection.Assembly assembly = Consumer.Of("""

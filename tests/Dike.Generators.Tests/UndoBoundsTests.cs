@@ -21,7 +21,7 @@ public sealed class UndoBoundsTests
         """;
 
     /// <summary>The 32,000 bytes of the state allow one millisecond more than the 50, and its buffer up to two. Time between the batches does not count.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(1, 5_000, 5_000)]
     [InlineData(1_000, 51, 52)]
     [InlineData(60_000, 0, 0)]
@@ -119,7 +119,7 @@ public sealed class UndoBoundsTests
     }
 
     /// <summary>All but the one that made the state run again, so none of them has paid for an export.</summary>
-    [Fact]
+    [SlowFact]
     public void Apply_AsManySmallCommandsAsLieBetweenTwoSnapshots_NeedOneUndoPoint()
     {
         int commands = new GroupOptions().SnapshotEverySlots;

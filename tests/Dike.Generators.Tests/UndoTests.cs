@@ -77,7 +77,7 @@ public sealed class UndoTests
     }
 
     /// <summary>The twin starts from an export before each command, so it never runs one again.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(UndoPoints.LeastPoints + 3)]
     public void Apply_FailuresAmongTicketsTimersAndRandomNumbers_ComesToWhatATwinDoes(int keys)
@@ -159,7 +159,7 @@ public sealed class UndoTests
         Assert.Equal(BitConverter.GetBytes(3L), replica.Apply("Count", [], $"key-{Keys - 1}").Value.ToArray());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0, 1_000, UndoPoints.LeastCommandsPerPoint)]
     [InlineData(UndoPoints.MostCommandBytes / 10, 60, 10)]
     public void Apply_RejectionOfASmallState_RunsFewCommandsAgain(int argumentBytes, int commands, int most)
@@ -179,7 +179,7 @@ public sealed class UndoTests
     }
 
     /// <summary>Their arguments are in no batch, and would be kept without bound.</summary>
-    [Fact]
+    [SlowFact]
     public void Apply_RejectionBehindCommandsThatSetLargeTimers_RunsFewOfThemAgain()
     {
         const int Commands = 60, PerEra = 20;
@@ -197,7 +197,7 @@ public sealed class UndoTests
         Assert.InRange(BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span), Commands, Commands + PerEra);
     }
 
-    [Fact]
+    [SlowFact]
     public void Apply_CommandWithAContext_KeepsNothingOfIt()
     {
         MachineProbe probe = MachineProbe.Of(
@@ -257,7 +257,7 @@ public sealed class UndoTests
         static LogEntry Do(ulong sequence) => LoneReplica.Command(sequence, "Do", []);
     }
 
-    [Fact]
+    [SlowFact]
     public void Apply_CommandIsNotedWhereATimerWasBefore_RunsAgainAsItself()
     {
         LoneReplica replica = ReplicaOf("""
@@ -296,7 +296,7 @@ public sealed class UndoTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public void Apply_RejectionWhereOneArrayIsHeldTwice_KeepsWhatWasAcknowledged()
     {
         LoneReplica replica = ReplicaOf("""

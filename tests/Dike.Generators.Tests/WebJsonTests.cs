@@ -24,7 +24,7 @@ public sealed class WebJsonTests
         Assert.Equal("{'item':{'size':3,'marks':[6],'price':'9'},'more':8}", RoundTrip(build, "{'item':{'size':3,'price':9},'more':8}").Json);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Box<string?>", "{'next':null,'value':null}", "null")]
     [InlineData("Box<string>", "{'next':null,'value':''}", "{'next':null,'value':null}")]
     [InlineData("(string A, string? B)?[]", "[null,{'a':'','b':null}]", "[{'a':null,'b':''}]")]

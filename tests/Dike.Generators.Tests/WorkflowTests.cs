@@ -51,7 +51,7 @@ public sealed class WorkflowTests
     [Fact]
     public void Pin_IsTheReleasedOne() => Assert.Equal("2c9edaa0f3bedfe2", PinOf(Original));
 
-    [Theory]
+    [SlowTheory]
     [InlineData("100", "101", true, false)]
     [InlineData("200", "201", true, false)]
     [InlineData("400", "401", true, false)]
@@ -73,7 +73,7 @@ public sealed class WorkflowTests
         Assert.Equal((keepsPin, needsHandover), (PinOf(edited) == PinOf(Original), BuiltCode.Changed(Original, edited).Length > 0));
     }
 
-    [Fact]
+    [SlowFact]
     public void TargetsOfAnotherProject_CanBeAwaited_AndTheirCodeIsNotPinned()
     {
         Assert.Equal(PinWith(Targets), PinWith(Targets.Replace("00", "01", StringComparison.Ordinal)));

@@ -64,7 +64,7 @@ public sealed class AddressTests : IDisposable
         Assert.Contains($"Extension = \"{extension}\";", Written("DocsAddress.g.cs"), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Readme_OfAProjectWithoutItsOwn_IsTheRepositorys()
     {
         await AddRemoteAsync("git@github.com:example/dike.git");
@@ -74,7 +74,7 @@ public sealed class AddressTests : IDisposable
         Assert.Equal($"The [manual]({Commit}docs/README.md) and [a picture]({Commit}docs/picture.png).", Written("README.md"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Setting_ThatIsNoWebAddress_IsRefused() =>
         Assert.Contains("DikeDocsUrl is 'site/'", await WriteLinksAsync(1, "site/"), StringComparison.Ordinal);
 

@@ -37,7 +37,7 @@ public sealed class PackageTests(LocalFeed feed)
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Simulator_ShipsInTheTool_AndNoPackageDependsOnIt()
     {
         string unpacked = feed.MakeDirectory("unpacked");
@@ -85,7 +85,7 @@ public sealed class PackageTests(LocalFeed feed)
     }
 
     /// <summary>Two processes also have two seeds for the hashes of strings.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Node_OneReference_RunsAndHasTheSameBytesInAnotherProcessCultureAndOrder()
     {
         string project = feed.MakeProject("Host", "Dike.Node", "<PropertyGroup><OutputType>Exe</OutputType></PropertyGroup>" + MemoryPackGenerator, "Shelf.cs", "Program.cs");
@@ -114,7 +114,7 @@ public sealed class PackageTests(LocalFeed feed)
         await feed.DotnetAsync(project, 12, "out/OnDisk.dll");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Dike_OneReference_BringsGeneratorAnalyzersAndContractFiles()
     {
         string project = feed.MakeProject("Machines", "Dike", MemoryPackGenerator, "Shelf.cs");
@@ -126,7 +126,7 @@ public sealed class PackageTests(LocalFeed feed)
         Assert.Contains(" 1 Error(s)", said, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Build_ForF5_RunsTheAnalyzers()
     {
         string project = feed.MakeProject("Started", "Dike", "<PropertyGroup><TreatWarningsAsErrors>false</TreatWarningsAsErrors></PropertyGroup>");
@@ -346,7 +346,7 @@ public sealed class PackageTests(LocalFeed feed)
         await feed.DotnetAsync(project, 0, Build);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RecordContracts_RecordsNoChangeOfBehaviourOrBreakUnasked_AndDotnetFormatRecordsNothing()
     {
         const string Source = "namespace Bank; [Dike.StateMachine] internal sealed partial class Account { private long _sum; [Dike.Command] public void Add(long n) => _sum += n; }";

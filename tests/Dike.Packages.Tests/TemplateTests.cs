@@ -10,7 +10,7 @@ namespace Dike.Packages.Tests;
 public sealed class TemplateTests(LocalFeed feed)
 {
     /// <summary>The name is valid for a file, but not for a namespace: it has a hyphen and a keyword.</summary>
-    [Fact]
+    [SlowFact]
     public async Task InstallNewRun_AnswersOverHttp()
     {
         string solution = await CreateAsync("my-shop.event", "--feed", feed.Packages);

@@ -7,7 +7,7 @@ public sealed class StoredBackupTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("502be2a-backup.dikebak")]
     [InlineData("ed5e1bf-backup.dikebak")]
     [InlineData("3a05a94-backup.dikebak")]

@@ -5,7 +5,7 @@ public sealed class StoredClubsTests : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("dike-test-");
 
-    [Theory]
+    [SlowTheory]
     [InlineData("3a05a94-clubs-memory-stopped.zip")]
     [InlineData("3a05a94-clubs-memory-killed.zip")]
     [InlineData("3a05a94-clubs-disk-stopped.zip")]

@@ -13,7 +13,7 @@ public sealed class StoredDataTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("46062e8-stopped.zip")]
     [InlineData("46062e8-killed.zip")]
     [InlineData("502be2a-stopped.zip")]

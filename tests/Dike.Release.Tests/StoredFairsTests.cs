@@ -22,7 +22,7 @@ public sealed class StoredFairsTests : IAsyncDisposable
 
     private IDikeClient Client => _nodes[0].Client;
 
-    [Theory]
+    [SlowTheory]
     [InlineData("61086c1-fairs-memory-stopped.zip", nameof(NodeSetup.None))]
     [InlineData("61086c1-fairs-memory-killed.zip", nameof(NodeSetup.None))]
     [InlineData("61086c1-fairs-disk-killed.zip", nameof(NodeSetup.RocksDb))]
@@ -49,7 +49,7 @@ public sealed class StoredFairsTests : IAsyncDisposable
         await WatchAsync(FinishAsync());
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("61086c1-fairs-backup.dikebak")]
     public async Task Restore_BackupOfARelease_KeepsItsResultsAndContinuesAtTheNewestLevel(string file)
     {

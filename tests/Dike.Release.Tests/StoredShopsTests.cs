@@ -12,7 +12,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SlowTheory]
     [InlineData("ed5e1bf-shops-disk-stopped.zip", true)]
     [InlineData("ed5e1bf-shops-disk-killed.zip", true)]
     [InlineData("ed5e1bf-shops-memory-killed.zip", false)]
@@ -43,7 +43,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
         await await Task.WhenAny(problem.Task, Task.WhenAll(table.Rings.Select(ring => Expect.EqualReplicasAsync(_nodes[0].Client, ring))));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("ed5e1bf-shops-backup.dikebak", 3)]
     [InlineData("3a05a94-shops-backup.dikebak", 3)]
     [InlineData("61086c1-shops-backup.dikebak", 5)]

@@ -17,7 +17,7 @@ public sealed class StoredSubclassTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("46062e8-subclass-stopped.zip", BalanceIfFailed)]
     [InlineData("46062e8-subclass-killed.zip", BalanceIfFailed)]
     [InlineData("502be2a-subclass-stopped.zip", BalanceIfStored)]
@@ -44,7 +44,7 @@ public sealed class StoredSubclassTests : IAsyncDisposable
         Assert.Empty(_problems);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("46062e8-subclass-killed.zip", BalanceIfFailed)]
     [InlineData("502be2a-subclass-killed.zip", BalanceIfStored)]
     public async Task Join_WhileTheLevelIsHeld_FollowsTheReleaseAndRemembersIt(string archive, int balance)

@@ -16,7 +16,7 @@ public sealed class NodeTests : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     public async Task StartAsync_AfterACrashAndAfterAStop_HasItsData(int nodes)
@@ -43,7 +43,7 @@ public sealed class NodeTests : IDisposable
         Assert.Empty(Directory.GetFiles(_root, "*.segment", SearchOption.AllDirectories));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task PurgeAsync_IsRefused()
     {
         (_, DikeNode[] running) = await FoundAsync(1, partitions: 1);
@@ -68,7 +68,7 @@ public sealed class NodeTests : IDisposable
     }
 
     /// <summary>One of three has lost the payload of a command: it keeps all else, its vote above all, and gets back just that.</summary>
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_PayloadOfACommandLost_GetsItFromTheOthers()
     {
         // From level 5, a clean stop replaces the commands by a snapshot.
@@ -95,7 +95,7 @@ public sealed class NodeTests : IDisposable
     }
 
     /// <summary>One of three has lost its votes: it comes back as another member, with what the others have.</summary>
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_LogIsGone_ComesBackFromTheOthers()
     {
         (string[] seeds, DikeNode[] running) = await FoundAsync(nodes: 3, partitions: 1);
@@ -113,7 +113,7 @@ public sealed class NodeTests : IDisposable
     }
 
     /// <summary>It comes near its limit three times, long before a snapshot is due.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Command_FileIsNearItsLimit_GoesOnOnceASnapshotHasMadeRoom()
     {
         _storage = new LmdbStorageOptions { MaxBytes = 8 << 20 };
@@ -159,7 +159,7 @@ public sealed class NodeTests : IDisposable
     private static Task StopAsync(DikeNode[] running) => Task.WhenAll(running.Select(node => node.DisposeAsync().AsTask())).WaitAsync(Bound);
 
     /// <summary>Starts the nodes of a new cluster, with a ring that has a replica on each.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Replicas_AreDeletedAndComeBack_AcrossCrashes()
     {
         (string[] seeds, DikeNode[] running) = await FoundAsync(3, partitions: 3);

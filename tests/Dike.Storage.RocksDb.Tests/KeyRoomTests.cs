@@ -4,7 +4,7 @@ namespace Dike.Storage.RocksDb.Tests;
 
 public sealed class KeyRoomTests
 {
-    [Fact]
+    [SlowFact]
     public Task UnsetLimitOnIdempotencyKeys_FollowsTheFreeSpace() => SmallDisk.RunAsync(async disk =>
     {
         await using var cluster = new NoteCluster(1, disk.Location);

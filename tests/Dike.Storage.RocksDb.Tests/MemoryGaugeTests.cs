@@ -24,7 +24,7 @@ public sealed class MemoryGaugeTests
         Assert.Null(store.MemoryBytes);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Node_PublishesTheGauge()
     {
         await using var cluster = new NoteCluster(1);

@@ -19,7 +19,7 @@ public sealed class NodeDamageTests
         await AssertFetchesAsync(cluster);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ColdRecordIsDamaged_NodeStops_AndFetchesAtItsNextStart()
     {
         await using var cluster = new NoteCluster(3);
@@ -48,7 +48,7 @@ public sealed class NodeDamageTests
         await cluster.AssertIntactAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Compaction_FindsDamageOnTheOnlyNode_CommandsAreRefused_AndQueriesAndBackupsWork()
     {
         await using var cluster = new NoteCluster(1);

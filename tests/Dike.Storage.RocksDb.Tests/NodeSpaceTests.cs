@@ -48,7 +48,7 @@ public sealed class NodeSpaceTests
         IEnumerable<long> Sizes() => Enumerable.Range(0, size).Select(node => LengthOf(Directory.GetFiles(cluster.Records(node))));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Snapshots_AfterDeletes_End_EvenIfAReaderKeepsTheRecords(bool hasReader)

@@ -9,7 +9,7 @@ public sealed class PurgeTests
 {
     private const string Key = "zq8Xw3Kv7Jp1", Secret = "Hn5Tb9Yc2Rf6Lm4D", Email = "g7u2e9a4@i1o6.s3";
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task PurgeAsync_LeavesNoMarkerInAnyDirectory(bool isOnDisk)
@@ -47,7 +47,7 @@ public sealed class PurgeTests
         Assert.Empty(Enumerable.Range(0, 3).Select(cluster.Data).SelectMany(Search));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task PurgeAsync_RecordsOfAFormerStore_NamesTheFolder()
     {
         await using var cluster = new NoteCluster(1);

@@ -12,7 +12,7 @@ public abstract class RecordStoreCompliance
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Pick(quick: 3, full: 40))];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public void RandomCallsAndCrashes_MatchTheModel(int seed)
     {

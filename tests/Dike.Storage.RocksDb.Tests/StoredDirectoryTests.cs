@@ -10,7 +10,7 @@ public sealed class StoredDirectoryTests
 {
     private const int Rounds = 5;
 
-    [Theory]
+    [SlowTheory]
     [InlineData("format-1.zip")]
     public async Task Directory_OfAnEarlierBuild_Opens(string name)
     {

@@ -24,7 +24,7 @@ public sealed class AbortRetryTests
         Assert.Equal(Enumerable.Repeat(1L, 80), balances);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(10, false)]
     [InlineData(30, false)]
     [InlineData(30, true)]

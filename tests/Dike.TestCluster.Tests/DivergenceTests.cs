@@ -114,7 +114,7 @@ public sealed class DivergenceTests
         Assert.Contains(expected, (await Assert.ThrowsAsync<DikeTestException>(cluster.VerifyReplicasAsync)).Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Check_AfterTheEvidenceIsFull_IsNotCertain_AndAReseedEndsIt()
     {
         await using DikeTestCluster cluster = await StartAsync(0);

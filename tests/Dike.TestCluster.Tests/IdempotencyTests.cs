@@ -77,7 +77,7 @@ public sealed class IdempotencyTests
         Assert.Equal((Outcome.Applied, 1), ((await Assert.ThrowsAsync<ReplyFailedException>(() => once.StatementAsync())).Outcome, runs));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DeferredReply_ReachesRepeats_AfterItsFirstCallerHasLeft()
     {
         await using var cluster = await DikeTestCluster.StartAsync(Options());
@@ -117,7 +117,7 @@ public sealed class IdempotencyTests
         await cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AbortedTransaction_RunsAgainUnderItsKey()
     {
         await using var cluster = await DikeTestCluster.StartAsync(
@@ -133,7 +133,7 @@ public sealed class IdempotencyTests
         Assert.Equal((1L, 1L), (await PayAllAsync(cluster.Client, key), await PayAllAsync(cluster.Client, key)));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Backup_CarriesKeysAndTheirTickets(bool isStored)
@@ -153,7 +153,7 @@ public sealed class IdempotencyTests
         await target.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FeatureLevel2_RefusesKeys_AndItsDataServesLevel3()
     {
         bool isHeld = true;
@@ -181,7 +181,7 @@ public sealed class IdempotencyTests
         Assert.Equal(1, await PayAllAsync(cluster.Client, "pay"));
     }
 
-    [Fact]
+    [SlowFact]
     public Task UnderFaults_ImpatientRivalsApplyEachKeyOnce() => DikeSimulation.RunAsync(
         Options(),
         seeds: Tier.Pick(2, 40),

@@ -9,7 +9,7 @@ public sealed class ScalingTests
 
     private static readonly string[] Keys = [.. Enumerable.Range(0, 30).Select(number => $"key-{number}")];
 
-    [Fact]
+    [SlowFact]
     public async Task OneNode_GrowsToFive_AndItsRingTakesEveryReplicaCount()
     {
         await using DikeTestCluster cluster = await StartAsync(1, 8);
@@ -30,7 +30,7 @@ public sealed class ScalingTests
         Assert.Single((await BalancedAsync(cluster)).Partitions[0].Members);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RollingRestart_LeadersAreEvenWithinTenVirtualSeconds()
     {
         await using DikeTestCluster cluster = await StartAsync(3, 24);
@@ -133,7 +133,7 @@ public sealed class ScalingTests
         Assert.Equal(4, (await BalancedAsync(cluster)).Nodes.Length);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Durability.Synced)]
     [InlineData(Durability.Buffered)]
     [InlineData(Durability.Memory)]
@@ -152,7 +152,7 @@ public sealed class ScalingTests
         await BalancedAsync(cluster);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Durability.Synced, false)]
     [InlineData(Durability.Synced, true)]
     [InlineData(Durability.Buffered, false)]

@@ -27,7 +27,7 @@ public sealed class SimulationTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HardwareFaults_LoseNothing_AndAreListedInAFailure()
     {
         var error = await Assert.ThrowsAsync<DikeTestException>(() => DikeSimulation.RunAsync(
@@ -45,7 +45,7 @@ public sealed class SimulationTests
         Assert.Matches("(?s)The balance is 80.*s: (tear|fill|slow) ", error.Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task TransientMember_ThatARestoreLoses_IsFoundAgainUnderItsSeed()
     {
         var found = await Assert.ThrowsAsync<DikeTestException>(() => VisitAsync(1, 20));
@@ -67,7 +67,7 @@ public sealed class SimulationTests
             _ => Task.CompletedTask);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(5)]
@@ -77,7 +77,7 @@ public sealed class SimulationTests
         TransferAsync,
         async (run, expected) => Assert.Equal(expected, await Task.WhenAll(Keys.Select(key => run.Client.Account(key).BalanceAsync()))));
 
-    [Fact]
+    [SlowFact]
     public async Task Seed_RepeatsEveryResultAndTime()
     {
         static async Task<List<string>> RecordAsync()

@@ -19,7 +19,7 @@ public sealed class TestClusterTests
         Assert.Equal(16, await counter.AddAsync(1));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(5)]
@@ -70,7 +70,7 @@ public sealed class TestClusterTests
         await cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Majority_IsDown_CallsAndLeaderOfFail()
     {
         await using var cluster = await DikeTestCluster.StartAsync<Counter>(seed: 7);
@@ -81,7 +81,7 @@ public sealed class TestClusterTests
         Assert.Contains("Seed = 7", Assert.Throws<DikeTestException>(() => cluster.LeaderOf<Counter>("k")).Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Call_WaitsWhileTheTestTakesSlowSteps_DoesNotTimeOut()
     {
         await using var cluster = await DikeTestCluster.StartAsync<Counter>(nodes: 1);

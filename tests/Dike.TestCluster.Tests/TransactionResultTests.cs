@@ -55,7 +55,7 @@ public sealed class TransactionResultTests
         Assert.Equal(0, await cluster.Client.PantryPartitions().CountAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AtFeatureLevel1_OnlyTransactionsWithoutValuesRun()
     {
         await using var cluster = await DikeTestCluster.StartAsync(Options.Configure(node => node.Cluster.MaxFeatureLevel = 1));
@@ -68,7 +68,7 @@ public sealed class TransactionResultTests
         Assert.Equal(1, await cluster.Client.Account("a").BalanceAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public Task UnderFaults_EachCommitReturnsItsOwnValues() => DikeSimulation.RunAsync(
         Options,
         seeds: Tier.Pick(2, 40),

@@ -66,7 +66,7 @@ public sealed class ApiTests : ShopTest
         Assert.Equal(["LIGHT 1", "OFFICE 2", "WOOD 1"], tags["items"]!.AsArray().Select(tag => $"{tag!["value"]} {tag["count"]}".ToUpperInvariant()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Tenant_PagesThroughItsOwnOrders_AndReachesNoOthers()
     {
         await using WebApplicationFactory<Program> app = StartApp();

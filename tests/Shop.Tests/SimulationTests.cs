@@ -8,7 +8,7 @@ public sealed class SimulationTests
 {
     private const int Orders = 30;
 
-    [Fact]
+    [SlowFact]
     public Task StockMoneyAndParcels_AddUp_DespiteCancelsAndFaults() => DikeSimulation.RunAsync(
         ShopTest.Machines(),
         seeds: Tier.Pick(quick: 1, full: 10),

@@ -8,7 +8,7 @@ public sealed class CheckOptionsTests
     private static readonly string Source = Verify.InMachine("[Command] public double A() => Math.Pow(1.5, new Shop.Stamp().At);")
         + "namespace Shop { class Stamp { public int At; public Stamp() => At = Now(); static int Now() => Environment.TickCount; } }";
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("", "DIKE0001 Error, DIKE0038 Warning")]
     [InlineData("dike.flag_float = false", "DIKE0001 Error")]
     [InlineData("dike.assume_deterministic = M:Shop.Stamp.Now", "DIKE0038 Warning")]

@@ -65,7 +65,7 @@ public sealed class GenericBaseTests
     public async Task Base_ThatCouldEnumerateAHashCollectionUnseen_IsRefused(string constraint, string argument, string expected) =>
         Assert.Equal(expected, await IdsAsync($"public abstract class Base<T> {constraint} {{ protected T? all; }} [StateMachine] public partial class M : Base<{argument}>;"));
 
-    [Fact]
+    [SlowFact]
     public async Task TypeArgument_IsChanged_IsAChangeOfTheCommands()
     {
         using UserProject project = await UserProject.ShippedAsync(

@@ -11,7 +11,7 @@ public sealed class ReplyColourTests
         [Command] public void Roll() => rolls.ForEach(roll => {|DIKE0004:Console.WriteLine(roll)|});
         """);
 
-    [Fact]
+    [SlowFact]
     public Task CodeBesideTheDelegate_IsHandlerCode() => Verify.MachineAsync("""
         [Command]
         public Reply<long> Bid()

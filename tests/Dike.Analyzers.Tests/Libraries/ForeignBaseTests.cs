@@ -194,7 +194,7 @@ public sealed class ForeignBaseTests
         """)));
 
     /// <summary>An editor records the hashes, and a build compares them.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Hash_OfAnInheritedCommand_IsOfTheOverridesThatItRunsInEditorAndBuild()
     {
         CSharpCompilation library = Library("public abstract class B { [Command] public void X() => Go(); [Command] public void Y() { } void Go() => Apply(); protected abstract void Apply(); }");

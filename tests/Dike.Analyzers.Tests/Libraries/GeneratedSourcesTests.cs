@@ -38,7 +38,7 @@ public sealed class GeneratedSourcesTests : IDisposable
     [InlineData(DebugInformationFormat.PortablePdb, 0, FactsGenerator.Always)]
     public async Task Code_InTheSymbols_IsFollowed(DebugInformationFormat format, int padding, string symbol) => AssertSays(Clock, await BuildAsync(Compile(format, padding, symbol)));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(null)]
     [InlineData("no symbols")]
     public async Task Code_WithoutReadableSymbols_IsWarnedOf(string? content)

@@ -318,7 +318,7 @@ public sealed class LibraryTests
                 + "public static int Size(string text) => text.Length; }"),
             path: path));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("bin/Release", "bids.Winner()", DiagnosticSeverity.Warning)]
     [InlineData("bin/Release", "bids.Leader", DiagnosticSeverity.Warning)]
     [InlineData("bin/Release", "Bids.First(bids.ByName)", DiagnosticSeverity.Warning)]

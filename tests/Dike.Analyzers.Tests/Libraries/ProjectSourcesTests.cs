@@ -27,13 +27,13 @@ public sealed class ProjectSourcesTests
         Calling("Rules.Of()"),
         Parsed(AnalyzerRun.Parse.WithPreprocessorSymbols(symbols.Split(';')), "public static class Rules { public static int Of() =>\n#if LATE\nEnvironment.TickCount +\n#endif\n1; }")));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(LanguageVersion.CSharp12, "DIKE0001 A → Rules.Of → Rules.field → Environment.TickCount")]
     [InlineData(LanguageVersion.CSharp14, "")]
     public async Task LanguageVersion_OfTheProject_Counts(LanguageVersion version, string expected) => AssertSays(expected, await BuildAsync(
         Calling("new Rules().Of"), Parsed(new CSharpParseOptions(version), "public class Rules { static int field => Environment.TickCount; public int Of => field + 1; }")));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(true, "DIKE0001 A → Rules.Of → ")]
     [InlineData(false, "")]
     public async Task CheckForOverflow_InTheProject_Counts(bool isChecked, string expected)
@@ -52,7 +52,7 @@ public sealed class ProjectSourcesTests
         Library("public static class Rules { public static int Of() => 1.Next(); static int Next(this object any) => 1; }"),
         Library("public static class Better { public static int Next(this int any) => Environment.TickCount; }").WithAssemblyName("Other")));
 
-    [Fact]
+    [SlowFact]
     public async Task Project_BehindAnother_IsFollowed() => AssertSays(
         "DIKE0001 A → Outer.Of → Rules.Of → Environment.TickCount", await BuildAsync(Calling("Outer.Of()"), Library(Late), Above(Library(Late))));
 
@@ -124,7 +124,7 @@ public sealed class ProjectSourcesTests
     }
 
     /// <summary>Either gives the package other symbols in the project than in the machine's, unless something is done about it.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("public class Token : Key;")]
     [InlineData("[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"Library\")]")]
     public async Task Project_WithAPackageThatTheMachineSeesOtherwise_IsFollowed(string source)
@@ -138,7 +138,7 @@ public sealed class ProjectSourcesTests
     }
 
     /// <summary>The user may suppress the failure, and the mark would then count and the clock pass.</summary>
-    [Fact]
+    [SlowFact]
     public async Task OwnCode_BesideAProjectThatCannotBeOpened_IsStillChecked()
     {
         CSharpCompilation machine = AnalyzerRun.Compile(Shop.Source("[Command(Proven = true)] public void A() => open.Add(current); [Command] public int B() => Rules.Of() + Environment.TickCount;"))

@@ -14,7 +14,7 @@ public sealed class HiddenHashesTests
 
         """;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[Command] public void A(string n) { members = members.Append(n).ToImmutableHashSet(); picked = members.Last(); }")]
     [InlineData("[Command] public void A(string[] n) { members = n.ToFrozenSet(); picked = members.First(); }")]
     [InlineData("[Command] public void A() { table = table.ToImmutableDictionary(); picked = string.Join(',', table.Keys); }")]

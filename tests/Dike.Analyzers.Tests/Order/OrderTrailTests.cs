@@ -129,7 +129,7 @@ public sealed class OrderTrailTests
     [InlineData("ImmutableSortedSet<string> all = ImmutableSortedSet.Create<string>(StringComparer.Ordinal); [Command] public string A() => Head(all); static string Head(IImmutableSet<string> of) => of.Remove(\"\").First() + of.Last();")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(
         "[Command] public string A() => tags.First() + string.Join(',', stock.Keys);",
         "[Command] public string A() => tags.Order(StringComparer.Ordinal).First() + string.Join(',', stock.Keys.Order(StringComparer.Ordinal));")]

@@ -94,7 +94,7 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Transient] readonly Dictionary<int, int> d = [];", null)]
     public Task Fix_MendsAllOrIsNotOffered(string members, string? expected) => Shop.FixesAsync<InsertionOrderFixProvider>(members + First, expected is null ? null : expected + First);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[Transient] readonly Index index = new(); sealed class Index { readonly Dictionary<int, int> d = []; public int First() => d.First().Key; } [Command] public int A() => index.First();")]
     [InlineData("} partial class Auction : ISnapshotState<int> { public int Export() => 0; public void Import(int snapshot) { } readonly Dictionary<int, int> d = [];" + First)]
     public Task Fix_OfAFieldThatNoGeneratedSnapshotHolds_IsNotOffered(string members) => Shop.FixesAsync<InsertionOrderFixProvider>(members, null);

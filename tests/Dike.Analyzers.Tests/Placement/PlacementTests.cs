@@ -28,7 +28,7 @@ public sealed partial class PlacementTests
             .Except(["DikeWorkflowBlocks"]).Order(StringComparer.Ordinal),
         Samples.All.Select(sample => sample.Attribute).Distinct().Order(StringComparer.Ordinal));
 
-    [Fact]
+    [SlowFact]
     public async Task Attribute_InThePlainPlace_HasAnEffect()
     {
         Dictionary<string, Outcome> plain = await OutcomesAsync(Place.Plain);
@@ -41,7 +41,7 @@ public sealed partial class PlacementTests
         });
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Places))]
     public async Task Attribute_InAnotherPlace_MeansTheSameOrIsRefused(Place place)
     {

@@ -32,7 +32,7 @@ public sealed class StoredReadTests
         ("public string? Raw; public string? Text => Raw?.Trim();", "", "'Text'", "'Text'"),
     ];
 
-    [Theory]
+    [SlowTheory]
     [InlineData(Place.Plain)]
     [InlineData(Place.ProjectInEditor)]
     [InlineData(Place.Package)]

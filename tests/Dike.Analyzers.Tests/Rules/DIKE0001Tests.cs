@@ -69,7 +69,7 @@ public sealed class DIKE0001Tests
         [Command] public void Bid(int n, CommandContext ctx) => at = ctx.Time;
         """);
 
-    [Theory]
+    [SlowTheory]
     [InlineData(
         "[Command] public DateTimeOffset A(CommandContext c) { var at = new { DateTimeOffset.UtcNow }; return at.UtcNow; }",
         "[Command] public DateTimeOffset A(CommandContext c) { var at = new { UtcNow = c.Time }; return at.UtcNow; }")]
@@ -79,7 +79,7 @@ public sealed class DIKE0001Tests
     [InlineData("[Command] public void A(int n) => count = DateTime.UtcNow.Day; [Command] public void B() => numbers.ForEach(A);", null)]
     public Task Fix_LeavesNothingThatDoesNotCompile(string members, string? expected) => Shop.FixesAsync<DIKE0001Fix>(members, expected);
 
-    [Fact]
+    [SlowFact]
     public Task Fix_WithoutContext_AddsIt() => Verify.FixAsync<DIKE0001Fix>(
         """
             private DateTime at;

@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0002FixTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(
         "[Command] public int A() => Random.Shared.Next(6) + new Random().Next(1, 7);",
         "[Command] public int A(CommandContext context) => context.Random.Next(6) + context.Random.Next(1, 7);")]

@@ -37,7 +37,7 @@ public sealed class DIKE0002Tests
         [Command] public void Deal() => cards = {|DIKE0002:cards.Shuffle()|}.ToArray();
         """);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("1, count + 6", "[Command] public int A(CommandContext context) => context.Random.Next(1, count + 6);")]
     [InlineData("toExclusive: 6", null)]
     public Task Fix_OfASecureNumber_KeepsItsBounds(string bounds, string? expected) =>

@@ -75,7 +75,7 @@ public sealed class DIKE0004Tests
         """[Command] public Reply A() { return (Reply.Done.Then(reply => File.Delete("a")).Then(reply => Console.Out.WriteLine("b")).Then(r => File.Delete("c"))); }""")]
     public Task Fix_KeepsTheOrderOfWhatIsPutOut(string members, string? expected) => Shop.FixesAsync<ThenFixProvider>(members, expected);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Add(all)", false, false)]
     [InlineData("Add(all)", true, false)]
     [InlineData("Drop()", false, true)]

@@ -14,7 +14,7 @@ public sealed class DIKE0009Tests
         Assert.Equal(("DIKE0009", DiagnosticSeverity.Info), (diagnostic.Id, diagnostic.Severity));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Handler_WithinBudget_IsCheckedToItsEnd()
     {
         Diagnostic diagnostic = Assert.Single(await AnalyzerRun.DiagnosticsAsync(Chain(CheckOptions.DefaultLimit - 1)));

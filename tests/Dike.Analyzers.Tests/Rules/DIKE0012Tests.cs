@@ -192,7 +192,7 @@ public sealed class DIKE0012Tests
         Assert.Single(await SharedProject.DiagnosticsAsync("public class Shared(int id) { public int Id { get; } = id; public int Tries { get; private set; } }", SeenAs.ReferenceAssembly, "Shared? held;")).GetMessage(null),
         StringComparison.Ordinal);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("E")]
     [InlineData("(int, E?)")]
     public async Task Struct_ContainsItself_IsRefusedAndCrashesNothing(string type)

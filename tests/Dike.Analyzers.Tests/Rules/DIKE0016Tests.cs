@@ -24,6 +24,6 @@ public sealed class DIKE0016Tests
     [Fact]
     public Task Fix_StaticHelperUsesIt_IsNotOffered() => Shop.FixesAsync<ShapeFixProvider>("static int next; static int Next() => ++next;", null);
 
-    [Fact]
+    [SlowFact]
     public Task Fix_MakesThemState() => Verify.FixAsync<ShapeFixProvider>("    static long {|DIKE0016:a|};\n    private static long {|DIKE0016:b|};", "    long a;\n    private long b;");
 }

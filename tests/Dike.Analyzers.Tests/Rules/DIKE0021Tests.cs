@@ -5,7 +5,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0021Tests
 {
-    [Fact]
+    [SlowFact]
     public async Task ShippedAndRemoved_NameAndIdAreRetired()
     {
         using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);
@@ -28,7 +28,7 @@ public sealed class DIKE0021Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Payment(string Source, string Destination, int Value)", "DIKE0021")]
     [InlineData("Payment(string From, string Target, int Value)", "DIKE0022")]
     [InlineData("Payment(string From, string Target, int Worth)", "DIKE0022")]
@@ -43,7 +43,7 @@ public sealed class DIKE0021Tests
         Assert.Equal([id], (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task TypeAndMembersOfTypesThatAreAlikeAreRenamed_IsABreak()
     {
         using UserProject project = await UserProject.ShippedAsync("record Net(int V); record Tax(int V); record Order(Net Amount, Tax Duty); [StateMachine] partial class M { Order? one; }");

@@ -131,7 +131,7 @@ public sealed class DIKE0023Tests
         Assert.Equal("DIKE0022", Assert.Single(await project.DiagnosticsAsync()).Id);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Version_IsRaised_ExcusesOnlyTheCommandsThatAskForIt()
     {
         using UserProject project = await UserProject.ShippedAsync("""
@@ -146,7 +146,7 @@ public sealed class DIKE0023Tests
         Assert.Contains("command Deaf has changed, and does not ask for the version", Assert.Single(await project.DiagnosticsAsync(), said => said.Id != "DIKE0022").GetMessage(null), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Errors", "Faults", "Ensure Fail")]
     [InlineData("Sku(string Code)", "Sku(string Code, string? Colour = null)", "Call Generic Print")]
     [InlineData("Own(string Code)", "Own(string Code, string? Colour = null)", "")]
@@ -177,7 +177,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project, "DIKE0022"));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("(string Code) {", "(string Code) { public List<int> All { get; init; } = [];", "Anonymous Drop Json Nested Pair")]
     [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; } = [];", "Anonymous Drop Json Nested Pair")]
     [InlineData("(string Code) {", "(string Code) { public List<int>? All { get; init; }", "Anonymous Json Pair")]
@@ -228,7 +228,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project, "DIKE0022"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ChangedHelper_IsRecordedByTheFix()
     {
         using UserProject project = await UserProject.ShippedAsync("static class Fees { public static int Of(int n) => n; } [StateMachine] partial class M { [Command] public int Pay(int n) => Fees.Of(n); }");

@@ -10,7 +10,7 @@ public sealed class DIKE0029Tests
     private const string Packed = "[MemoryPack.MemoryPackable] public partial class Own { public S S; " + Checked + " }";
     private const string OfList = "[MemoryPack.MemoryPackable(MemoryPack.GenerateType.Collection)] public partial class S : List<(int, long)>;";
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Plain, Checked, "from none to compared")]
     [InlineData(Checked, Plain, "from compared to none")]
     public async Task Trial_Changes_IsReportedUntilItIsRecorded(string before, string after, string words)

@@ -25,7 +25,7 @@ public sealed class DIKE0046Tests
     [InlineData("""[Command] public bool A() => Regex.IsMatch("(?i)", @"(\(?i)[(?i)](?-i)(?<i>a)");""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(
         """[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase);""",
         """[Command] public bool A() => Regex.IsMatch(name, "i", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);""")]

@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0058Tests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[Command] public Reply A(int n) { Reply done = Reply.Done.Then(reply => Console.WriteLine([|n|])); n++; return done; }", DiagnosticSeverity.Warning)]
     [InlineData("[Command] public Reply A() { Reply all = Reply.Done; int sum = 0; foreach (int n in numbers) { sum += n; all = all.Then(reply => Console.WriteLine([|sum|])); } return all; }")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0058", members, severity);
@@ -20,7 +20,7 @@ public sealed class DIKE0058Tests
     [InlineData("[Command] public Reply A(int tries) => Reply.Done.Then(reply => { while (tries-- > 0) Console.WriteLine(); });")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SlowTheory]
     [InlineData(
         "[Command] public Reply<int> A(int n) { Reply<int> r; r = Reply.From(reply => n * n); n++; return r; }",
         "[Command] public Reply<int> A(int n) { Reply<int> r; var nNow = n; r = Reply.From(reply => nNow * nNow); n++; return r; }")]

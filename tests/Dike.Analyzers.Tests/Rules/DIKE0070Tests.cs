@@ -68,7 +68,7 @@ public sealed class DIKE0070Tests
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("record T(int A);", "record T(int A) { public int Z { get; init; } = 5; }", "DIKE0022 DIKE0070")]
     [InlineData("record T(int A);", "record T(int A, string? Z = null);", "DIKE0022")]
     [InlineData("class T { public int A; }", "class T { public int A, Z = 5; }", "DIKE0022")]
@@ -100,7 +100,7 @@ public sealed class DIKE0070Tests
         await project.AssertSaysAsync("DIKE0021", "the default of member {T}.Z changes from initial to default");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Parameter_BecomesAProperty_ItsZeroIsTheDefault()
     {
         using UserProject project = await UserProject.ShippedAsync("public record T(int A); [StateMachine] partial class M { public T? Held; }");
@@ -179,7 +179,7 @@ public sealed class DIKE0070Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("int Z = 1", "", "Z = 1", "Z = 2", "DIKE0021", "from 1 to 2")]
     [InlineData("int Z = 1", "(/*argument*/)", "/*argument*/", "2", "DIKE0070", "member {Item}.Z")]
     public Task PositionalMemberOfABaseRecord_Changes_IsReported(string member, string arguments, string before, string after, string id, string words) => AssertChangeAsync(
@@ -195,7 +195,7 @@ public sealed class DIKE0070Tests
         Assert.DoesNotContain(await project.DiagnosticsAsync(), diagnostic => diagnostic.Id == "DIKE0000");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Code_ChangesWithTheVersion_IsStillReported()
     {
         using UserProject project = await AppendAsync(OfState, "public int Z = Defaults.Size;");

@@ -150,7 +150,7 @@ public sealed class DIKE0072Tests
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Distinct()));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("/*named*/", "[assembly: SurrogateConverter(typeof(C))]")]
     [InlineData("[assembly: SurrogateConverter(typeof(C))]", "")]
     public async Task Edit_AddsOrRemovesAConverterWithTheSameBytes_IsIncompatible(string before, string after)

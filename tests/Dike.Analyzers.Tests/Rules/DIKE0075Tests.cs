@@ -29,7 +29,7 @@ public sealed class DIKE0075Tests
         Assert.Equal(infos, (await project.DiagnosticsAsync()).Select(one => one.Id));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("List<Item> x = [];", "x = []", true)]
     [InlineData("readonly List<Item> x = [];", "x.TrimExcess()", true)]
     [InlineData("readonly List<int> x = [];", "x.Clear()", false)]

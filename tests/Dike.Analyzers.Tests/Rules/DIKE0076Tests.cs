@@ -52,7 +52,7 @@ public sealed class DIKE0076Tests
     public Task MigrationMethod_IsHandlerCode() =>
         Verify.MachineAsync("""private long at; [Migrate("at")] private static long F(int old) => old + {|DIKE0001:DateTime.UtcNow|}.Ticks;""");
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("int a;", """[RenamedFrom("a")] int z;""")]
     [InlineData("int a;", """bool a; [Migrate("a")] static bool F(int old) => old > 0;""")]
     [InlineData("] public partial class M { int a;", """(Removed = ["a"])] public partial class M {""")]

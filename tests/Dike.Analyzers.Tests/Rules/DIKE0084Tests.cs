@@ -31,7 +31,7 @@ public sealed class DIKE0084Tests
         }
         """));
 
-    [Fact]
+    [SlowFact]
     public Task NearMisses_AreQuiet() => MarkedLines.AssertAsync(Verify.WithUsings("""
         public sealed class Box { public int Count; }
         public interface IShape;
@@ -67,7 +67,7 @@ public sealed class DIKE0084Tests
         }
         """));
 
-    [Theory]
+    [SlowTheory]
     [InlineData("private readonly int _fee = 1;", "private const int _fee = 1;")]
     [InlineData("readonly TimeSpan _grace = TimeSpan.FromDays(3);", "static readonly TimeSpan _grace = TimeSpan.FromDays(3);")]
     [InlineData("private readonly int _fee = 1; [Query] public int Fee() => this._fee;", null)]

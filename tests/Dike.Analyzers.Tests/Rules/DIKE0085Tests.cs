@@ -7,7 +7,7 @@ namespace Dike.Analyzers.Tests.Rules;
 /// <summary>The cases beside the table of <see cref="Placement.PlacementTests"/>.</summary>
 public sealed class DIKE0085Tests
 {
-    [Fact]
+    [SlowFact]
     public Task Override_DropsAnOptionOfItsBase_IsRefused() => MarkedLines.AssertAsync(Verify.WithUsings("""
         public abstract class Hidden { [Command(Internal = true)] public virtual void Pay() { } }
         public abstract class Named { [Command("pay")] public virtual void Pay() { } }
@@ -42,7 +42,7 @@ public sealed class DIKE0085Tests
             [StateMachine(Version = 2)] public abstract class Versioned;
             """));
 
-    [Fact]
+    [SlowFact]
     public Task Attribute_OfABaseClass_IsCheckedLikeTheMachines() => MarkedLines.AssertAsync(
         Verify.WithUsings("""
             [StateMachine] partial class A : Indexed; // DIKE0115 stores no member '_name'

@@ -44,7 +44,7 @@ public sealed class DIKE0100Tests
         }
         """));
 
-    [Fact]
+    [SlowFact]
     public Task OrdinaryWorkflow_IsClean() => MarkedLines.AssertAsync(Verify.WithUsings("""
         using Dike.Workflows;
         public sealed record Go(List<string> Items);

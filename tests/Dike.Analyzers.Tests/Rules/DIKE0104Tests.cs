@@ -41,7 +41,7 @@ public sealed class DIKE0104Tests
         }
         """));
 
-    [Theory]
+    [SlowTheory]
     [InlineData("await WorkflowTask.WhenAny(b ? Approval(flow) : flow.Signal<Go>(), day);")]
     [InlineData("WorkflowTask t = b ? Approval(flow) : flow.Signal<Go>(); await WorkflowTask.WhenAny(t, day);")]
     [InlineData("WorkflowTask t; if (b) t = flow.Signal<Go>(); else t = Approval(flow); await WorkflowTask.WhenAny(t, day);")]
@@ -66,7 +66,7 @@ public sealed class DIKE0104Tests
         Assert.Equal(("DIKE0104", DiagnosticSeverity.Error), (said.Id, said.Severity));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("await WorkflowTask.WhenAny(b ? day : flow.Signal<Go>(), Wait()); WorkflowTask Wait() => flow.Delay(default);")]
     [InlineData("await Race(flow.Signal<Go>()); async WorkflowTask Race(WorkflowTask t) => await WorkflowTask.WhenAny(t, day);")]
     [InlineData("var t = b ? Approval(flow) : flow.Signal<Go>(); try { await WorkflowTask.WhenAny(t, day); } finally { t.Cancel(); }")]

@@ -13,7 +13,7 @@ public sealed class DIKE0105Tests
         }
         """;
 
-    [Fact]
+    [SlowFact]
     public Task Block_IsReportedIfTheEngineCannotFindIt() => MarkedLines.AssertAsync(Verify.WithUsings("""
         using Dike.Workflows;
         [StateMachine] partial class M

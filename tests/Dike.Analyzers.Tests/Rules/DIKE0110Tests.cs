@@ -26,7 +26,7 @@ public sealed class DIKE0110Tests
         static class Helper { static void I(CommandContext c) => c.Ask<Auction>("k", nameof(Got)).Get(1); } // DIKE0110 AskResult<long>
         """));
 
-    [Fact]
+    [SlowFact]
     public Task Request_IsJudgedLikeAMessage() => MarkedLines.AssertAsync(Verify.InMachine("""
         readonly HashSet<string> keys = [];
         [Command] public void Put(string key) => keys.Add(key);
@@ -37,7 +37,7 @@ public sealed class DIKE0110Tests
         [Command] public void D(CommandContext c) { c.Ask<Auction>("k", "Done"); } // DIKE0082
         """));
 
-    [Fact]
+    [SlowFact]
     public async Task Request_ToAnotherAssembly_HasItsCommands()
     {
         CSharpCompilation library = AnalyzerRun.Generate(OtherAssemblies.Library("""

@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0127Tests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("return all.ByAge().Descending().ReadAsync().Skip(5).ToKeyPageAsync(5);", "After Skip.*look-up.*NextCursor")]
     [InlineData("return all.KeysAsync().Where(key => key != null).Take(9).ToKeyPageAsync(5);", "After Where.*scan.*reject")]
     [InlineData("var rows = all.ByAge(3).KeysAsync(); if (fake != null) rows = rows.Skip(1); return rows.ToKeyPageAsync(5);", "After Skip")]

@@ -7,7 +7,7 @@ namespace Dike.Analyzers.Tests.Rules;
 /// <summary>Values that a restore or a call changes without an error.</summary>
 public sealed class PlainValueTests
 {
-    [Fact]
+    [SlowFact]
     public Task JsonElement_ComparedBetweenMembers_IsReported() => MarkedLines.AssertAsync("using System.Text.Json;" + Verify.WithUsings("""
         public sealed record Job(int Id, JsonElement Body);
         public sealed record Maybe(JsonElement? Body);
@@ -40,7 +40,7 @@ public sealed class PlainValueTests
         }
         """));
 
-    [Fact]
+    [SlowFact]
     public Task Set_BehindASequenceInterface_IsReported() => MarkedLines.AssertAsync(Verify.WithUsings("""
         public sealed class Post
         {

@@ -26,7 +26,7 @@ public sealed class InvoiceNode : IAsyncLifetime
 
 public sealed class IndexAccessTests(InvoiceNode fixture) : IClassFixture<InvoiceNode>
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0, "^2\n1\n$", "ops", "--index bystage --equal acme --equal open --from 1970-01-02 --descending")]
     [InlineData(0, "^3\n$", "ops", "--index ByCity --equal null")]
     [InlineData(0, "^2\n$", "ops", "--index ByCity --equal \"null\" --before -1.0")]

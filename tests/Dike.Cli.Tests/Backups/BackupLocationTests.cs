@@ -11,7 +11,7 @@ public sealed class BackupLocationTests : IDisposable
 
     private readonly RecordedCommandLine _files = new(_ => null);
 
-    [Fact]
+    [SlowFact]
     public Task Folder_IsFilledPrunedListedAndRestored() => BackupRoundTrip.RunAsync(_files.PathOf("my backups"));
 
     [Fact]

@@ -34,7 +34,7 @@ public sealed class S3MockTests : IDisposable
         Assert.Matches(isRefused ? "s3:DeleteObjectVersion.*KeepVersions" : "^$", error?.Message ?? "");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Tool_UsesTheTokenOfAnEksServiceAccount()
     {
         string token = await WriteAsync("token", "from-kubernetes");
@@ -42,7 +42,7 @@ public sealed class S3MockTests : IDisposable
         await ExpectSignInAsync("WebIdentityToken=from-kubernetes", ("AWS_ROLE_ARN", Role), ("AWS_WEB_IDENTITY_TOKEN_FILE", token));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Tool_AssumesTheRoleOfAProfile()
     {
         await WriteAsync(".aws/credentials", "[own]\naws_access_key_id = test\naws_secret_access_key = test-secret\n");
@@ -51,7 +51,7 @@ public sealed class S3MockTests : IDisposable
         await ExpectSignInAsync("Action=AssumeRole&", ("AWS_PROFILE", "ops"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Tool_RenewsAndUsesAnSsoSession()
     {
         await WriteAsync(".aws/config", """

@@ -15,7 +15,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [SlowFact]
     public async Task Verbs_OneNodeGrowsAndIsRemoved_EachWaitsForItsResult()
     {
         await StartAsync("a");
@@ -55,7 +55,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         Assert.Equal(["b", "c", "d"], (await StatusAsync()).Nodes.Select(node => node.Name));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Drain_InterruptedOrSuperseded_SaysWhatBecomesOfTheOrder()
     {
         await StartTwoAsync();
@@ -95,7 +95,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("status");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RecoverPartition_SaysWhatMayBeLost_AndActsOnlyWhenConfirmed()
     {
         foreach (string name in (string[])["a", "b", "c", "d", "e"])
@@ -116,7 +116,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("recover-partition r 0 --yes", "serves again");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Split_ShowsThePauseFirst_AndWaitsForTheNewPartitions()
     {
         await StartAsync("a");
@@ -152,7 +152,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         Assert.Null((await _nodes[0].Client.Admin.Cluster.GetStatusAsync(Token)).Split);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Split_InterruptedOrCancelled_SaysWhatBecomesOfIt()
     {
         await StartAsync("a", configure: options =>

@@ -14,7 +14,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(2, "no query 'Stock'.*\nquery Value", "shop", "watch Kiosk k Stock 1")]
     [InlineData(2, "price: expected Int32", "shop", "watch Kiosk k Value x")]
     [InlineData(2, "no ring 'Kiosks'", "shop", "events Kiosks")]
@@ -78,7 +78,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         Assert.Matches("\"key\":\"later\"", await later);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DeployInMidWatch_PrintsTheNewLayout_AndAnInterruptEndsCleanly()
     {
         await using var own = new KioskNode();
@@ -107,7 +107,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ClosedPipe_EndsTheProcessCleanly()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows hides a closed pipe.");
@@ -126,7 +126,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FailingConsumer_ShowsInListStatusAndMetrics_AndTakesOrders()
     {
         await node.Client.Admin.CreateRingAsync("Kiosk", 1, 1, "stuck", Token);

@@ -17,7 +17,7 @@ public sealed class MachineDeployTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(0, 1, 2)]
     [InlineData(2, 1, 0)]
     public async Task AddedMachine_GetsItsRingAtTheEnd_AndCanBeRolledBackAndForth(int first, int second, int third)

@@ -33,7 +33,7 @@ public sealed class OutboxCommandTests
         Assert.Matches(message, cli.Error);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StuckMessages_ShowInListStatusAndMetrics_AndCanBeDiscarded()
     {
         using var cli = new RecordedCommandLine(_ => null);

@@ -2,7 +2,7 @@ namespace Dike.Cli.Tests.Commands;
 
 public sealed class PurgeCommandTests(KioskNode node) : IClassFixture<KioskNode>
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("ops", ExitCode.Done, "No node's files hold")]
     [InlineData("shop", ExitCode.Failed, "role Admin")]
     public async Task Purge_NeedsAnAdmin(string caller, int code, string text)

@@ -41,7 +41,7 @@ public sealed class RecoverCommandTests
     }
 
     /// <summary>The steps of docs/operations/runbooks.md, with a ring of which each node alone had a partition.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Recover_EmptyLost_AllKeysAnswerAndEveryNodeFindsTheClusterHealthy()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
@@ -74,7 +74,7 @@ public sealed class RecoverCommandTests
     }
 
     /// <summary>A member of several does not start without the document, and there is nobody left from whom it could come back.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Recover_FromALaggingNode_RefusesOldCursors_AndEndsWatches()
     {
         CancellationToken token = TestContext.Current.CancellationToken;

@@ -103,7 +103,7 @@ public sealed partial class SimulateReportTests
         Assert.Contains("Too many seeds did not count: 30", cli.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("", ExitCode.Failed)]
     [InlineData("--profile storage", ExitCode.Done)]
     [InlineData("--nodes 3", ExitCode.Done)]

@@ -2,7 +2,7 @@ namespace Dike.Cli.Tests.Commands;
 
 public sealed class SimulateWorkloadTests
 {
-    [Theory]
+    [SlowTheory]
     [InlineData("membership")]
     [InlineData("backup")]
     [InlineData("deploy")]

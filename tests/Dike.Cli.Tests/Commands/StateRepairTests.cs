@@ -9,7 +9,7 @@ public sealed class StateRepairTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [SlowFact]
     public async Task ShownCommands_PastedIntoAShell_RepairTheKey()
     {
         Assert.SkipUnless(File.Exists("/bin/bash"), "Needs bash.");

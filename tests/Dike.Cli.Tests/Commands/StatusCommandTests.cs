@@ -10,7 +10,7 @@ public sealed class StatusCommandTests
 {
     private static readonly GroupStatus Directory = new(0, "dike.directory", 0, "Synced", GroupRole.Leader, "a", 1, 1, 0, null);
 
-    [Fact]
+    [SlowFact]
     public async Task Status_RunningNodeThenNone_ShowsItsReplicasThenThatNobodyAnswers()
     {
         using var cli = new RecordedCommandLine(_ => null);
@@ -41,7 +41,7 @@ public sealed class StatusCommandTests
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync("status", "--node", "nowhere:0"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Status_NodeWithAnOnlyCopyCameBackEmpty_SaysWhyItWaits()
     {
         using var cli = new RecordedCommandLine(_ => null);

@@ -45,7 +45,7 @@ public sealed class WorkflowsCommandTests
         Assert.Matches(message, cli.Error);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Instances_AreListedShownRetriedAndCancelled()
     {
         using var cli = new RecordedCommandLine(_ => null);

@@ -23,7 +23,7 @@ public sealed class CsvRejectsTests : ImportTest
 
     private DikeImportOptions Renewals => Visits with { Command = "Renew", KeyColumn = "id" };
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("utf-8", "utf-8")]
     [InlineData("latin1", "utf-8")]
     [InlineData("latin1", "latin1")]

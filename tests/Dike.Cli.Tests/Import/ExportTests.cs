@@ -12,7 +12,7 @@ public sealed class ExportTests : ImportTest
     private static readonly string[] Others =
         ["A100", "martin1", "12 Main St", "a,b;c", "\"", "a\r\nb\nc\rd", "null", "a ", "a\e[2J\u2028\0", "😀", "$key"];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false, null)]
     [InlineData(false, '.')]
     [InlineData(true, null)]

@@ -15,7 +15,7 @@ public sealed class ImportFileTests : ImportTest
         Assert.DoesNotContain("Unblock", error.Message.Split("Its commands")[1], StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("key,name,credit,born,isActive\n007,Zoë,1234.5,1990-03-25,true")]
     [InlineData("Our key patrons\r\n;;;;;\r\nKEY;Name;Credit;BORN;Is Active;\r\n\r\n007;Zoë;1.234,50;25.03.1990;TRUE;\r\n;;;;;\r\n")]
     [InlineData("name\tkey\tcredit\tborn\tis_active\rZoë\t007\t1,234.50\t3/25/1990 12:00 AM\t1\r")]
@@ -39,7 +39,7 @@ public sealed class ImportFileTests : ImportTest
         Assert.Matches(@"Line \d, .*--encoding", error.Message);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Title\nkey,name,number,day\na,\"x\ny\",1,Monday\n\nb,x,one,Noday", @"2 faults.\nLine 6, column 4 \(day\).*\nLine 6, column 3")]
     [InlineData("key,name,born\na,x,01/02/1990", "--dates")]
     [InlineData("key,name,born\na,x,01/31/25", "year of '01/31/25' has two digits")]

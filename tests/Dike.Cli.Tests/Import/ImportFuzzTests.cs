@@ -40,7 +40,7 @@ public sealed class ImportFuzzTests : ImportTest
         _target = await ImportTarget.FindAsync(Cluster.Client, Rows, Token);
     }
 
-    [Fact]
+    [SlowFact]
     public void DamagedFile_GivesRowsOrARefusal()
     {
         int seeds = Tier.Pick(quick: 1500, full: 60_000);
@@ -62,7 +62,7 @@ public sealed class ImportFuzzTests : ImportTest
         Assert.InRange(accepted, seeds / 50, seeds / 2);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("key,tags\na,\"{", "x,", "x}\"")]
     [InlineData("key;grid\na;{", "{1},", "{}}")]
     [InlineData("key,fullName\na,\"", "1 \"\"\n", "\"")]
@@ -91,7 +91,7 @@ public sealed class ImportFuzzTests : ImportTest
         }
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("key,code\r\na,b\r\nc,", "x", "Line 3: the row has more than 50,000 characters")]
     [InlineData("Title\nkey,code\na,\"b\nc\"\nd,\"", "x\n", "Line 5: the row has more than 50,000 characters.* quote")]
     [InlineData("{\"key\":\"a\"}\n{\"code\":\"", "x", "Line 2: the row has more than 50,000 characters")]

@@ -13,7 +13,7 @@ public sealed class ImportRerunTests : ImportTest
 
     private string Journal => Directory.GetFiles(Folder, "*.journal").Single();
 
-    [Fact]
+    [SlowFact]
     public async Task Crash_ThenAKilledNodeAndAResavedFile_AppliesEachRowOnceAndInOrder()
     {
         await CrashAsync();
@@ -38,7 +38,7 @@ public sealed class ImportRerunTests : ImportTest
         await AssertWholeAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Crash_BeyondTheNodesRetention_IsRefusedUntilThoseRowsAreSetAside()
     {
         await ReplaceClusterAsync(node => node.Limits.IdempotencyRetention = TimeSpan.FromMinutes(10));
@@ -50,7 +50,7 @@ public sealed class ImportRerunTests : ImportTest
         await AssertWholeAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Crash_LetsOnlyUnsentRowsChange()
     {
         await CrashAsync();
@@ -78,7 +78,7 @@ public sealed class ImportRerunTests : ImportTest
         Assert.Equal("1 1 3 1 1 ", await TrailAsync("ann"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Journal_IsRefusedIfDamaged_AndTheClusterCoversItsLoss()
     {
         await CrashAsync();
@@ -108,7 +108,7 @@ public sealed class ImportRerunTests : ImportTest
         Assert.Equal("1 1 2 3 4 ", await TrailAsync("ann"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OtherCluster_IsRefusedAfterARestore_ButNotIfEmpty()
     {
         using var backup = new MemoryStream();
@@ -139,7 +139,7 @@ public sealed class ImportRerunTests : ImportTest
         Assert.Equal(100, (await TrailAsync("ann")).Length);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Key; Step\nann; 1\nbob; 2\nann; -3")]
     [InlineData("{\"key\":\"ann\",\"step\":1}\n{\"step\":2,\"key\":\"bob\"}\n\n{\"key\":\"ann\",\"step\":-3}")]
     public async Task Rejects_RunAgain_WhetherFixedOrNot(string text)

@@ -82,7 +82,7 @@ public sealed class PostgresFormatTests : ImportTest
         Assert.Contains("--columns", cli.Error, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("36:00:00", 36 * 3600)]
     [InlineData("-00:00:01.5", -1.5)]
     [InlineData("3 days", 3 * 86400)]
@@ -96,7 +96,7 @@ public sealed class PostgresFormatTests : ImportTest
         Assert.Equal(seconds, (await RowAsync("ann"))!.Grace?.TotalSeconds);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("key,grace\na,1 year 2 mons", "no fixed length")]
     [InlineData("key,grace\na,2000000000 days", "too long")]
     [InlineData("key,wakes\na,09:30:00+02", "expected TimeOnly")]

@@ -11,7 +11,7 @@ public sealed class SensibleReadingTests : ImportTest
 
     public override async ValueTask InitializeAsync() => Cluster = await DikeTestCluster.StartAsync<Payee>(nodes: 1);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Book: key,day / ann,03/02/2025 / bob,31/01/2025", "2025-02-03|2025-01-31", "Read 'day' with the day first, because line 3")]
     [InlineData("Book: key;day / ann;31.01.2025 / bob;03.02.2025", "2025-01-31|2025-02-03", "the day first")]
     [InlineData("Book: key,day / ann,1/31/2025 / bob,3/2/2025", "2025-01-31|2025-03-02", "the month first")]
@@ -59,7 +59,7 @@ public sealed class SensibleReadingTests : ImportTest
         Assert.Equal(values.Split('|').Length, await Cluster.Client.PayeePartitions().CountAsync(Token));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Pay: key,amount / ann,15 / bob,20 / All customers,35", "Line 4: .* totals, because it has the sum of the rows above")]
     [InlineData("Pay: key,amount / ann,15 / bob,20 / company,35 /  / Page 1 of 1", "Line 4: .* sum")]
     [InlineData("Pay: key,amount / ann,10 / bob,20 / everyone,30", "Line 4: .* sum")]

@@ -5,7 +5,7 @@ namespace Dike.Cli.Tests.Import;
 /// <summary>An import drops no row, and takes no other line for one.</summary>
 public sealed class SkippedLinesTests : ImportTest
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("key,name\nann,x\nbob,y\nkey,name,note\ncy,z,x", "(?s)Line 1: .* line 4.*Line 2.*Line 3")]
     [InlineData("ann,x\nkey,name,note,number,credit\ncy,z,x,1,1", "Line 1: .* --header-line 2")]
     [InlineData("ann;x\nkey,name,note\ncy,z,x", "Line 1: it looks like a row")]

@@ -23,7 +23,7 @@ public sealed class DrawnCancelTests
     public static MatrixTheoryData<int, OptimizationLevel> Builds { get; } =
         new(Enumerable.Range(1, Tier.Pick(1, 15)), [OptimizationLevel.Debug, OptimizationLevel.Release]);
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Builds))]
     public async Task Cancel_StopsTheSameStepsAsAToken(int seed, OptimizationLevel level)
     {

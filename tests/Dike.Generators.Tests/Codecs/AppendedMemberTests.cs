@@ -103,7 +103,7 @@ public sealed class AppendedMemberTests
         + "public record struct Money(decimal Amount, DayOfWeek? Unit = null) { public static Money Zero => default; public Money Plus(int n) => new(Amount + n); public static implicit operator Money(long n) => new(n); }",
         "A: " + pattern);
 
-    [Fact]
+    [SlowFact]
     public void Import_DictionaryWithAComparerWasAppended_HasThat() => AssertAppended(
         "class T(int z) { public int Z = z; «public Dictionary<string, int> A { get; } = new(StringComparer.OrdinalIgnoreCase) { [\"a\"] = 1 }; public int Found => A[\"A\"];» }", "Found: 1");
 

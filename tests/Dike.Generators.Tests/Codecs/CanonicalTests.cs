@@ -92,7 +92,7 @@ public sealed class CanonicalTests
         Assert.NotEqual(ExportNumber(1.0), ExportNumber(-1.0));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Dictionary<int, HashSet<string>>", "Value[1] = new(StringComparer.OrdinalIgnoreCase);")]
     [InlineData("List<SortedSet<string>>", "Value.Add(new(StringComparer.InvariantCulture));")]
     [InlineData("HashSet<string>", "Value = new(StringComparer.OrdinalIgnoreCase);")]

@@ -42,7 +42,7 @@ public sealed class ComparerTests
     [InlineData("System.Collections.Frozen.FrozenSet<string>? value;", "value = System.Collections.Frozen.FrozenSet.ToFrozenSet([\"a\"]);")]
     public void Export_ComparerThatARestoreGives_Written(string field, string statement) => Assert.NotEmpty(Export(field, statement));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Dictionary<string, int>", "new(StringComparer.OrdinalIgnoreCase) { [\"a\"] = 1 }", "new() { [\"a\"] = 1 }")]
     [InlineData("HashSet<string>", "new(StringComparer.OrdinalIgnoreCase) { \"b\", \"A\" }", "[\"A\", \"b\"]")]
     public void Invoke_ResultIsAHashCollectionWithAComparer_IsAnsweredAsOneWithout(string type, string held, string plain)
@@ -63,7 +63,7 @@ public sealed class ComparerTests
         Assert.Throws<MemoryPackSerializationException>(() => probe.Invoke(probe.Create(), WireNames.TagOf("Held"), []));
     }
 
-    [Fact]
+    [SlowFact]
     public void Import_FrozenCollections_KeepTheComparersOfTheConstructor()
     {
         MachineProbe probe = MachineProbe.Of(

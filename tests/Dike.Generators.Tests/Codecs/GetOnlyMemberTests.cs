@@ -126,7 +126,7 @@ public sealed class GetOnlyMemberTests
     public void Import_UriWhoseTextMayBeOfEitherKind_KeepsItsKind(string text, string kind) =>
         AssertRestored("record T(Uri A);", $"new(new(\"{text}\", UriKind.{kind}))", "", $"t.A.IsAbsoluteUri == {(kind == "Absolute" ? "true" : "false")} && t.A == new Uri(\"{text}\", UriKind.{kind})");
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("record T(List<int> items) { public List<int>? Items { get; set; } [Transient] public int Memo { get; set; } }", "new([1]) { Items = [2] }", "t.items is [1] && t.Items is [2]")]
     [InlineData("record T(int Euros) { [System.Runtime.CompilerServices.OverloadResolutionPriority(1)] public T(long cents) : this(Euros: (int)(cents / 100)) { } }", "new(50_000L)", "t.Euros == 500")]
     [InlineData(
@@ -135,7 +135,7 @@ public sealed class GetOnlyMemberTests
         "t.Code == \"a\"")]
     public void Import_ConstructorOrMemberHasALookalike_IsNotTakenForIt(string types, string value, string holds) => AssertRestored(types, value, "", holds);
 
-    [Fact]
+    [SlowFact]
     public void Import_EveryShortUri_KeepsItsKindAndUnlessItIsAPathItsText() => AssertRestored(
         """
         record T(List<Uri> All)
@@ -153,7 +153,7 @@ public sealed class GetOnlyMemberTests
     [Fact]
     public void Import_MemoryThatNobodyHasAssigned_IsStillTheDefault() => AssertRestored("record struct T(int Id, ReadOnlyMemory<byte> Salt);", "new(1, default)", "", "t == new T(1, default)");
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData($"class T {{ public HashSet<string> A {{ get; private set; }} = new({IgnoreCase}); public void Up() => A = []; }}", "new()", "t.Up();")]
     [InlineData("class T { public T() { } public T(StringComparer other) => A = new(other); public HashSet<string> A { get; } = []; }", $"new({IgnoreCase})", "")]
     [InlineData($"record T(bool Z) {{ public HashSet<string> A {{ get; }} = new(Z ? {IgnoreCase} : null); }}", "new(true)", "t = t with { Z = false };")]

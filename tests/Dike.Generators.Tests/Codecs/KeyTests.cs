@@ -100,7 +100,7 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Check", []).KeepsChanges);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("null!")]
     [InlineData("new()")]
     [InlineData("new()", "SortedDictionary")]

@@ -100,7 +100,7 @@ public sealed class OrdinaryTypeTests
         Assert.Single(replicas.Select(replica => replica.State()).Distinct());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("abstract")]
     [InlineData("")]
     public void AddedSubclass_KeepsOldBytes_AndIsHeldBackFromOldBuilds(string modifier)
@@ -150,7 +150,7 @@ public sealed class OrdinaryTypeTests
         Assert.Contains("Weight", driver.GetRunResult().GeneratedTrees.Single().ToString(), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("01000000 07 01000000 01000000", true)]
     [InlineData("01000000 07 02000000 01000000", false)]
     [InlineData("00000000 00000000 FFFFFFFF", false)]

@@ -108,7 +108,7 @@ public sealed class OtherProjectTests
             later: "public class T(string id, int n) { public string Id => id; public int N => n; }"),
         "M"));
 
-    [Fact]
+    [SlowFact]
     public void Import_DataFromBeforeAParameterWasAppended_KeepsWhatTheConstructorMakesOfItsDefault()
     {
         const string Library = "public class T(int z, int a = 0) { public int Z { get; } = z; public int A { get; } = a > 0 ? a : 9; }";
@@ -139,7 +139,7 @@ public sealed class OtherProjectTests
         Assert.Throws<DikeConfigurationException>(MachineProbe.Of(Consumer.LoadWithLibrary(MachineOf("new(1)", "true"), $"public record T(int N) {{ {first} }}", $"public record T(int N) {{ {later} }}"), "M").Register).Message,
         StringComparison.Ordinal);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("sealed class Row : B<int> { public int X = 1; } readonly Row row = new();")]
     [InlineData("sealed record Row; readonly B<Row> row = new();")]
     [InlineData("sealed class Row : B<Row>; readonly Row row = new();")]
@@ -154,7 +154,7 @@ public sealed class OtherProjectTests
         Assert.Contains("would lose 'Revision'", Assert.Throws<DikeConfigurationException>(register).Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("class", "[field: Dike.Transient] public", true)]
     [InlineData("struct", "[field: Dike.Transient] public", true)]
     [InlineData("class", "[Dike.Transient] [field: Dike.Transient] public", false)]

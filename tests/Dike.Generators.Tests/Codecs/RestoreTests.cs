@@ -77,7 +77,7 @@ public sealed class RestoreTests
         Assert.Equal("True 77 True True 5 6 4 9 2 3 2 yes:4", Call(restored, "Show"));
     }
 
-    [Fact]
+    [SlowFact]
     public void Import_FreshMachine_CollectionsOfTheConstructorAreReplacedByTheState()
     {
         object machine = Probe.Create();

@@ -65,7 +65,7 @@ public sealed class ShapeTests(ShapeMachines machines) : IClassFixture<ShapeMach
     }
 
     /// <summary>The leader's look at the bytes and the generated reader must agree: one that is too strict refuses good commands.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
     public void Check_EachShapeAsArgument_FitsJustAsItIs(int number, ShapeCase shape)
     {

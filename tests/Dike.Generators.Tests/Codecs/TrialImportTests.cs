@@ -33,7 +33,7 @@ public sealed class TrialImportTests
     [InlineData("record T(int N) { public int N { get; set; } = N; [Transient] public readonly int Share = 2 / N; public void Take() => N--; }")]
     public void Apply_ConstructorWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn(string types) => AssertRefused(MachineProbe.Of(Consumer.Of($"public {types} {Machine}").Load(), "M"));
 
-    [Fact]
+    [SlowFact]
     public void Apply_ClassOfAnotherProjectWouldRefuseTheResult_CommandFailsAndTheGroupGoesOn() =>
         AssertRefused(MachineProbe.Of(Consumer.LoadWithLibrary(Machine, $"public class T {{ {Checks} }}"), "M"));
 
@@ -84,7 +84,7 @@ public sealed class TrialImportTests
     public void Contract_OwnType_AsksForATrialOnlyWhereCodeRunsOnWhatCanChange(string types, bool isTried) =>
         Assert.Equal(isTried, MachineProbe.Of(Consumer.Of($"public {types} [StateMachine] public partial class M {{ public List<T> All = []; }}").Load(), "M").Contract.NeedsTrialImport);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("record T(int N) { public int Twice() => 2 * N; }", false)]
     [InlineData("class T { public int N { get; set; } public void Take() => N--; }", false)]
     [InlineData("class T(int n) { public int N { get; } = n; public override string ToString() => \"\"; }", false)]

@@ -10,7 +10,7 @@ public sealed class ForecastTests
     private const int EditsPerSeed = 3;
 
     /// <summary>Deploys each edit alone and in drawn combinations, with drawn data, and rolls it back.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Nodes_DoWhatTheForecastSays()
     {
         int first = int.TryParse(Environment.GetEnvironmentVariable("DIKE_FIRST_SEED"), out int given) ? given : 1;

@@ -22,7 +22,7 @@ public sealed class MinimalApiTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Seeds))]
     public async Task GeneratedTypes_GetTheStatusAndJson_OfAMinimalApi(int seed)
     {

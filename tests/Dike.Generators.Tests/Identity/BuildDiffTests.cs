@@ -17,13 +17,13 @@ public sealed class BuildDiffTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("1 /* why */", 1, "No changes.")]
     [InlineData("2", 1, "behaviour: M: the code of command Pay has changed\n" + HandsOver)]
     public void Changed_code_is_named_and_does_not_fail(string fee, int version, string output) =>
         Assert.Equal((0, output), Diff(Build(Source()), Build(Source(fee: fee, version: version))));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("long _a;", 1, Migrates)]
     [InlineData("[RenamedFrom(\"_a\")] int _z;", 1, Migrates)]
     [InlineData("bool _a; [Migrate(nameof(_a))] static bool FromNumber(int old) => old > 0;", 1, Migrates)]
@@ -37,7 +37,7 @@ public sealed class BuildDiffTests : IDisposable
         Assert.Equal(exitCode, code);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("int _a;", "int _a; [Query] public int Read() => 1;", "nothing", 0)]
     [InlineData("enum E { A, B } E _e;", "enum E { A, B, C } E _e;", "hand over", 0)]
     [InlineData("enum E { A, B } E _e;", "enum E { A, C, B } E _e;", "migrate", 0)]
@@ -54,13 +54,13 @@ public sealed class BuildDiffTests : IDisposable
         Assert.Equal(exitCode, code);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("2", "hand over")]
     [InlineData("context.Version >= 2 ? 2 : 1", "nothing")]
     public void A_raised_version_counts_only_where_the_code_reads_it(string fee, string action) => Assert.StartsWith(
         $"deploy: M: {action}", Diff(Build(Source()), Build(Source(fee: fee, version: 2))).Output.Split('\n')[^1], StringComparison.Ordinal);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("int _a;", "int _a, _b;", "incompatible: M: state member _b is new\n")]
     [InlineData("int _a;", "int _a, _z;", "incompatible: M: state member _z is new\n")]
     [InlineData("int _a;", "", "incompatible: M: state member _a is removed or renamed\n")]
@@ -73,7 +73,7 @@ public sealed class BuildDiffTests : IDisposable
         Assert.DoesNotContain("number", output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("", "\"_a\"", "index: M: index By(_a) is new; all nodes build it")]
     [InlineData("\"_a\"", "", "index: M: index By(_a) is removed; nodes answer the look-ups of both builds")]
     [InlineData("\"_a\"", "\"_a\", \"_n\"", "index: M: index By(_a) changes to By(_a, _n); nodes answer")]
@@ -87,7 +87,7 @@ public sealed class BuildDiffTests : IDisposable
         static string Indexed(string members) => (members.Length > 0 ? $"[StateIndex(\"By\", {members})]" : "") + Source();
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("", "\"_a\"", "unique: M: unique rule One(_a) is new; commands that take a value wait")]
     [InlineData("\"_a\"", "", "unique: M: unique rule One(_a) is removed; its values may repeat")]
     [InlineData("\"_a\"", "\"_a\", \"_n\"", "unique: M: unique rule One(_a and _n) has changed;")]
@@ -100,7 +100,7 @@ public sealed class BuildDiffTests : IDisposable
         static string Ruled(string members) => (members.Length > 0 ? $"[DikeUnique(\"One\", {members})]" : "") + Source();
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(true)]
     [InlineData(false)]
     public void A_member_that_an_old_caller_would_reset_is_named(bool isRead)
@@ -118,7 +118,7 @@ public sealed class BuildDiffTests : IDisposable
         Diff(Build(Source()), Build(Source(fee: "context.Version >= 2 ? 2 : 1", version: 2))).Output,
         StringComparison.Ordinal);
 
-    [Fact]
+    [SlowFact]
     public void A_name_that_is_forgotten_is_named()
     {
         string older = Source("[RenamedFrom(\"_s\")] int _a;").Replace("Version = 1", "Removed = [\"_x\"]", StringComparison.Ordinal);
@@ -127,7 +127,7 @@ public sealed class BuildDiffTests : IDisposable
         Assert.Equal(1, code);
     }
 
-    [Fact]
+    [SlowFact]
     public void What_Removed_deletes_is_named_only_in_the_deploy_that_deletes_it()
     {
         const string Gone = "int _a; R? _r; public record R(int A, int B); [Command] public void Remind() { } public record Rung(int N);";

@@ -61,7 +61,7 @@ public sealed class LibraryIdentityTests : IDisposable
         Assert.Equal("command Pay", BuiltCode.Changed(BuiltCode.Load(project, libraries), BuiltCode.Load(project, edited, libraries[1])));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public void The_forecast_names_the_code_of_a_workflow_whose_library_has_changed(bool isRebuilt)

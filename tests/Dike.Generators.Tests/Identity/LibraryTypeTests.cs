@@ -51,7 +51,7 @@ public sealed class LibraryTypeTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Theory]
+    [SlowTheory]
     [InlineData("public sealed class Rule", "public sealed record Unused; public sealed class Rule", "")]
     [InlineData("To.Length < 4", "!(To.Length < 4)", "the code that it calls in Types")]
     [InlineData("Width - other.Width", "other.Width - Width", "the code that it calls in Types")]

@@ -37,7 +37,7 @@ public sealed partial class SourceIdentityTests
     public void An_edit_that_no_command_can_notice_changes_no_part(string body, string members, string outside) =>
         Assert.Equal("", ChangedBy(Source(body, members, outside)));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("_s.Add((x, x));", "readonly «StateSet|StateSortedSet»<(int, int)> _s = [];", "")]
     [InlineData("_s.Add(x);", "readonly StateSortedSet<int> _s = new(Comparer<int>.Create((a, b) => «a - b|0»));", "")]
     [InlineData("", "readonly StateSortedSet<K> _s = [];", "record K(int N) : IComparable<K> { public int CompareTo(K? k) => «N - k!.N|0»; }")]
@@ -138,7 +138,7 @@ public sealed partial class SourceIdentityTests
         Assert.Equal("machine", BuiltCode.Changed(BuiltCode.Of(project), BuiltCode.Of(strict)));
     }
 
-    [Fact]
+    [SlowFact]
     public void Paths_file_order_and_top_level_statements_change_nothing()
     {
         string machine = Source("_n = new F().A + Program.Fee();", "", "file class F { public int A = 1; }");

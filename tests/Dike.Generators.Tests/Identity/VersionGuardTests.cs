@@ -74,7 +74,7 @@ public sealed class VersionGuardTests : IDisposable
             """,
         "public record Order(int Id«¦, int Tip = 0»);"));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("«1¦c.Version»", "")]
     [InlineData("«1¦2»", "command Pay")]
     public void A_library_counts_if_it_reads_the_version(string fee, string unguarded) => Assert.Equal(unguarded, Unguarded(

@@ -107,7 +107,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     [Fact]
     public void Outline_IsTheReleasedOne() => Assert.Equal("588ac8e7f74d836d", CodeStamp.Of(Original.Outline, []).Code);
 
-    [Theory]
+    [SlowTheory]
     [InlineData("left", "rest", "spare", "extra", "part ", "piece ", "(part)", "(piece)", "one", "each", "context", "run")]
     [InlineData("Gross", "WithTax", "cents", "sum", "Fee", "Charges", "count", "pieces", "static long Rebate", "internal static long Rebate")]
     [InlineData("net", "price", "long price", "[RenamedFrom(\"net\")] long price")]
@@ -120,7 +120,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     public void HarmlessEdit_KeepsTheOutline(params string[] edits) =>
         Assert.Equal(CodeStamp.Of(Original.Outline, []).Code, CodeStamp.Of(Edited(edits).Outline, []).Code);
 
-    [Theory]
+    [SlowTheory]
     [InlineData("the constant Fee", "= 100", "= 300")]
     [InlineData("the helper Gross", "119", "107")]
     [InlineData("the type Approval", "string By", "string By, int Rank")]
@@ -144,7 +144,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         Assert.Equal((false, changes), (stamp.IsKeptBy(edited.Outline), string.Join("; ", stamp.FindChanges(edited.Outline!))));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true, "meter.Name")]
     [InlineData(true, "meter.Twice")]
     [InlineData(true, "meter.Shown")]
@@ -178,7 +178,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         Assert.Equal(isKept, stamp.IsKeptBy(Edited([.. edits, "/*1*/", $"flow.Logger.LogDebug(\"{{N}}\", {argument});"]).Outline));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("the default value of tries in Charge", "long amount)", "long amount, int tries = 1)", "tries = 1", "tries = 9")]
     [InlineData("the default value of rank in Reserve", "int count)", "int count, int? rank = null)", "rank = null", "rank = 0")]
     [InlineData("", "long amount)", "long amount, int tries = 1)", "tries = 1", "rounds = 1, bool isLate = true")]
@@ -196,7 +196,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     }
 
     /// <summary>The patch has the old code while it is skipped, and the last code once it is taken.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData("/*1*/", "if (P) { await Wait(flow); spare++; }", "await Wait(flow); spare++;")]
     [InlineData("/*1*/", "if (P) return 5;", "return 5;")]
     [InlineData("/*1*/", "if (left > 9 && P) spare++;", "if (left > 9) spare++;")]
@@ -217,7 +217,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         }
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(6, true)]
     [InlineData(7, false)]
     public void NestedPatches_AreFound_UpToTheLimit(int count, bool isKept)
@@ -228,7 +228,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         Assert.Equal((isKept, isKept ? count : 0), (CodeStamp.Of(Original.Outline, []).IsKeptBy(patch.Outline), patch.Outline!.Patches.Length));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true, "// more", "public sealed record Other(int X) { public int Twice => X * 2; }")]
     [InlineData(true, "77", "78")]
     [InlineData(true, "Round", "Pad")]
@@ -249,7 +249,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     }
 
     /// <summary>A summary is the same before and after each of these, or lacks the edited method.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData("if (isMember)", "if (!isMember)")]
     [InlineData("cents += 30; cents *= 2;", "cents *= 2; cents += 30;")]
     [InlineData("? 1 : 0", "? 0 : 1")]
@@ -273,7 +273,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         }
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("// first", "static int Other(int[] all, int n) => all.Sum(one => one * n) + all.Sum(one => -one) + new { n }.n + \"x\".Length;")]
     [InlineData("// first", "static IEnumerable<string> Other() { yield return string.Concat(new[] { 7, 8, 9, 10 }); }")]
     [InlineData("// more", "public sealed class Other : IComparable { public int CompareTo(object? other) => 5; }")]
@@ -295,7 +295,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     }
 
     /// <summary>Such builds share a log, so their replicas must write the same bytes.</summary>
-    [Fact]
+    [SlowFact]
     public void DebugAndRelease_WithEqualCode_WriteTheSameStamp()
     {
         const string Small = "public struct Item { public int Count; } public static class Prices { public static long Of(Item item) => 7; }";
@@ -309,7 +309,7 @@ public sealed class WorkflowOutlineTests : IDisposable
     public void Tool_ReadsTheOptionsAfterAnEnum() =>
         Assert.Equal(["abcd"], Edited("[Workflow]", "[Workflow(Reuse = DikeWorkflowReuse.AfterEnd, Continues = \"abcd\")]").Continued);
 
-    [Fact]
+    [SlowFact]
     public void Package_MayChangeWhatIsCalled()
     {
         CodeStamp stamp = CodeStamp.Of(WithLibrary(Library, "old", OptimizationLevel.Release).Outline, []);

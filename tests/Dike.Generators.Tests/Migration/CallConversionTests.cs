@@ -36,7 +36,7 @@ public sealed class CallConversionTests
         Assert.Equal([.. failed, 255], ValueConverter.ForArguments(Old, New, "Paid")!.Convert([.. failed, 0]));
     }
 
-    [Fact]
+    [SlowFact]
     public void Arguments_GoByName_AndLoseNothing()
     {
         Assert.Equal([2, 1, 0, 7], ValueConverter.ForArguments(Old, New, "Put")!.Convert([1, 2]));

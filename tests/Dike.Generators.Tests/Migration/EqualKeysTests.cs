@@ -50,7 +50,7 @@ public sealed class EqualKeysTests
         Builds.Build(member.Replace("#", Ordinal, StringComparison.Ordinal) + $$"""void Fill() { {{add}}("Ann"); {{add}}("ann"); }"""),
         member.Replace("#", IgnoreCase, StringComparison.Ordinal));
 
-    [Fact]
+    [SlowFact]
     public void SetInAnObject_IsRefusedWithItsOwnMember_AndMergesAsAdvised()
     {
         MachineProbe old = Builds.Build("""
@@ -68,7 +68,7 @@ public sealed class EqualKeysTests
             """));
     }
 
-    [Fact]
+    [SlowFact]
     public void KeyWithANewEquals_IsRefused_AndMergesThroughACopyOfItsOldType()
     {
         const string NewKey = """

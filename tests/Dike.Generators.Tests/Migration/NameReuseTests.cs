@@ -16,7 +16,7 @@ public sealed class NameReuseTests
     private static readonly string Lines = Build(First).Contract.Text;
     private static readonly MachineProbe Recorded = Build(First, Lines);
 
-    [Fact]
+    [SlowFact]
     public void ContractFilesShowTheReuse_TheRestoreIsRefused()
     {
         string renamed = Lines.Replace("state balance", "state total", StringComparison.Ordinal);
@@ -29,7 +29,7 @@ public sealed class NameReuseTests
         Assert.Matches("balance was renamed to total.*Nothing was restored.*build that was backed up", refusal.Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ContractFilesShowTheReuse_ADirectoryThatSkipsItIsRefused()
     {
         string lines = Deployable(First).Probe.Contract.Text;
@@ -40,7 +40,7 @@ public sealed class NameReuseTests
         Assert.Matches("balance was renamed to total.*builds in between", Assert.Single(outcomes).Refusal);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("balance has the earlier name", First, Renamed, "long total;", Last)]
     [InlineData("balance has the earlier name", First, Renamed, """[RenamedFrom("total")] long sum;""", "long sum;", "long sum, balance;")]
     [InlineData(null, First, Renamed, "long total;", "long total, other;")]
@@ -61,7 +61,7 @@ public sealed class NameReuseTests
         Assert.Equal((null, 0), (found.Conflict, found.Doubtful.Count));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(First, Last, "total")]
     [InlineData(First, """[RenamedFrom("balance")] long total;""", "")]
     [InlineData(First, Last + "record O(long balance); record N(long total); [Migrate] static N F(O o) => new(o.balance);", "")]

@@ -25,7 +25,7 @@ public sealed class RecordedMigrationTests
     }
 
     /// <summary>The build cannot see these defaults. Nodes compare the values that each build makes.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("int _a = Limit.Value; void Fill() => _a = 5;", "")]
     [InlineData("class I { public int X, A = Limit.Value; } I? _i; void Fill() => _i = new() { A = 5 };", "class I { public int X; } I? _i;")]
     public void ChangedDefaultOfAnotherProject_LeavesStoredValuesAsTheyWere(string members, string recorded)
@@ -71,7 +71,7 @@ public sealed class RecordedMigrationTests
     public void RenamedFrom_KeepsTheId() =>
         AssertOutcome(AsIs, Recorded, Build("""[RenamedFrom("_in")] int _z; int _out; void Fill() => (_z, _out) = (100, 30);""", Lines));
 
-    [Fact]
+    [SlowFact]
     public void OmittedMember_KeepsTheValueOfItsOwnBuild()
     {
         MachineProbe old = Build(First + "int _a = 5;", Lines);

@@ -5,7 +5,7 @@ public sealed class RuleAdviceTests
 {
     private const string Constant = "const int _fee = 1; long _total; void Fill() => _total = 7;";
 
-    [Fact]
+    [SlowFact]
     public void ReadonlyField_ThatHasItsValueEverywhere_BecomesAConstantAndBack()
     {
         const string Stored = "readonly int _fee = 1; long _total; void Fill() => _total = 7;";

@@ -15,7 +15,7 @@ public sealed class StateMigrationTests
 
     public static TheoryData<string> Names => [.. All.Keys];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Names))]
     public void UpgradeAndRollback(string name)
     {

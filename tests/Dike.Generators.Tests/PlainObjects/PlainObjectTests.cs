@@ -39,7 +39,7 @@ public sealed class PlainObjectTests
 
     public static TheoryData<string> Names => [.. Cases.Keys];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Names))]
     public async Task Machine_BehavesLikeThePlainObjectOrSaysWhyNot(string name)
     {

@@ -41,7 +41,7 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
         Assert.Equal(before, replica.State());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Writing))]
     public void Rejection_BehindAWrite_IsUndone(string body)
     {

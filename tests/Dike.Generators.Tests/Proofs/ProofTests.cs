@@ -227,7 +227,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     }
 
     /// <summary>A query may not change the state, so nothing checks behind it.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("A.Add(A[0])", "two places")]
     [InlineData("When = DateTime.Now", "Local")]
     public void Apply_StateSpoiledBehindCommandsThatWereNotChecked_HaltsInsteadOfFailingOneOfThem(string spoil, string says)
@@ -244,7 +244,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
     }
 
     /// <summary>An import would part the two places, and nobody would know.</summary>
-    [Fact]
+    [SlowFact]
     public void Apply_UndoFindsThatProvenCommandsHaveSpoiledTheState_Halts()
     {
         var replica = new LoneReplica(Build(WronglyProven));
@@ -257,7 +257,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         Assert.DoesNotContain("imported again", message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public void Snapshot_OfAStateThatAWrongProofHasSpoiled_IsNotTakenAndABuildWithoutProofsGoesOnFromTheLog()
     {
         MachineProbe probe = Build(WronglyProven);

@@ -8,7 +8,7 @@ public sealed class CallDeployTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
 
-    [Fact]
+    [SlowFact]
     public Task CentsToEuros_BooksEveryAmountRight_ForCallersOfBothBuilds() => RunAsync(3, async run =>
     {
         await run.RollAsync<CentsWallet>(run.Nodes);
@@ -32,7 +32,7 @@ public sealed class CallDeployTests
         await run.Cluster.VerifyReplicasAsync();
     });
 
-    [Fact]
+    [SlowFact]
     public Task EarlierCaller_GetsItsUnit_InTransactionsScansWatchesAndEvents() => RunAsync(3, async run =>
     {
         await run.RollAsync<CentsWallet>(run.Nodes);

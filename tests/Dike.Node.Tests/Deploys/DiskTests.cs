@@ -31,7 +31,7 @@ public sealed class DiskTests
         await VerifyAsync(run);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Deploy_WithTheSameLayout_CopiesOnlyWhatChanged() => RunAsync(3, async run =>
     {
         foreach (VirtualNode node in await FillAsync(run))

@@ -41,7 +41,7 @@ public sealed class KeepForDeployTests
     public Task RemovedPeriod_KeepsTheInstance() =>
         DeployAsync<BriefReceipt, LastingReceipt>(async run => Assert.True(await IsKeptAfterAsync(run, 35)));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0, true)]
     [InlineData(35, false)]
     public Task AddedPeriod_AppliesByAnOrder(int wait, bool isKeptAtFirst) => DeployAsync<LastingReceipt, BriefReceipt>(async run =>

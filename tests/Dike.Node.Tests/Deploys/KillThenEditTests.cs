@@ -189,7 +189,7 @@ public sealed class KillThenEditTests
         await Task.WhenAny(crashing);
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(First, Second, 0)]
     [InlineData(First, Second, 0.3)]
     [InlineData(Second, First, 0)]
@@ -219,7 +219,7 @@ public sealed class KillThenEditTests
         Assert.Contains(run.Log, line => line.Contains("again with changed code", StringComparison.Ordinal));
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     public Task Development_KeepsEveryAcknowledgedResult_WheneverTheKillComes(int nodes) => RunAsync(

@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Deploys;
 /// <summary>What an operator sees of ordinary starts, restarts and deploys. Each script also includes a first start.</summary>
 public sealed class QuietDeployTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, false)]
     [InlineData(3, false)]
     [InlineData(3, true)]

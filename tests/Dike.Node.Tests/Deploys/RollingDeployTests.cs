@@ -69,7 +69,7 @@ public sealed class RollingDeployTests
         Assert.Equal((1, 0), (fees.Max(), run.Switches));
     });
 
-    [Fact]
+    [SlowFact]
     public Task Canary_CompactsItsLog_WithTheLeadersSnapshot() => RunAsync(3, async run =>
     {
         await run.RollAsync<WideWallet>(run.Nodes[0]);

@@ -11,7 +11,7 @@ namespace Dike.Node.Tests.Deploys;
 /// <summary>Faults in the middle of a rolling deploy.</summary>
 public sealed class RolloutFaultTests
 {
-    [Fact]
+    [SlowFact]
     public Task MixedStores_AgreeOnANewField_WhileTransactionsArePrepared() => RunAsync(3, async run =>
     {
         run.Configure = (node, options) =>
@@ -48,7 +48,7 @@ public sealed class RolloutFaultTests
         Assert.Equal((300, 300), await run.BalancesAsync());
     });
 
-    [Fact]
+    [SlowFact]
     public Task CommandThatCrashesTheLastOldNode_IsNotTriedByTheOthers() => RunAsync(3, async run =>
     {
         run.Cluster.AllowHalts();
@@ -82,7 +82,7 @@ public sealed class RolloutFaultTests
         Assert.Equal((false, true), (leadership.HasPassedStart(new Slot(74)), leadership.HasPassedStart(new Slot(75))));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public Task LastOldNode_ThatReturnsEmpty_HandsTheStateOver(bool returnsEdited) => RunAsync(3, async run =>

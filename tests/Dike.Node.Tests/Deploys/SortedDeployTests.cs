@@ -22,7 +22,7 @@ public sealed class SortedDeployTests
         Assert.Equal(11 + 12, await run.SpentAsync());
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     public Task Refusal_NamesMemberAndKeys_AndItsAdviceDeploys(int nodes) => RunAsync(nodes, async run =>

@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Deploys;
 /// <summary>Release 0.5 ran a machine whose generator had failed, under the id of its assembly. Its upgrade always changes the revision.</summary>
 public sealed class UnhashedBuildTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     public Task Upgrade_NodeByNode_HandsTheStateOver(int nodes) => DeployScript.RunAsync(

@@ -14,7 +14,7 @@ public sealed class WorkflowEditTests
 {
     private const int StartOver = -1;
 
-    [Fact]
+    [SlowFact]
     public Task HarmlessEdit_AndItsRollback_NeedNothing() => WithToursAsync(async run =>
     {
         string code = (await run.Client.Tour("after").StatusAsync()).Code;
@@ -40,7 +40,7 @@ public sealed class WorkflowEditTests
         Assert.Equal((110, 110), (await FinishAsync(run, "new"), await FinishAsync(run, "again")));
     });
 
-    [Fact]
+    [SlowFact]
     public Task Patch_IsRolledBack_UnlessAnInstanceHasTakenIt() => WithToursAsync(async run =>
     {
         await DeployAsync<PatchedTour>(run);
@@ -55,7 +55,7 @@ public sealed class WorkflowEditTests
         Assert.Equal((100, 300), (await FinishAsync(run, "new"), await FinishAsync(run, "after")));
     });
 
-    [Fact]
+    [SlowFact]
     public Task Patch_GoesWhenTheToolSaysSo_AndMayComeBack() => WithToursAsync(async run =>
     {
         await DeployAsync<PatchedTour>(run);
@@ -95,7 +95,7 @@ public sealed class WorkflowEditTests
         Assert.Equal((100, 110), (await FinishAsync(run, "before"), await FinishAsync(run, "new")));
     });
 
-    [Fact]
+    [SlowFact]
     public Task ArgumentWithANewMember_IsComparedByItsOldOnes() => WithSaleAsync(async run =>
     {
         Assert.Contains("step 1, effect Charge, had other arguments", await RefusalAsync<TaxedSale, Sale>(run), StringComparison.Ordinal);
@@ -116,7 +116,7 @@ public sealed class WorkflowEditTests
         Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
     });
 
-    [Fact]
+    [SlowFact]
     public Task ArgumentWithANewMember_InARoundFromBeforeLevel7_NeedsAWord() => RunAsync(
         3,
         async run =>

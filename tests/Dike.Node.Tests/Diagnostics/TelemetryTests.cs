@@ -82,7 +82,7 @@ public sealed class TelemetryTests
         Assert.Equal((ActivityStatusCode.Error, "System.ArgumentOutOfRangeException"), (spans[1].Status, spans[1].GetTagItem("error.type")));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Metrics_CountEachCall_AndFollowTheLossOfNodes()
     {
         List<Metric> metrics = [];
@@ -156,7 +156,7 @@ public sealed class TelemetryTests
         long Moves() => Collect(meters, metrics, "dike.moves.active").Max(point => point.GetGaugeLastValueLong());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HealthChecks_OnlyQuorumDependsOnOtherNodes()
     {
         await using TestCluster cluster = await StartAsync(3);

@@ -25,7 +25,7 @@ public sealed class ErasureTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? default;
 
-    [Fact]
+    [SlowFact]
     public Task Workload_Passes() => new ErasureWorkload(11).RunAsync();
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class ErasureTests : IAsyncDisposable
         Assert.Equal(["again"], await HistoryAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Erase_PendingWork_GoesButForThatOfTheErasingCommand()
     {
         await StartAsync();
@@ -272,7 +272,7 @@ public sealed class ErasureTests : IAsyncDisposable
     }
 
     /// <summary>Otherwise a restarted node could send the key's name to one that has ended the second round.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Purge_FirstRound_DropsTheHistoryOfRecordsDurably()
     {
         _cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions
@@ -333,7 +333,7 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Admin.PurgeAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Purge_MoreErasuresThanAPage_ReachesTheLast()
     {
         await StartAsync();

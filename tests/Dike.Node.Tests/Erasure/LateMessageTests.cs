@@ -80,7 +80,7 @@ public sealed class LateMessageTests : ErasureCluster<Lodger>
         Assert.False(await RetryAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(4)]
     public async Task Message_InARestoredCluster_IsADeadLetter(int partitions)

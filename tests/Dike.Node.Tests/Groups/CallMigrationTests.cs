@@ -30,7 +30,7 @@ public sealed class CallMigrationTests
         Assert.NotNull(CallMigration.From(new MachineType<NewPurse>().Schema.Text, new MachineType<OldPurse>()));
     }
 
-    [Fact]
+    [SlowFact]
     public void PreparedPart_AndItsWaiter_FinishOnTheNewBuild()
     {
         Apply(Command(1, "Wait"));

@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Hosting;
 /// <summary>Settings as users type them: each gives the right value, or an error that quotes it.</summary>
 public sealed class ConfigurationReaderTests
 {
-    [Fact]
+    [SlowFact]
     public async Task Read_SeedsInOneValue_ThreeNodesFormOneCluster()
     {
         using var directory = new TemporaryDirectory();

@@ -14,7 +14,7 @@ public sealed class ConventionTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Worker_RegisteredFirst_CallsFromItsConstructorToItsStop(bool isConcurrent)

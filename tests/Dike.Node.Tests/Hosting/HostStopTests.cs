@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Hosting;
 /// <summary>A host has begun to stop, and something keeps it from reaching its node.</summary>
 public sealed class HostStopTests
 {
-    [Fact]
+    [SlowFact]
     public async Task HostIsHeld_WaitsEnd_NodeStops_AndCallsContinueOnItsPeers()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -34,7 +34,7 @@ public sealed class HostingTests
         Assert.Throws<DikeUnavailableException>(() => dike.Tally("k"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AddDike_BuildLacksTheVersionOfItsLog_SaysSoOnceAndIsNotReady()
     {
         using var directory = new TemporaryDirectory();
@@ -80,7 +80,7 @@ public sealed class HostingTests
         Assert.Equal(1, log.Count(2117));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AddDike_ContractThatTheOthersRefuse_IsNotReadyUntilOneOfThemHasIt()
     {
         bool isRolled = false;
@@ -171,7 +171,7 @@ public sealed class HostingTests
     }
 
     /// <summary>What was only in memory is on disk after a planned stop.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("buffered")]
     [InlineData("Memory")]
     public async Task AddDike_WithoutSyncs_KeepsEverythingThroughAPlannedStop(string durability)

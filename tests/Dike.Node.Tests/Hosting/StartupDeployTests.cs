@@ -10,7 +10,7 @@ namespace Dike.Node.Tests.Hosting;
 /// <summary>The rollout of a build that calls its new machine while its host starts.</summary>
 public sealed class StartupDeployTests
 {
-    [Fact]
+    [SlowFact]
     public async Task CallsInABackgroundService_OutlastTheirTimeout_ButNotThoseOfARequest()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -48,7 +48,7 @@ public sealed class StartupDeployTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start.WaitAsync(TestCluster.Bound));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CallInStartAsync_FailsTheStart_AndSaysWhereToCall()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Hosting;
 
 public sealed class StartupWriteTests
 {
-    [Fact]
+    [SlowFact]
     public async Task WaitForRestore_WriteAtStartup_OutlastsTheTimeout_AndRunsOnTheRestoredState()
     {
         using var backup = new MemoryStream();
@@ -36,7 +36,7 @@ public sealed class StartupWriteTests
         Assert.Null(hosted.Node.RestoreGate!.Finding);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task WaitForRestore_CallAfterStartup_KeepsItsTimeout()
     {
         using var directory = new TemporaryDirectory();

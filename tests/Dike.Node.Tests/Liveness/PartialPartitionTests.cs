@@ -85,7 +85,7 @@ public sealed class PartialPartitionTests
     }
 
     /// <summary>Every graph of five nodes: what is connected is exactly what the links allow, and everybody that is connected with a node knows its vector.</summary>
-    [Fact]
+    [SlowFact]
     public void Run_EveryLinkGraphOfFive_VectorsAreTheGraph()
     {
         (int One, int Other)[] pairs = [.. from one in Enumerable.Range(0, 5) from other in Enumerable.Range(one + 1, 4 - one) select (one, other)];

@@ -17,7 +17,7 @@ public sealed class HostileConnectionTests
 
     private static readonly Guid OtherCluster = new("00000000-0000-4000-8000-000000000001");
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -40,7 +40,7 @@ public sealed class HostileConnectionTests
         Assert.Equal(1, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(3)]
     [InlineData(20)]
     public async Task OnFrame_ConnectionEndsInsideAFrame_ClosedLoggedOnceAndTheNodeGoesOn(int sentBytes)
@@ -72,7 +72,7 @@ public sealed class HostileConnectionTests
         Assert.Equal(1, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("protocol", "protocol 99 is not spoken here")]
     [InlineData("cluster name", "belongs to cluster 'dike', not to 'other'")]
     [InlineData("cluster id", "not to 00000000-0000-4000-8000-000000000001")]

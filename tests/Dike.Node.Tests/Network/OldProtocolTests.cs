@@ -41,7 +41,7 @@ public sealed class OldProtocolTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NewNode_WhoseSeedIsOfAnOldRelease_StopsWithTheRemedy()
     {
         await using FrameListener old = ListenAsOldNode("127.0.0.1:0");

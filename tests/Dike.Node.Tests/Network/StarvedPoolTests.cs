@@ -27,7 +27,7 @@ public sealed class StarvedPoolTests : IAsyncDisposable
         return StarvedHost.IsThisProcess ? StarvedHost.ServeAsync() : RunAsync(isTls: false);
     }
 
-    [Fact]
+    [SlowFact]
     public Task StarvedNode_Tls_ReplicatesRelinksAndTakesOrders() =>
         StarvedHost.IsThisProcess ? StarvedHost.ServeAsync() : RunAsync(isTls: true);
 

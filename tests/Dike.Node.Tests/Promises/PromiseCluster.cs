@@ -27,10 +27,15 @@ public sealed class PromiseCluster : IAsyncLifetime
         _services = new ServiceCollection().AddSingleton(Outside).AddScoped<ScopedService>().BuildServiceProvider(validateScopes: true);
 
     /// <summary>How many calls a test makes.</summary>
-    public static int Calls { get; } = Tier.Pick(quick: 2_048, full: 8_192);
+    public static int Calls { get; } = Tier.Current switch
+    {
+        Tiers.Quick => 768,
+        Tiers.Standard => 2_048,
+        Tiers.Full => 8_192,
+    };
 
-    /// <summary>For calls that start much more work, such as a workflow.</summary>
-    public static int FewCalls { get; } = Calls / 8;
+    /// <summary>For calls that start much more work, such as a workflow. They still reach every key.</summary>
+    public static int FewCalls { get; } = Math.Max(128, Calls / 8);
 
     public Outside Outside { get; } = new();
 

@@ -15,7 +15,7 @@ public sealed class MajorityRecoveryTests
     private static readonly GroupId[] Groups = [GroupId.Directory, new(1), new(2)];
     private static readonly WriteAheadLogOptions Options = new() { SegmentBytes = 64 << 10, IdleMarkDelay = Timeout.InfiniteTimeSpan, PreparesAtOnce = true };
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task ApplyAsync_KilledAtEveryOperation_TheNextRunFinishesItOrNothingHasChanged(bool keepNames)

@@ -16,7 +16,7 @@ public sealed class AgedFileDamageTests
 {
     private const int SegmentBytes = 16 * BlockFormat.BlockBytes;
 
-    [Fact]
+    [SlowFact]
     public Task Start_PackIsDamaged_EndsInRepair() => TryAsync(
         static cluster => Task.CompletedTask,
         static (directory, node) =>

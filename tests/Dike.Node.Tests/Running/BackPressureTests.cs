@@ -5,7 +5,7 @@ public sealed class BackPressureTests
     private const int Calls = 64;
     private const int Bytes = 2 << 20;
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(Consistency.Linearizable, false)]
     [InlineData(Consistency.Stale, false)]
     [InlineData(Consistency.Linearizable, true)]

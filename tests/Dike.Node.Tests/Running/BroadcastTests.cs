@@ -30,7 +30,7 @@ public sealed class BroadcastTests
         await Assert.ThrowsAsync<DikeCanceledException>(() => cluster.Client.TallyPartitions().CountAsync(new CancellationToken(canceled: true)));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Partitions_OneIsDown_GivesTheOthersThenNamesIt()
     {
         await using TestCluster cluster = await StartAsync(3, "Tally", partitions: 3, replicas: 1);
@@ -65,7 +65,7 @@ public sealed class BroadcastTests
         Assert.Throws<CommandFailedException>(() => results.First(result => result.Error is not null).Value);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Replicas_RightBehindACommand_AllHaveItAndWhoIsDownIsNotCompared()
     {
         await using TestCluster cluster = await StartAsync(3, "Tally", partitions: 1, replicas: 3);

@@ -24,7 +24,7 @@ public sealed class BrokenHandlerTests
     }
 
     /// <summary>Stopping a node whose group has halted is no end to trust: the next start would apply the same command again, and the next.</summary>
-    [Fact]
+    [SlowFact]
     public async Task DisposeAsync_ACommandHasHaltedItsGroup_TheNextStartSearchesForIt()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);

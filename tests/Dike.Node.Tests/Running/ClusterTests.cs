@@ -18,7 +18,7 @@ public sealed class ClusterTests
     }
 
     /// <summary>Local answers of each node, at most a bound old: within it they catch up with what was acknowledged.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Read_WithABoundOfStaleness_EveryNodeSoonAnswersWithWhatWasAcknowledged()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -33,7 +33,7 @@ public sealed class ClusterTests
     }
 
     /// <summary>The seeds are names that no node has given itself. Each is dialled as it is written, whenever somebody connects, and what is sent there arrives (Z20).</summary>
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_SeedsAreNamesThatNoNodeGaveItself_PeersReachEachOther()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) =>
@@ -67,7 +67,7 @@ public sealed class ClusterTests
         Assert.Equal(3, await node.Client.Tally("k").AddAsync(3));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Add_ManyKeysOverAllPartitions_EachKeyHasItsOwnSum()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -98,7 +98,7 @@ public sealed class ClusterTests
         Assert.NotEqual(leader, await cluster.LeaderOfAsync("Tally", 0));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_CrashedNodeComesBack_CatchesUpAndAgrees()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -115,7 +115,7 @@ public sealed class ClusterTests
         Assert.Single(checks.Select(check => (check.Slot, check.StateHash)).Distinct());
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     [InlineData(5)]
@@ -132,7 +132,7 @@ public sealed class ClusterTests
         Assert.Equal(Enumerable.Range(0, 50).Select(key => (long)key), sums);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_AfterAPlannedStop_ContinuesWithTheData()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -149,7 +149,7 @@ public sealed class ClusterTests
         Assert.Equal(8, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Add_MajorityIsGone_UnavailableAndNotAnswered()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -162,7 +162,7 @@ public sealed class ClusterTests
         Assert.True(error is DikeUnavailableException or DikeTimeoutException, error.ToString());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Exhaust_OneGroupBreaks_HaltedLoudlyAndTheOthersGoOn()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);

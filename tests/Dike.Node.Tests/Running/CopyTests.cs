@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Copies of data directories start at other addresses, within reach of their originals.</summary>
 public sealed class CopyTests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("own")]
     [InlineData("none")]
     [InlineData("original")]
@@ -29,7 +29,7 @@ public sealed class CopyTests
         await AssertUnharmedAsync(cluster);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CopyWithoutSeeds_WhileItsOriginalIsDown_WritesNothing_AndStopsWhenThatReturns()
     {
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
@@ -62,7 +62,7 @@ public sealed class CopyTests
         await AssertRefusedAsync(() => node.Completion.WaitAsync(TestCluster.Bound));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(3)]
     [InlineData(4)]
     public async Task AllAddressesChange_TheClusterContinues_AndNeverMeetsTheFormerHosts(int moved)
@@ -86,7 +86,7 @@ public sealed class CopyTests
         await AssertUnharmedAsync(cluster);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FormerHost_OfAMovedNode_BootsAgain_AndFencesOnlyItself()
     {
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 4);

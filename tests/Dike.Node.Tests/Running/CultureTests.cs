@@ -11,7 +11,7 @@ public sealed class CultureTests
 {
     private static readonly CultureInfo German = CultureInfo.GetCultureInfo("de-DE");
 
-    [Fact]
+    [SlowFact]
     public async Task Replicas_OfDifferentCultures_RunAllCodeInTheInvariantOne()
     {
         string[] cultures = ["de-DE", "tr-TR", "sv-SE"];
@@ -41,7 +41,7 @@ public sealed class CultureTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CodeThatRunsOnOneNode_KeepsTheCultureOfItsHost()
     {
         CultureInfo.CurrentCulture = German;

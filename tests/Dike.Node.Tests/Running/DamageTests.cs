@@ -15,10 +15,10 @@ public sealed class DamageTests
     private const int HasGotThemBack = 2113;
 
     /// <summary>What looks like the file of a newer release is refused. Every other loss is made good by the others.</summary>
-    [Fact]
+    [SlowFact]
     public Task Start_AnyDamageOfTheJournal_EndsInRepairOrRefusal() => TryAllAsync("journal/0000000001.segment", leastRepairs: 7);
 
-    [Fact]
+    [SlowFact]
     public async Task Start_SyncedBlockLost_ComesBackFromTheOthersAndKeepsTheFiles()
     {
         await using TestCluster cluster = await StartAsync();
@@ -37,7 +37,7 @@ public sealed class DamageTests
     }
 
     /// <summary>The node holds the only replica of a partition, so it could never be spared as a whole. In the end the group needs its vote.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Start_HeaderOfARecordLost_OnlyItsGroupLearnsAnew()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, KeepInSmallJournal);
@@ -88,7 +88,7 @@ public sealed class DamageTests
     }
 
     /// <summary>The third is away: everything that was acknowledged is there all the same, because each of the two has what the other lacks.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Start_TwoOfThreeLostDifferentEntries_GoOnWithoutTheThird()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, KeepInSmallJournal);
@@ -109,7 +109,7 @@ public sealed class DamageTests
     }
 
     /// <summary>Were both to give up what they voted, nobody could ever lead again: their files must stay where they are, for whoever can restore one.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Start_TwoOfThreeDamaged_BothWaitAndNothingIsLost()
     {
         await using TestCluster cluster = await StartAsync();
@@ -134,7 +134,7 @@ public sealed class DamageTests
         Assert.Equal(4, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Start_HoldsTheOnlyReplicaOfAPartition_Waits()
     {
         await using TestCluster cluster = await StartAsync();

@@ -64,7 +64,7 @@ public sealed class DeclaredRingTests
         Assert.False(node.Completion.IsCompleted);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NewMachine_RolledOutNodeByNode_GetsItsRing()
     {
         bool isNew = false;

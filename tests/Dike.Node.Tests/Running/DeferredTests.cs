@@ -23,7 +23,7 @@ public sealed class DeferredTests
         Assert.Equal(42, await first.WaitAsync(TestCluster.Bound));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Dequeue_DeadlinePasses_IsUnknownAndTheTicketStaysOpen()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.StateMachines.Add<BlockingQueue>());

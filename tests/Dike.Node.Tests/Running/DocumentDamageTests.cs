@@ -6,7 +6,7 @@ public sealed class DocumentDamageTests
     /// <summary>
     /// Who cannot say who it was is refused; so is what looks like the file of a newer release. That there is a journal the journal says again. Every other loss is made good by the others.
     /// </summary>
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("identity.dike", 0)]
     [InlineData("membership.dike", 0)]
     [InlineData("store.dike", 0)]

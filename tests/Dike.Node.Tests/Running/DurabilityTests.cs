@@ -6,7 +6,7 @@ public sealed class DurabilityTests
     // Long enough that hung disks alone change no leader during a test: a node with a hung disk falls silent after it.
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(4);
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task Add_SyncsAreHeldOnAllNodes_NoAnswerUntilReleased(int nodes)
@@ -27,7 +27,7 @@ public sealed class DurabilityTests
         Assert.Equal(2, await held);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Add_OnlyTheLeadersDiskWorks_NoQuorumNoAnswer()
     {
         FaultyDisk[] disks = [new(), new(), new()];
@@ -47,7 +47,7 @@ public sealed class DurabilityTests
         Assert.Equal(2, await held);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     public async Task StartAsync_CrashDropsAllUnsyncedWrites_NoAnsweredCommandIsLost(int nodes)
@@ -75,7 +75,7 @@ public sealed class DurabilityTests
         Assert.Equal(30, await cluster.Client.Tally("k").ReadAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Completion_DiskFails_NodeStopsLoudlyAndTheOthersGoOn()
     {
         FaultyDisk[] disks = [new(), new(), new()];

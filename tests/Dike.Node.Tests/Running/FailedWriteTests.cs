@@ -15,7 +15,7 @@ public sealed class FailedWriteTests
         await AssertEndsAsync(cluster, "snapshots");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Document_CannotBeWritten_EndsTheNode()
     {
         await using TestCluster cluster = await StartAsync();

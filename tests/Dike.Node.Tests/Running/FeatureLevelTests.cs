@@ -21,7 +21,7 @@ public sealed class FeatureLevelTests
         Assert.Equal(Raised, Assert.Single(await cluster.Client.Admin.GetStatusAsync()).FeatureLevel);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Level_OneNodeLimitedThenAbsent_NamesItAndRisesWhenItAgrees()
     {
         int? limit = 1;

@@ -30,7 +30,7 @@ internal static class FileDamages
     public delegate byte[]? Damage(byte[] whole, byte[] older, byte[] stranger);
 
     /// <summary>All damages of a file; the older copy comes last, because the node may have to do without its vote for a while then. A document has one block: that, as it was before, is an older copy.</summary>
-    /// <remarks>Each damage costs a restart and a repair, so the quick tier has two: a corrupt file and a missing one.</remarks>
+    /// <remarks>Each damage costs a restart and a repair, so the lower tiers have two: a corrupt file and a missing one.</remarks>
     public static (string What, Damage Damage)[] Of(string file) => !Tier.IsFull
         ? [.. OfAnyFile.Where(static damage => damage.What is "filled with zeros" or "deleted")]
         : [.. OfAnyFile, .. (file.Contains('/', StringComparison.Ordinal) ? OfManyBlocks : []), ("as it was before", static (_, older, _) => older)];

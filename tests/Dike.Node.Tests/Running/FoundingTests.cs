@@ -30,7 +30,7 @@ public sealed class FoundingTests
         Assert.Single(Enumerable.Range(0, 3).Select(index => MembershipOf(cluster, index)!.ClusterId).Distinct());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_FounderCrashedAfterWritingTheMembership_TheOthersAdoptIt()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -48,7 +48,7 @@ public sealed class FoundingTests
         Assert.All(Enumerable.Range(0, 3), index => Assert.Equal(founded, MembershipOf(cluster, index)!.ClusterId));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_OneNodeCrashedBeforeAdopting_AdoptsFromAnyOther()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -65,7 +65,7 @@ public sealed class FoundingTests
         Assert.Equal(founded, MembershipOf(cluster, 2)!.ClusterId);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_CrashBeforeAnybodyWrote_FoundsAnew()
     {
         await using TestCluster cluster = TestCluster.Make(3);
@@ -78,7 +78,7 @@ public sealed class FoundingTests
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_WipedNode_ComesBackAsANewIncarnationAndVotesOnceAdmitted()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -98,7 +98,7 @@ public sealed class FoundingTests
         Assert.Equal(5, await wiped.Client.Tally("k").ReadAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_LostDirectoryTurnsUpAgain_SupersededForGood()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Cluster.MaxFeatureLevel = 1);
@@ -122,7 +122,7 @@ public sealed class FoundingTests
     }
 
     /// <summary>A node that comes back with nothing has seen nobody superseded: it must know before it opens its door, from whoever answers it.</summary>
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_WipedNodeMeetsADirectoryThatTheOthersSuperseded_RefusesIt()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Cluster.MaxFeatureLevel = 1);
@@ -151,7 +151,7 @@ public sealed class FoundingTests
         Assert.DoesNotContain(cluster.Logs[1].Lines.SkipWhile(line => line.EventId != 2204), IsNode2Up);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_MajorityWiped_NothingIsAnsweredFromEmptyVoters()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -174,7 +174,7 @@ public sealed class FoundingTests
         Assert.All([1, 2], index => Assert.Empty(Admissions(cluster.Logs[index])));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_FounderWipedWhileTheOthersRecover_FoundsNothingAndTheOthersGoOn()
     {
         await using TestCluster cluster = await RestartWipedAsync(0);
@@ -197,7 +197,7 @@ public sealed class FoundingTests
         Assert.All([0, 1], index => Assert.Empty(Admissions(cluster.Logs[index])));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_DirectoryOfAnotherClusterUnderAKnownName_NobodyFollowsIt()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -237,7 +237,7 @@ public sealed class FoundingTests
     }
 
     /// <summary>After one start of the original the copy's own next start has the same number as that; after two it has a lower one.</summary>
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(1)]
     [InlineData(2)]
     public async Task StartAsync_OldCopyOfADataDirectory_RefusedByTheOthers(int startsSinceTheCopy)

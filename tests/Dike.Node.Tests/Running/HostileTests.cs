@@ -11,7 +11,7 @@ public sealed class HostileTests
 {
     public static TheoryData<string> Attacks => ["garbage", "oversized", "unknown kind", "no hello", "call before hello", "truncated hello", "peer frame from a client", "hello twice"];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Attacks))]
     public async Task OnFrame_Hostile_ClosedLoggedOnceAndTheNodeGoesOn(string attack)
     {

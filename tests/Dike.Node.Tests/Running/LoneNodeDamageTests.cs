@@ -10,7 +10,7 @@ public sealed class LoneNodeDamageTests
 {
     private static readonly GroupId Group = new(1);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("block filled with zeros")]
     [InlineData("header of a record")]
     public async Task StartAsync_JournalDamaged_RefusalNamesFileOffsetAndSlots(string damage)

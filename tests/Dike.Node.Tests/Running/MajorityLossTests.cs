@@ -10,7 +10,7 @@ public sealed class MajorityLossTests
     private const int Keys = 8;
     private const int Partitions = 2;
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(1)]
     [InlineData(2)]
     public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain(int level)
@@ -50,7 +50,7 @@ public sealed class MajorityLossTests
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3, "new");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Look_DirectoryThatCannotGoOn_RefusedWithTheReason()
     {
         await using TestCluster cluster = await StartAsync();

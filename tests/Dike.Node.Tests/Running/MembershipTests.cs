@@ -12,7 +12,7 @@ public sealed class MembershipTests
 {
     private const string Ring = "Tally";
 
-    [Fact]
+    [SlowFact]
     public async Task DrainedNode_FreesItsSnapshots_RestartsEmpty_AndTakesReplicasAgain()
     {
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 4);
@@ -55,7 +55,7 @@ public sealed class MembershipTests
         Assert.Equal(stopped.Message, (await Assert.ThrowsAsync<DikeConfigurationException>(() => cluster.StartNodeAsync(0))).Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Reseed_ReplacesADivergedReplica()
     {
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
@@ -76,7 +76,7 @@ public sealed class MembershipTests
         Assert.Single(cluster.Logs[2].Lines, line => line.EventId == 2602);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FencedNode_IsReplacedByAnEmptyDirectory()
     {
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 3);
@@ -98,7 +98,7 @@ public sealed class MembershipTests
         Assert.Equal(4, (await BalancedAsync(cluster)).Nodes[2].Id);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Joiner_LosesItsMapAndChangesItsAddress_AndIsFoundAgain()
     {
         await using TestCluster cluster = await StartAsync(founders: 3, nodes: 4);
@@ -112,7 +112,7 @@ public sealed class MembershipTests
         Assert.Equal(4, (await BalancedAsync(cluster)).Nodes[3].Id);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Recover_FromANodeThatJoinedLater_KeepsTheData_AndTheClusterGrowsAgain()
     {
         await using TestCluster cluster = await StartAsync(founders: 1, nodes: 3);
@@ -134,7 +134,7 @@ public sealed class MembershipTests
         Assert.All((await BalancedAsync(cluster)).Nodes, node => Assert.Equal(4, node.Replicas));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Join_OverTls_GetsItsShare()
     {
         using var authority = new TestAuthority();

@@ -55,7 +55,7 @@ public sealed class NodeLogTests
         Assert.Contains("2 such failures", loggers.Lines[2].Text, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BootstrapAndProbes_LogOnlyTheStartupSummary()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) =>

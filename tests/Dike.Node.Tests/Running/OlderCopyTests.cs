@@ -40,7 +40,7 @@ public sealed class OlderCopyTests
     /// <summary>
     /// The third was away while the leader and this node answered, and now this one has forgotten it. Were its vote still counted, those two could lead without what was answered.
     /// </summary>
-    [Fact]
+    [SlowFact]
     public async Task Start_OlderJournalWhileTheThirdWasAway_NothingAnsweredIsForgotten()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

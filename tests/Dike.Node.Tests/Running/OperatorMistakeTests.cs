@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Ordinary mistakes cost no data, and status and health checks name them.</summary>
 public sealed class OperatorMistakeTests
 {
-    [Fact]
+    [SlowFact]
     public async Task SecondNode_GetsNoOnlyCopy_OfARingThatDeclaresThree_AndTheSeedlessFounderWarns()
     {
         await using TestCluster cluster = TestCluster.Make(3, (node, options) =>
@@ -39,7 +39,7 @@ public sealed class OperatorMistakeTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NodeWithAnOnlyCopy_StartsWithoutItsVolume_WaitsAndTakesTheVolumeBack()
     {
         await using TestCluster cluster = await MembershipTests.StartAsync(founders: 1, nodes: 2);
@@ -56,7 +56,7 @@ public sealed class OperatorMistakeTests
         Assert.Equal(2, (await MembershipTests.BalancedAsync(cluster)).Nodes[1].Id);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task UnreachableSeed_IsNamedWithItsCause()
     {
         await using TestCluster cluster = TestCluster.Make(3);
@@ -66,7 +66,7 @@ public sealed class OperatorMistakeTests
         await UntilAsync(ReadyHealthCheck.Judge, await cluster.StartNodeAsync(0), HealthStatus.Unhealthy, $"{cluster.Addresses[1]}: [^.]*refused");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CaughtUp_NeedsALeaderOnce_AndThenOutlastsTheQuorum()
     {
         await using TestCluster cluster = await MembershipTests.StartAsync(founders: 3, nodes: 3);
@@ -84,7 +84,7 @@ public sealed class OperatorMistakeTests
         await UntilAsync(CaughtUpHealthCheck.Judge, node, HealthStatus.Healthy);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, HealthStatus.Degraded)]
     [InlineData(4, HealthStatus.Unhealthy)]
     public async Task HaltedReplicas_ShowInReady_AndStopARollout(int halted, HealthStatus expected)

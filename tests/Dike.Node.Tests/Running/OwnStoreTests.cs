@@ -15,7 +15,7 @@ public sealed class OwnStoreTests
         await AssertRefusedAsync(cluster, "is gone, and with it the votes of this node");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Start_StoreOfOneOfThreeComesBackEmpty_ComesBackAsANewMember()
     {
         await using TestCluster cluster = await StartAndStopAsync(nodes: 3);

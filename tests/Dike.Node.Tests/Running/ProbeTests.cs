@@ -2,7 +2,7 @@ namespace Dike.Node.Tests.Running;
 
 public sealed class ProbeTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(3, null, true)]
     [InlineData(3, 0, false)]
     [InlineData(1, null, false)]

@@ -59,7 +59,7 @@ public sealed class ProofTests
             Assert.Matches(@"Racks\.Add .* 327\d\d bytes on key 'k'.*StateDictionary", line.Text));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task WrongProof_HasHaltedTheGroup_ABuildWithoutProofsGoesOnWithoutThatCommand()
     {
         bool isProven = true;
@@ -90,7 +90,7 @@ public sealed class ProofTests
     }
 
     /// <summary>Only one node has got the new build yet.</summary>
-    [Fact]
+    [SlowFact]
     public async Task WrongProof_HasHaltedOneReplica_ItComesBackFromTheOthers()
     {
         int proven = 0;

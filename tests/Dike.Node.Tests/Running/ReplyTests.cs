@@ -6,7 +6,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Reply delegates on a running node: services from a scope, at most once, failures reported and logged.</summary>
 public sealed class ReplyTests
 {
-    [Fact]
+    [SlowFact]
     public async Task From_AsksAService_CallerGetsItsAnswer()
     {
         await using TestCluster cluster = await StartAsync(new Oracle());
@@ -14,7 +14,7 @@ public sealed class ReplyTests
         Assert.Equal("the sum is 5", await cluster.Client.Tally("k").AddAndAskAsync(5));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task From_Throws_CallerLearnsThatTheCommandWasApplied()
     {
         await using TestCluster cluster = await StartAsync(new Oracle { Fails = true });
@@ -41,7 +41,7 @@ public sealed class ReplyTests
         Assert.Equal([5L], oracle.Asked);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task From_EachDelegate_HasAScopeOfItsOwn()
     {
         var made = new ConcurrentBag<IOracle>();
@@ -61,7 +61,7 @@ public sealed class ReplyTests
         Assert.Equal(2, made.Count);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Reject_CallerGetsCodeAndMessage()
     {
         await using TestCluster cluster = await StartAsync(new Oracle());

@@ -4,7 +4,7 @@ namespace Dike.Node.Tests.Running;
 
 public sealed class RetryTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task AppliedCommand_RetryIsCanceledOrFindsNoNode_IsUnknown(bool isTransaction)
@@ -25,7 +25,7 @@ public sealed class RetryTests
         Assert.Equal((Outcome.Unknown, id), (unavailable.Outcome, unavailable.CommandId));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task PlannedStop_WhileAReplyIsComputed_CallerGetsIt()
     {
         var oracle = new SlowOracle();

@@ -3,7 +3,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Creating rings on a running cluster, and following them on every node.</summary>
 public sealed class RingTests
 {
-    [Fact]
+    [SlowFact]
     public async Task CreateRing_Twice_SameTable()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -54,7 +54,7 @@ public sealed class RingTests
         Assert.Contains("1 nodes", error.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CreateRing_NodeThatTookTheRequestCrashes_EveryNodeRunsItsGroups()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(5);
@@ -69,7 +69,7 @@ public sealed class RingTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CreateRing_NodeWasDown_OpensItsGroupsWhenItIsBack()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -84,7 +84,7 @@ public sealed class RingTests
         Assert.Single(checks.Select(check => check.StateHash).Distinct());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_RingOfAMachineThatIsNotRegistered_NamedAndNotOpened()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);
@@ -99,7 +99,7 @@ public sealed class RingTests
         Assert.Equal(1, await cluster.Client.Tally("k", new DikeCallOptions { Timeout = TestCluster.Bound }).AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CompareReplicas_OneNodeStopped_ItsRowIsNotCompared()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

@@ -6,7 +6,7 @@ public sealed class ShardIsolationTests
 
     private int? _shards = 2;
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task SlowHandler_HoldsUpOnlyItsShard(bool isCommand)
@@ -27,7 +27,7 @@ public sealed class ShardIsolationTests
         Assert.Equal((isCommand ? 1 : 0, 1), (await slow, await sameShard));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task SlowHandler_WithDefaultSettings_LeavesHandshakesAndAdminCallsWorking()
     {
         _shards = null;
@@ -44,7 +44,7 @@ public sealed class ShardIsolationTests
         Assert.Equal(1, await slow);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BlockedLeader_IsReplaced_WhileItsNodeVotesForOtherShards_AndComesBack()
     {
         await using TestCluster cluster = await StartAsync(3);
@@ -64,7 +64,7 @@ public sealed class ShardIsolationTests
         Assert.Equal(2, await At(client, 0).AddAsync(""));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CallsBeyondTheLimit_ForABusyShard_AreNotApplied()
     {
         await using TestCluster cluster = await StartAsync(1, maxInFlight: 16);

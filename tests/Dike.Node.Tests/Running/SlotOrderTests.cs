@@ -15,7 +15,7 @@ public sealed class SlotOrderTests
     private const int Accused = 3;
     private const int IsQuarantined = 2410;
 
-    [Fact]
+    [SlowFact]
     public async Task SkipAsync_SlotInQuarantineAndNobodyLeads_RejectedAndTheGroupServesAgain()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, KeepTheLog);
@@ -31,7 +31,7 @@ public sealed class SlotOrderTests
         Assert.EndsWith("skipped", await cluster.Client.Admin.DescribeSlotAsync(Group, slot), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RetryAsync_SlotInQuarantine_AppliedAfterAll()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1, KeepTheLog);
@@ -48,7 +48,7 @@ public sealed class SlotOrderTests
         Assert.Contains("not in quarantine", nothing.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task SkipAsync_AllHaveExecutedIt_UndoneOnAllThroughAnyNode()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, KeepTheLog);

@@ -24,7 +24,7 @@ public sealed class SmallFramesTests
 
     private int _frameBytes = Smallest;
 
-    [Fact]
+    [SlowFact]
     public async Task WipedNode_FetchesASnapshotOfManyFrames()
     {
         await using TestCluster cluster = await StartAsync(3);
@@ -38,7 +38,7 @@ public sealed class SmallFramesTests
         await cluster.RequireEqualReplicasAsync("after the transfer", "Scroll");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LaggingNode_GetsAnEntryFromBeforeTheLimitWasLowered()
     {
         _frameBytes = 1 << 20;
@@ -55,7 +55,7 @@ public sealed class SmallFramesTests
         await cluster.RequireEqualReplicasAsync("after the restart", "Scroll");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RoutesLargerThanAFrame_AreServedBackedUpAndRestored()
     {
         await using TestCluster source = await TestCluster.StartAsync(1, LongName), target = await TestCluster.StartAsync(1, LongName);

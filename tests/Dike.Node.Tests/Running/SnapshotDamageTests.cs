@@ -4,7 +4,7 @@ namespace Dike.Node.Tests.Running;
 public sealed class SnapshotDamageTests
 {
     /// <summary>All of it is made good by the others.</summary>
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("snapshots/0-*.snapshot")]
     [InlineData("snapshots/1-*.snapshot")]
     public Task Start_AnyDamageOfOneSnapshot_EndsInRepair(string file) => DamagedCluster.TryAllAsync(file, leastRepairs: 10);

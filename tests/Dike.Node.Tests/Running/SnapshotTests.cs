@@ -32,7 +32,7 @@ public sealed class SnapshotTests
     }
 
     /// <summary>More than a node keeps in memory, less than makes a snapshot due.</summary>
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_FarBehindTheOthers_IsFedFromTheirJournalsWithoutASnapshot()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.SavesAtRest = false);

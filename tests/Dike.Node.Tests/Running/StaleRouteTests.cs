@@ -6,7 +6,7 @@ public sealed class StaleRouteTests
     private static readonly DikeCallOptions Orders = new() { Ring = "orders" };
     private static readonly DikeCallOptions Invoices = new() { Ring = "invoices" };
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("orders invoices")]
     [InlineData("orders invoices more")]
     public async Task Command_RingsWereCreatedAgainInAnotherOrder_ReachesTheNamedRing(string before)
@@ -30,7 +30,7 @@ public sealed class StaleRouteTests
         Assert.Equal(0, await cluster.Client.Tally("k", Invoices).ReadAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Transaction_RingHasOtherPartitionsNow_FailsOnceAndThenReachesEachKey()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);

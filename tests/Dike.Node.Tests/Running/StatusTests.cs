@@ -7,7 +7,7 @@ namespace Dike.Node.Tests.Running;
 /// <summary>What nodes say of themselves and their replicas, in a whole cluster and in a broken one.</summary>
 public sealed class StatusTests
 {
-    [Fact]
+    [SlowFact]
     public async Task GetStatus_WholeClusterThenAMajorityIsDown_TellsOfEachReplicaAndWhoDidNotAnswer()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) =>

@@ -11,7 +11,7 @@ public sealed class SwitchedCallTests
 
     private readonly bool[] _isNew = new bool[3];
 
-    [Fact]
+    [SlowFact]
     public async Task Retries_ThroughADeployAndItsRollback_GetTheirFirstResults()
     {
         await using TestCluster cluster = await StartAsync(nodes: 3, replicas: 3);
@@ -44,7 +44,7 @@ public sealed class SwitchedCallTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Key_AcrossASwitch_IsCalledReusedOnlyIfThatIsCertain()
     {
         await using TestCluster cluster = await StartAsync(nodes: 1, replicas: 1);
@@ -64,7 +64,7 @@ public sealed class SwitchedCallTests
         Assert.Equal(7, await cluster.Client.OldStore("b").PlusAsync(0));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -92,7 +92,7 @@ public sealed class SwitchedCallTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task TimerAndDeferredReply_EndOnTheNewBuild()
     {
         await using TestCluster cluster = await StartAsync(nodes: 1, replicas: 1);
@@ -122,7 +122,7 @@ public sealed class SwitchedCallTests
         Assert.Equal(2, (await cluster.Client.OldStore("k").PutAsync(Tea)).Total);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NewCommand_IsServedWhileAMemberLacksIt()
     {
         await using TestCluster cluster = await StartAsync(nodes: 3, replicas: 3);
@@ -135,7 +135,7 @@ public sealed class SwitchedCallTests
         Assert.Equal(0, (await cluster.Nodes[0]!.Client.OldStore("k").PutAsync(Tea)).Total);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(0)]
     [InlineData(2)]
     public async Task Transaction_OverGroupsOfBothBuilds_ConvertsOrIsRefused(int newPartition)

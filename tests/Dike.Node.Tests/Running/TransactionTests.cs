@@ -32,7 +32,7 @@ public sealed class TransactionTests
 {
     private static readonly string[] Owners = [.. Enumerable.Range(0, 8).Select(number => string.Create(CultureInfo.InvariantCulture, $"owner-{number}"))];
 
-    [Fact]
+    [SlowFact]
     public async Task Transact_AcrossMachinesAndRings_AllOrNoneAndErrorsNameTheCommand()
     {
         await using TestCluster cluster = await StartAsync(1);
@@ -71,7 +71,7 @@ public sealed class TransactionTests
         Assert.Equal(0, await cluster.Client.Account("alice").BalanceAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Transact_AGroupHasHalted_IsAbortedAndTheOtherKeyIsFree()
     {
         await using TestCluster cluster = await StartAsync(1);
@@ -88,7 +88,7 @@ public sealed class TransactionTests
         Assert.Equal(5, await dike.Account("alice").BalanceAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Transact_NodesCrashOneByOneAndAllAtOnceUnderLoad_EveryTransferIsWholeAndThereOnce()
     {
         await using TestCluster cluster = await StartAsync(3);

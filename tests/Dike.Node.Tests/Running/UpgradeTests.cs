@@ -7,7 +7,7 @@ public sealed class UpgradeTests
 {
     private readonly Action<StateMachineCollection>[] _builds = [.. Enumerable.Repeat<Action<StateMachineCollection>>(machines => machines.Add<OldPurse>(), 3)];
 
-    [Fact]
+    [SlowFact]
     public async Task Upgrade_NodeByNode_OldCallsGoOnAndNewOnesWaitForTheLastNode()
     {
         await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
@@ -32,7 +32,7 @@ public sealed class UpgradeTests
         Assert.Equal(sum + 10, await cluster.Client.NewPurse("k").RefundAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Incompatible_CallAndNode_AreRefusedNamingBothSides()
     {
         await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
@@ -53,7 +53,7 @@ public sealed class UpgradeTests
         Assert.Null(cluster.Nodes[0]!.Isolation);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Incompatible_OnAllNodesAtOnce_NoneStartsAndNothingIsLost()
     {
         await using TestCluster cluster = await StartAsync(maxLevel: FeatureLevels.Records);
@@ -72,7 +72,7 @@ public sealed class UpgradeTests
         Assert.Equal(7, await cluster.Client.OldPurse("k").ReadAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task StateRetyped_OnALoneNode_IsRefusedOnlyIfThatMachineHasASnapshot(bool hasSnapshot)
@@ -108,7 +108,7 @@ public sealed class UpgradeTests
     }
 
     /// <summary>The newer node leads some of the groups, and has never heard of the third.</summary>
-    [Fact]
+    [SlowFact]
     public async Task FirstCommands_OneMemberIsAwayAndOneIsOlder_RunUnderTheOlderVersion()
     {
         await using TestCluster cluster = await StartAsync(partitions: 6);
@@ -126,7 +126,7 @@ public sealed class UpgradeTests
         Assert.All(sums, sum => Assert.Equal(1, sum));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FirstCommand_TheOlderMemberHasJustLeft_RunsUnderItsVersion()
     {
         _builds[0] = _builds[1] = Purses.AddSecond;
@@ -138,7 +138,7 @@ public sealed class UpgradeTests
         Assert.Equal(1, await cluster.Client.OldPurse("k").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Version_OfAllMembersButOneThatWasNeverHeardOf_IsNotRaised()
     {
         await using TestCluster cluster = await StartAsync();
@@ -155,7 +155,7 @@ public sealed class UpgradeTests
         Assert.Equal(3, await cluster.Client.OldPurse("k").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MinVersion_OfAQuietGroup_CanBeRaisedOnceTheStatusHasNoOlderOne()
     {
         await using TestCluster cluster = await StartAsync();
@@ -185,7 +185,7 @@ public sealed class UpgradeTests
             $"version {version} alone");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MinVersion_AboveAKilledLog_StallsEvenIfReplayIsAccepted_SoThePreviousBuildReturns()
     {
         await using TestCluster cluster = await StartAsync();
@@ -206,7 +206,7 @@ public sealed class UpgradeTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Client_OfAMachineWithAFault_IsRefused()
     {
         await using TestCluster cluster = await StartAsync();

@@ -27,7 +27,7 @@ public sealed class AccessRulesTests : IDisposable
     [Fact]
     public void RoleFor_EveryKind_HasARule() => Assert.All(Enum.GetValues<FrameKind>(), kind => Assert.NotNull(AccessRules.RoleFor(kind)));
 
-    [Theory]
+    [SlowTheory]
     [InlineData(null)]
     [InlineData(DikeRole.Client)]
     [InlineData(DikeRole.Admin)]
@@ -49,7 +49,7 @@ public sealed class AccessRulesTests : IDisposable
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NodeHello_WithoutThatNodesCertificate_IsRefusedAndFencesNoMember()
     {
         await using TestCluster cluster = await _ca.StartAsync(3);
@@ -150,7 +150,7 @@ public sealed class AccessRulesTests : IDisposable
         Assert.DoesNotContain("'shop'", audit, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OutboxOrder_NeedsTheAdminRole_SkipsTheHostRule_AndIsLogged()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = _ => false);
@@ -170,7 +170,7 @@ public sealed class AccessRulesTests : IDisposable
         Assert.Matches("'ops'.*Pause.*ring 'Tally'", cluster.Logs[0].Lines.Last(line => line is { EventId: 2713, Level: LogLevel.Information }).Text);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HostRule_JudgesCallsScansAndEveryTransactionStep()
     {
         var seen = new ConcurrentQueue<AccessRequest>();
@@ -237,7 +237,7 @@ public sealed class AccessRulesTests : IDisposable
         Assert.True(await caller.AskAsync(Transaction("Other") with { Group = 99 }) is CallResult { Status: CallStatus.UnknownGroup });
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HostRule_ConfinesACallerToOneRingAndPrefix()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request =>

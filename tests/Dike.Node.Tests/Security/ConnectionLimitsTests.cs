@@ -33,7 +33,7 @@ public sealed class ConnectionLimitsTests : IDisposable
     }
 
     /// <summary>More connections stay open than have their own threads, so the last callers also cover TLS on the thread pool.</summary>
-    [Fact]
+    [SlowFact]
     public async Task MaxPendingHandshakes_ClosesTheOldest_AndCallersStillGetIn()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options =>
@@ -66,7 +66,7 @@ public sealed class ConnectionLimitsTests : IDisposable
         await LoggedAsync(cluster, $"{socket.LocalEndPoint} has ended: no Hello within");
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Authenticator.MaxHelloBytes)]
     [InlineData(8 << 20)]
     public async Task LargeHello_BeforeAuthentication_IsRefusedAtItsHeader(int bytes)

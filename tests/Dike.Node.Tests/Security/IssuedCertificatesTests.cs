@@ -14,7 +14,7 @@ public sealed class IssuedCertificatesTests : IDisposable
 
     public void Dispose() => _pki.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task TrustedIntermediate_AdmitsOnlyValidCertificatesBelowIt()
     {
         X509Certificate2 root = _pki.Root, prod = Authority("prod", root), staging = Authority("staging", root);
@@ -59,7 +59,7 @@ public sealed class IssuedCertificatesTests : IDisposable
         });
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("CN={node}.dike.test,OU=dike-node", "", "{node}.dike.test", null)]
     [InlineData("", "dike.test {node}.dike.test", "{node}.dike.test", "*.dike.test")]
     [InlineData("CN=dike", "*.dike.test", "*.dike.test", "*.dike.test")]

@@ -11,7 +11,7 @@ public sealed class SecretRolloutTests
     private Action<DikeNodeOptions> _configure = static _ => { };
     private long _acknowledged;
 
-    [Fact]
+    [SlowFact]
     public async Task PlaintextCluster_GetsASecret_AndLosesNoCall()
     {
         await using TestCluster cluster = await StartAsync();
@@ -29,7 +29,7 @@ public sealed class SecretRolloutTests
         }
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData($"{Old},{New}")]
     [InlineData($"{New},{Old}")]
     public async Task Secret_IsRotatedInTwoRestarts_AndLosesNoCall(string both)
@@ -43,7 +43,7 @@ public sealed class SecretRolloutTests
         await RefusalAsync<DikeConfigurationException>(cluster, With(Old));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Certificates_GiveWayToASecret_AndLoseNoCall()
     {
         using var ca = new TestAuthority();

@@ -12,7 +12,7 @@ public sealed class SecretTests
     public const string Old = "hunter2-old-0123456789abcdef0123456789ab";
     public const string New = "hunter2/new+0123456789abcdef0123456789abcde=";
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Old, Old)]
     [InlineData($"{New},{Old}", Old)]
     [InlineData($"{Old}, {New}\n", New)]
@@ -27,7 +27,7 @@ public sealed class SecretTests
         Assert.Null(cluster.Nodes[0]!.Runtime.Parts.Limits.Tls!.TimeLeft);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Client_WithAnotherSecretOrNone_FailsAtOnceAndNamesTheSetting()
     {
         await using TestCluster cluster = await StartAsync(options => options.Cluster.Secret = Old), plain = await StartAsync(_ => { });
@@ -43,7 +43,7 @@ public sealed class SecretTests
         Assert.DoesNotContain("hunter2", string.Concat<object>([.. errors, .. cluster.Logs[0].Lines]), StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(New)]
     [InlineData(null)]
     public async Task Node_WithAnotherSecretOrNone_DoesNotJoinAndNamesTheSetting(string? secret)
@@ -65,7 +65,7 @@ public sealed class SecretTests
         Assert.Equal("node-0", Assert.Single(await cluster.Client.Admin.GetStatusAsync()).Name);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task TokensAndCertificates_UnderTheSecretsCa_KeepTheirRoles()
     {
         await using TestCluster cluster = await StartAsync(options =>

@@ -18,7 +18,7 @@ public sealed class TlsTests : IDisposable
         _other.Dispose();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Cluster_CarriesLargeCallsAndTransactionsThroughAFailover()
     {
         await using TestCluster cluster = await _ca.StartAsync(3);
@@ -32,7 +32,7 @@ public sealed class TlsTests : IDisposable
         Assert.Equal(503, await dike.Tally("k0").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NewNode_WithItsCertificate_Joins()
     {
         await using TestCluster cluster = await _ca.StartAsync(1);
@@ -47,7 +47,7 @@ public sealed class TlsTests : IDisposable
         Assert.Equal(2, await joiner.Client.Tally("k").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task PlaintextCluster_MovesToTlsNodeByNode()
     {
         TlsMode? mode = null;
@@ -104,7 +104,7 @@ public sealed class TlsTests : IDisposable
         Assert.DoesNotContain("0123456789", string.Concat(cluster.Logs[0].Lines), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RequireClientCertificate_TokenAloneIsRefused()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Tls.RequireClientCertificate = true);
@@ -169,7 +169,7 @@ public sealed class TlsTests : IDisposable
         Assert.False(cluster.Nodes[0]!.Ready.IsCompleted);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Files_AreReloaded_AndAHalfReplacedPairIsIgnored()
     {
         DikeTlsOptions node = new();
@@ -190,7 +190,7 @@ public sealed class TlsTests : IDisposable
         await RequireFailureAsync<DikeAccessDeniedException>(cluster.Addresses, _ca.WithCertificate("old", DikeRole.Client), "trusted CA");
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("pem")]
     [InlineData("encrypted pem")]
     [InlineData("pfx")]

@@ -13,7 +13,7 @@ namespace Dike.Node.Tests.Shards;
 public sealed class CrashAtSendTests
 {
     /// <summary>It comes back with all that it has written, also what nobody was told of. In the end all nodes die: what is still known then comes from their disks.</summary>
-    [Fact]
+    [SlowFact]
     public void Crash_BehindEverySend_AllGoOnWithWhatWasAnswered() => TryAll(isThirdAway: false);
 
     /// <summary>

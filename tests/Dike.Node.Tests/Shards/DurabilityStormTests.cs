@@ -32,7 +32,7 @@ public sealed class DurabilityStormTests
            select (durability, seed),
     ];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Runs))]
     public void Crashes_OfAnyNumberOfNodes_LoseAtMostTheEnd(Durability durability, int seed)
     {

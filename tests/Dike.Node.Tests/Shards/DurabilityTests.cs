@@ -169,7 +169,7 @@ public sealed class DurabilityTests
     }
 
     /// <summary>Members change, snapshots are taken and installed, and every node is killed again and again, one at a time.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Durability.Buffered)]
     [InlineData(Durability.Memory)]
     public void ChangeMembers_WithCrashesBetween_LosesNothing(Durability durability)

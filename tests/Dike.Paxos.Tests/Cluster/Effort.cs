@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Dike.Paxos.Tests.Cluster;
 
 /// <summary>
-/// How many random schedules the tests run. The quick tier runs one in ten.
+/// How many random schedules the tests run. The lower tiers run one in ten.
 /// DIKE_SCHEDULES_FACTOR multiplies them, for long runs by hand. DIKE_MUTANTS=1 leaves one in a hundred, because the tests
 /// then run once per mutant; what only proves something about many schedules is left out there. The variable also makes the build stop a run at the first
 /// test that fails, see the project file.

@@ -27,7 +27,7 @@ public sealed class MemberScheduleTests(ITestOutputHelper output)
         Assert.True(Effort.IsReduced || lost > count / 2, $"only {lost} payloads were lost");
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]

@@ -2,7 +2,7 @@ namespace Dike.Paxos.Tests.Cluster;
 
 public sealed class RandomScheduleTests(ITestOutputHelper output)
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
@@ -35,7 +35,7 @@ public sealed class RandomScheduleTests(ITestOutputHelper output)
     }
 
     /// <summary>Disks lose entries while their members are down, on several at once: all that was decided is there again, and what nobody else ever held does not hold up the group.</summary>
-    [Fact]
+    [SlowFact]
     public void Run_DisksLoseEntries_AgreesAndHeals()
     {
         int count = Effort.Of(600);

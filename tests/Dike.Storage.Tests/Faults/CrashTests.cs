@@ -9,7 +9,7 @@ public sealed class CrashTests
     private static readonly List<LogRecord> Records = LogWrites.Script(24);
     private static readonly WriteAheadLogOptions Options = JournalOnFaultyDisk.Options with { SegmentBytes = 16 * BlockFormat.BlockBytes };
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0.0, false)]
     [InlineData(0.0, true)]
     [InlineData(0.4, false)]

@@ -20,7 +20,7 @@ public sealed class FailedCallTests
 
     /// <param name="isDone">Whether the call that fails has its effect all the same.</param>
     /// <param name="isForSpace">Whether it fails as on a full disk, after which the node goes on where it can.</param>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -50,7 +50,7 @@ public sealed class FailedCallTests
         Assert.InRange(calls, 200, 3000);
 
         // A full disk ends it only at its start, or where a batch or a sync is hit. Any other failure does, but for one at the very end or in tidying up.
-        // The quick tier only estimates that share, from a sample.
+        // The lower tiers only estimate that share, from a sample.
         Assert.InRange(ended, isForSpace ? 50 : calls * Tier.Pick(quick: 8, full: 9) / 10, isForSpace ? calls - 50 : calls);
     }
 

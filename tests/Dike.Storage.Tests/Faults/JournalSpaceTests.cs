@@ -148,7 +148,7 @@ public sealed class JournalSpaceTests
     }
 
     /// <summary>Of the names that were not synced any may survive.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0.0)]
     [InlineData(0.5)]
     [InlineData(1.0)]

@@ -64,7 +64,7 @@ public sealed class DataDirectoryTests
     }
 
     /// <summary>The runtime reads the switch once, so the test of the lock runs again in a new process.</summary>
-    [Fact]
+    [SlowFact]
     public async Task Open_RuntimeFileLockingDisabled_StillLocks()
     {
         string tests = Path.ChangeExtension(typeof(DataDirectoryTests).Assembly.Location, OperatingSystem.IsWindows() ? "exe" : null);

@@ -11,7 +11,7 @@ public sealed class SnapshotPackTests
     private static readonly string Place = Path.GetFullPath("/data/snapshots");
     private const int FewLoose = 4;
 
-    [Fact]
+    [SlowFact]
     public void Save_ThousandGroupsAgainAndAgain_FilesAndBytesStayFew()
     {
         const int Groups = 1_000;

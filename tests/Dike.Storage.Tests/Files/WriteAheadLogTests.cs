@@ -24,7 +24,7 @@ public sealed class WriteAheadLogTests
         return cases;
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Cases))]
     public async Task Journal_Case_KeepsThePromise(string mode, string name)
     {

@@ -31,7 +31,7 @@ public sealed class CancelledEffectTests : BackgroundCluster<Hook>
         Assert.Equal(1, await Hook.ResultsAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DeletedKey_DeliversNothing_EvenFromAFullOutbox()
     {
         await StartAsync(configure: node => node.Limits.MaxOutboxBytes = 4 << 10, services: Services);
@@ -49,7 +49,7 @@ public sealed class CancelledEffectTests : BackgroundCluster<Hook>
         Assert.Equal([other], await DeliverAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CancelAll_CancelsARunningAttempt_AndKeepsWhatStartsAfterIt()
     {
         _service = effect => new TaskCompletionSource().Task.WaitAsync(effect.CancellationToken);
@@ -64,7 +64,7 @@ public sealed class CancelledEffectTests : BackgroundCluster<Hook>
         Assert.Equal(last, Assert.Single(await EntriesAsync()).EffectId);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Transaction_CancelsInSeveralPartitions()
     {
         await StartAsync(nodes: 3, services: Services);

@@ -55,7 +55,7 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
         Assert.Empty(await EntriesAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ThousandsOfFailedTimers_SurviveASplitAndABackup_AndAllRunWhenRetried()
     {
         await StartAsync();

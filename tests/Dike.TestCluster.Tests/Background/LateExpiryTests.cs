@@ -20,7 +20,7 @@ public sealed partial class Login
 
 public sealed class LateExpiryTests : BackgroundCluster<Login>
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("query")]
     [InlineData("renew")]
     [InlineData("scans")]

@@ -27,7 +27,7 @@ public sealed class LoopTests : BackgroundCluster<Echo>
         Assert.True((await Echo.CountsAsync()).Pings > pings + 3, "A retried loop must run on.");
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task LoopThatFillsTheOutbox_RefusesNoCommand_AndCanBeEnded(bool byOrder)

@@ -103,7 +103,7 @@ public sealed class BackupTests
         Assert.Equal(25_003, (await source.Client.Note("k199").ReadAsync()).Length);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BackupsAndRestores_ThroughAllFaults_SplitNoTransactionAndKeepWhatWasAcknowledged()
     {
         List<(byte[] Backup, int[] Acknowledged)> taken = [];

@@ -7,7 +7,7 @@ public sealed class ChosenRingsTests
 {
     private static readonly DikeCallOptions Chosen = new() { Ring = "chosen" };
 
-    [Fact]
+    [SlowFact]
     public async Task OtherRingIsStuck_FullBackupNamesTheWayOn_AndChosenRingIsBackedUp()
     {
         await using DikeTestCluster source = await StartAsync(), target = await StartAsync(nodes: 1);
@@ -33,7 +33,7 @@ public sealed class ChosenRingsTests
         });
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StuckCoordinatorLeavesAnOutcomeUnknown_ThatRingIsRefused()
     {
         await using DikeTestCluster source = await StartAsync(nodes: 5);

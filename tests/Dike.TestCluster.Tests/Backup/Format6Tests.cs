@@ -70,7 +70,7 @@ public sealed class Format6Tests
         Assert.Equal((6, 6), (Stored[7], (await client.BackUpAsync())[7]));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StoredBackup_BelowLevel8_IsRefusedUnchanged()
     {
         await using DikeTestCluster cluster = await StartAsync(level: 7);

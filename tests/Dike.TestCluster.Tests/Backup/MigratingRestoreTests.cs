@@ -43,7 +43,7 @@ public sealed class MigratingRestoreTests
         Assert.Contains("""[StateMachine(Removed = ["_deposits"])]""", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RefusalWritesNothing_AndAnInterruptedRestoreContinues()
     {
         await using DikeTestCluster source = await StartAsync(nodes: 1), target = await DikeTestCluster.StartAsync(Lines);

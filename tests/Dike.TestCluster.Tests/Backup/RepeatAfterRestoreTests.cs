@@ -58,7 +58,7 @@ public sealed class RepeatAfterRestoreTests
             Task.WhenAll(Enumerable.Range(0, count).Select(number => StampAsync(cluster, rings, $"k{number}", $"once{number}")));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(2)]
     [InlineData(16)]
     public async Task FirstCallOnlyClaimedItsKey_ConcurrentRepeatsRunOnce(int partitions)

@@ -6,7 +6,7 @@ namespace Dike.TestCluster.Tests.Backup;
 
 public sealed class RestoreTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, null, 1)]
     [InlineData(5, null, 3)]
     [InlineData(5, 5, 5)]
@@ -50,7 +50,7 @@ public sealed class RestoreTests
         Assert.InRange(nextTime, time, DateTimeOffset.MaxValue);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Interrupted_ServesNothingEvenAfterARestart_AndContinues()
     {
         await using DikeTestCluster source = await StartAsync(nodes: 1), target = await StartAsync(nodes: 1);

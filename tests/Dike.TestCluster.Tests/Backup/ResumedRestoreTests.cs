@@ -26,7 +26,7 @@ public sealed class ResumedRestoreTests
         await target.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FirstRun_WithANodeDown_NamesIt_AndClosesNothing()
     {
         await using DikeTestCluster target = await StartAsync();

@@ -34,7 +34,7 @@ public sealed class EffectTests : PurchaseCluster
         Assert.InRange((await Order.EndedAtAsync() - Calls[0].At).TotalMilliseconds, 200, 300);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Backoff_DoublesToItsLimit_UntilItGivesUp(bool advancesTime)
@@ -106,7 +106,7 @@ public sealed class EffectTests : PurchaseCluster
         Assert.Equal([id, id], Calls.Select(call => call.Effect.Id));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task DeposedLeader_IsCancelledOrComesSecond_AndOneResultCounts(bool endsFirst)
@@ -127,7 +127,7 @@ public sealed class EffectTests : PurchaseCluster
         await Cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Result_AnswersAWaitingCaller_AfterRetries()
     {
         await StartAsync(effect => effect.Attempt < 4 ? Down(effect) : Ok(effect));

@@ -43,7 +43,7 @@ public sealed class HostedEffectTests : IDisposable
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StoppingHost_LetsARunningEffectEnd()
     {
         await RunAsync(ServeUntilTheNodeStopsAsync, client => client.Purchase("order").PayAsync(Way.Card), () => !_served.IsEmpty);

@@ -60,7 +60,7 @@ public sealed class ConsumerAdminTests : IDisposable
         static async Task<string> RefusalAsync(Task order) => (await Assert.ThrowsAsync<DikeConfigurationException>(() => order)).Message;
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RingWithoutALeader_IsReported_AndMakesARemoveAmbiguous()
     {
         await using DikeTestCluster cluster = await _books.StartAsync<Till>();

@@ -104,7 +104,7 @@ public sealed class EventBackupTests : IDisposable
         Assert.True((await admin.GetConsumersAsync()).Consumers is [{ IsAbandoned: false, State: DikeConsumerState.Removed, Lag: 0 }]);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BelowTheFeatureLevel_EventsOrAMachineWithConsumersAreRefused()
     {
         await using DikeTestCluster consuming = await _books.StartAsync<Till>(node => node.Cluster.MaxFeatureLevel = 4);

@@ -10,7 +10,7 @@ public sealed class MorePartitionsTests
     private static readonly string[] Keys = [.. Enumerable.Range(0, 40).Select(key => $"k{key}")];
     private static readonly DikeCallOptions Far = new() { Ring = "far" };
 
-    [Fact]
+    [SlowFact]
     public async Task StatesTimersAndIdempotencyKeys_FollowTheirKeys_AlsoAfterAnInterruption()
     {
         await using DikeTestCluster source = await StartAsync(), target = await StartWithAsync<Note>(12);
@@ -38,7 +38,7 @@ public sealed class MorePartitionsTests
             Task.WhenAll(Keys.Select(key => cluster.Client.Note(key, new() { IdempotencyKey = once }).StampAsync()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task EffectsAndDeadLetters_RunOnce_AlsoInALaterBuild()
     {
         await using DikeTestCluster source = await new Supplier { IsDown = true }.StartAsync(), target = await StartWithAsync<DepotOfCrates>(16);
@@ -76,7 +76,7 @@ public sealed class MorePartitionsTests
         Assert.All(await Task.WhenAll(Keys.Select(key => target.Client.Depot(key, Far).StockAsync())), stock => Assert.Equal(30, stock));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Events_KeepTheirIds_AndAConsumerGetsOnlyTheRest()
     {
         using Books before = new(), after = new();

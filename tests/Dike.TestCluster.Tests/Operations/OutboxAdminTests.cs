@@ -53,7 +53,7 @@ public sealed class OutboxAdminTests
         Assert.All(await admin.GetStatusAsync(), node => Assert.True(node is { Outboxes: [], Warnings: [] }));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task PartitionIsDown_ItIsNamed_AndTheOthersPause()
     {
         await using DikeTestCluster cluster = await _supplier.StartAsync();
@@ -70,7 +70,7 @@ public sealed class OutboxAdminTests
         Assert.Empty(_supplier.Sales);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BelowTheFeatureLevel_AnOrderSaysSo()
     {
         await using DikeTestCluster cluster = await _supplier.StartAsync(node => node.Cluster.MaxFeatureLevel = 4);

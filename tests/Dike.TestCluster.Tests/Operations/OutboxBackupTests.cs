@@ -61,7 +61,7 @@ public sealed class OutboxBackupTests
         Assert.Matches("Note.Append as a command", await RefusalAsync<NoteThatAppendsByEffect>(Backups.Stored));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BelowTheFeatureLevel_AnOutboxOrAMachineWithEffectsIsRefused()
     {
         await using DikeTestCluster cluster = await new Supplier().StartAsync(node => node.Cluster.MaxFeatureLevel = 4);

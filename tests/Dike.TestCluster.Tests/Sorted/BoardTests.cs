@@ -7,7 +7,7 @@ public sealed class BoardTests
 {
     private static readonly string[] Keys = ["a", "b", "c"];
 
-    [Fact]
+    [SlowFact]
     public Task UnderFaults_BoardsMatchThePlainObject() => DikeSimulation.RunAsync(
         new DikeTestClusterOptions().AddStateMachine<Board>(ring => ring.Partitions = 3),
         seeds: Tier.Pick(2, 40),

@@ -63,7 +63,7 @@ public sealed class DashboardBrowserTests
         Task ShowsAsync(string selector, string text) => WaitForAsync(page, selector, text);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Page_ShowsTheApplication_AndItsDataAsText()
     {
         await using IBrowser browser = await Chromium.LaunchAsync();
@@ -109,7 +109,7 @@ public sealed class DashboardBrowserTests
         Task ClickAsync(string selector) => page.EvaluateFunctionAsync("one => document.querySelector(one).click()", selector);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Page_SaysWhyAnOrderIsStuck()
     {
         await using IBrowser browser = await Chromium.LaunchAsync();
@@ -159,7 +159,7 @@ public sealed class DashboardBrowserTests
     }
 
     /// <summary>With the variable DIKE_SCREENSHOTS, it saves each view into that folder.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(1200)]
     [InlineData(380)]
     public async Task Operator_FindsInstancesByStatus_AndRetriesSignalsAndCancelsThem(int width)

@@ -97,7 +97,7 @@ public sealed class DashboardDataTests
         await app.Cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StateOfAPartition_IsShownForItsKeys_WhichCannotBeListed()
     {
         await using InspectedApp app = await InspectedApp.StartAsync<Turnstile>();

@@ -6,7 +6,7 @@ namespace Dike.TestCluster.Tests.Web;
 
 public sealed class DashboardStuckTests
 {
-    [Fact]
+    [SlowFact]
     public async Task Key_ShowsItsOwnWork_AndNoOtherKeys()
     {
         await using InspectedApp app = await InspectedApp.StartAsync(await StartAsync());
@@ -60,7 +60,7 @@ public sealed class DashboardStuckTests
         Assert.Matches("Only the oldest", stuck["gaps"]!.ToJsonString());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task PartitionThatIsDown_NeverLooksEmpty()
     {
         await using InspectedApp app = await InspectedApp.StartAsync(await StartAsync(ring => (ring.Partitions, ring.Replicas) = (1, 1)));
@@ -77,7 +77,7 @@ public sealed class DashboardStuckTests
         Assert.NotNull((await app.GetAsync("/key?ring=Inventory&key=mug", 503))["error"]);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task KeyOfATransactionInDoubt_ShowsItsLock_ThoughItsStateCannotBeRead()
     {
         await using InspectedApp app = await InspectedApp.StartAsync(await StartAsync(ring => (ring.Partitions, ring.Replicas) = (3, 1)));
@@ -94,7 +94,7 @@ public sealed class DashboardStuckTests
         Assert.NotNull(report["stateError"]);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Index_IsReadInPages_AndAWrongValueIsExplained()
     {
         await using InspectedApp app = await InspectedApp.StartAsync(await StartAsync());

@@ -8,7 +8,7 @@ public sealed class DashboardWorkflowTests
 {
     private const string List = "/dike/status/workflows?ring=Refund&phase=";
 
-    [Fact]
+    [SlowFact]
     public async Task List_FollowsTheStatus_InPages_AlsoAfterARestart()
     {
         await using RefundApp app = await RefundApp.StartAsync();
@@ -58,7 +58,7 @@ public sealed class DashboardWorkflowTests
         Assert.Equal("250", (string?)(await app.GetAsync("/dike/status/key?ring=Refund&key=done"))["report"]!["values"]!["result"]);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Buttons_AreOffByDefault_AndFollowThePolicy()
     {
         await using RefundApp app = await RefundApp.StartAsync();
@@ -94,7 +94,7 @@ public sealed class DashboardWorkflowTests
         Assert.Equal(WorkflowPhase.Cancelled, (await app.Cluster.Client.Refund("waiting").StatusAsync()).Phase);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task WrongAction_IsExplained_AndSendsNothing()
     {
         await using RefundApp app = await RefundApp.StartAsync();

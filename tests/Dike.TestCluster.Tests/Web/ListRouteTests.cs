@@ -23,7 +23,7 @@ public sealed partial class Memo
 
 public sealed class ListRouteTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(16)]
     public async Task Lists_StayWithinTheirTenant(int partitions)
@@ -70,7 +70,7 @@ public sealed class ListRouteTests
             Assert.Throws<InvalidOperationException>(() => app.App.MapDike<Memo>("/x", expose)).Message;
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Document_DescribesTheLists()
     {
         await using PurseApp app = await StartAsync(1);

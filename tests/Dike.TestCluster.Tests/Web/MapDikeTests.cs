@@ -14,7 +14,7 @@ public sealed class MapDikeTests
     private const string Echo = "/purses/a/echo-back";
     private const string Deposit = "/purses/a/deposit";
 
-    [Fact]
+    [SlowFact]
     public async Task Calls_AreAnswered_AndErrorsTellTheOutcome()
     {
         await using PurseApp app = await PurseApp.StartAsync(web => web.MapGet("/own", (IDikeClient dike) => dike.Purse("a").BalanceAsync()));
@@ -38,7 +38,7 @@ public sealed class MapDikeTests
         Assert.Matches("^50[34] .*'outcome':'Unknown'", await app.SendAsync(Deposit, "{'cents':1}", ("Idempotency-Key", "d2")));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Values_ComeBackAsTheyWereSent(bool hasGeneratedMetadata)
@@ -150,7 +150,7 @@ public sealed class MapDikeTests
             "Development", services => services.AddSingleton(cluster.Client).AddDikeProblemDetails(), web => web.MapDike<Purse>("/p", configure));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Pages_FollowTheirFilters_AndEndAtAByteBudget()
     {
         await using PurseApp app = await PurseApp.StartAsync(web =>

@@ -63,7 +63,7 @@ public sealed class MiddlewareTests
         Assert.Equal("data: \"||5\"", await FirstDataAsync(stream));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task InvalidRequest_WithAnIdempotencyKey_MayHaveRunBefore()
     {
         await using PurseApp app = await JarApp.StartAsync(web => web.MapDike<Jar>("/jars", api => api.Expose("Tip")).AllowAnonymous());
@@ -112,7 +112,7 @@ public sealed class MiddlewareTests
         Assert.Matches("^504 .*'code':'Canceled','outcome':'NotApplied'", await app.SendAsync("/jars/a/tip", "{'amount':5}"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Errors_KeepTheHeadersOfMiddleware()
     {
         await using PurseApp app = await JarApp.StartAsync(web =>

@@ -98,7 +98,7 @@ public sealed class ProblemDetailsTests
         Assert.Equal((503, "Unavailable", "NotApplied", "1"), unavailable.Summary);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Production", true)]
     [InlineData("Production", false)]
     [InlineData("Development", false)]

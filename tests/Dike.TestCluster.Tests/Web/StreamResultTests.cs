@@ -30,7 +30,7 @@ public sealed class StreamResultTests
         Assert.DoesNotContain("problem", await first.ReadToEndAsync().WaitAsync(Patience), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Events_ResumeAfterTheLastId_AcrossAFailover()
     {
         await using PurseApp app = await PurseApp.StartAsync();
@@ -54,7 +54,7 @@ public sealed class StreamResultTests
             async () => await app.Cluster.Client.PurseEvents("a").ReadAsync(new string('A', 8 << 20)).AnyAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("/rooms/a/events", "leave")]
     [InlineData("/rooms/a/events", "erase")]
     [InlineData("/own", "expire")]

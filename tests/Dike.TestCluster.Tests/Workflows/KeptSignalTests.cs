@@ -57,7 +57,7 @@ public sealed class KeptSignalTests : IAsyncLifetime
         Assert.Equal(WorkflowPhase.Completed, (await Meter.StatusAsync()).Phase);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("complete", "ended")]
     [InlineData("abandon", "ended")]
     [InlineData("terminate", "ended")]

@@ -68,7 +68,7 @@ public sealed class RefusedCommandTests : IAsyncDisposable
         Assert.Equal((WorkflowPhase.Completed, Taken, 100), ((await Bob.StatusAsync()).Phase, await Bob.StateAsync(), await PaidAsync()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Update_IsNotConfirmed_IfItsStateIsRefused()
     {
         await StartAsync();
@@ -183,7 +183,7 @@ public sealed class RefusedCommandTests : IAsyncDisposable
         Assert.Empty((await _cluster.Client.Admin.GetOutboxAsync()).Entries);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1_000)]
     [InlineData(1_001)]
     public async Task Retry_RaisesTheLimitOfSteps(int pages)

@@ -31,7 +31,7 @@ public sealed class WorkflowCancelTests : WorkflowCluster
         Assert.Equal((WorkflowPhase.Cancelled, 5), ((await Purchase.StatusAsync()).Phase, await LeftAsync()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DuringACharge_WaitsForIt()
     {
         Outside.Hold("charge ann");
@@ -43,7 +43,7 @@ public sealed class WorkflowCancelTests : WorkflowCluster
         Assert.Equal(("charge ann ok", 3), (await Purchase.WaitForBuyAsync(), await LeftAsync()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Abandon_GivesUpAHangingCall_AndCompensates()
     {
         Outside.Hold("charge ann");
@@ -79,7 +79,7 @@ public sealed class WorkflowCancelTests : WorkflowCluster
         Assert.Equal(5, await LeftAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BetweenCalls_StartsNoFurtherOne()
     {
         Outside.Hold("hotel");
@@ -91,7 +91,7 @@ public sealed class WorkflowCancelTests : WorkflowCluster
         Assert.Equal(["hotel", "undo hotel"], Outside.Calls);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OfParallelHelpers_StopsAll()
     {
         Outside.Hold("a1");

@@ -4,7 +4,7 @@ namespace Dike.TestCluster.Tests.Workflows;
 
 public sealed class WorkflowStepTests : WorkflowCluster
 {
-    [Fact]
+    [SlowFact]
     public async Task Purchase_ShowsWhatItWaitsFor_AndSurvivesItsLeader()
     {
         await ThenRunAsync(Purchase.StartBuyAsync(5));
@@ -23,7 +23,7 @@ public sealed class WorkflowStepTests : WorkflowCluster
         Assert.Equal(0, await LeftAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MonthWithoutASignal_Compensates_AndTheInstanceExpires()
     {
         await ThenRunAsync(Purchase.StartBuyAsync(2));
@@ -71,7 +71,7 @@ public sealed class WorkflowStepTests : WorkflowCluster
         Assert.Equal(["b1", "b2", "a1", "a2"], Outside.Calls);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task WhenAny_LosersSwallowNoSignal()
     {
         await DrillAsync(Drill.Race);

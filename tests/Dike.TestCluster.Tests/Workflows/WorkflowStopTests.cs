@@ -7,7 +7,7 @@ public sealed class WorkflowStopTests : JobCluster
 {
     private const double Hour = 3_600;
 
-    [Theory]
+    [SlowTheory]
     [InlineData(Plot.LostRace, "too late")]
     [InlineData(Plot.Timeout, "late, unknown")]
     public async Task WorkThatTakesTooLong_IsNotTriedAgain_AndCompensates(Plot plot, string result)
@@ -30,7 +30,7 @@ public sealed class WorkflowStopTests : JobCluster
         Assert.Equal(WorkflowStepOutcome.Cancelled, (await Job.StepsAsync())[0].Outcome);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Within_PassesTheInstancesCancelOn()
     {
         Outside.Down.Add("charge");
@@ -41,7 +41,7 @@ public sealed class WorkflowStopTests : JobCluster
         Assert.Equal(["release"], Outside.Calls);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Within_LimitsCompensationToo()
     {
         Outside.Down.Add("refund");
@@ -53,7 +53,7 @@ public sealed class WorkflowStopTests : JobCluster
         Assert.Equal(["release"], Outside.Calls);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CancelOfATask_TellsItsRunningAttempt()
     {
         Outside.Hold("charge");
@@ -65,7 +65,7 @@ public sealed class WorkflowStopTests : JobCluster
         Assert.Equal(["release"], Outside.Calls);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Cancel_BetweenAttempts_StartsNoFurtherOne_AndSaysThatItMayHaveHappened()
     {
         Outside.Down.Add("charge");
@@ -116,7 +116,7 @@ public sealed class WorkflowStopTests : JobCluster
         Assert.Equal(["first", "first", "refund", "one"], Outside.Calls);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HelperThatHasLostARace_TakesNoSignal()
     {
         Outside.Hold("slow");

@@ -23,7 +23,7 @@ public sealed class AskTests
         Assert.Equal((buyer, shelf), (await RepliesAsync(run), await run.Client.Shelf("key").LinesAsync()));
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Errand.Label, "<Sticker { Text = red, Size = 2 }>", "")]
     [InlineData(Errand.Pair, "<.1, 2.>", "")]
     [InlineData(Errand.Maybe, "<>", "")]

@@ -17,7 +17,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
 
     private BackupCondition[] Conditions => [.. _cluster.Nodes.Where(node => node.IsRunning).Select(ConditionOf)];
 
-    [Fact]
+    [SlowFact]
     public async Task SharedStore_GetsOneBackupPerInterval_AndLosesOnlyItsOwnOldOnes()
     {
         const string Old = "00000001-20000101T000000.000Z-0123456789abcdef.dikebak";
@@ -58,7 +58,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
         Assert.DoesNotContain(nodes.SelectMany(node => node.Warnings), text => text.Contains(folder, StringComparison.Ordinal));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("list", false)]
     [InlineData("put", false)]
     [InlineData("damage", false)]
@@ -133,7 +133,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
         await UntilAsync(() => _store.Puts > 0 && Conditions.All(one => one.Warning is null));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(400, 1)]
     [InlineData(400, 3)]
     [InlineData(-400, 1)]
@@ -171,7 +171,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
         Assert.Equal(2, _store.Puts);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LocalFolders_EachGetAWholeSeries_AndABrokenOneStopsNoOther()
     {
         Dictionary<string, MemoryStore> stores = [];

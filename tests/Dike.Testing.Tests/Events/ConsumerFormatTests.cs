@@ -62,7 +62,7 @@ public sealed class ConsumerFormatTests
         Assert.Equal(new Chimed(2, ""), _ear.Heard.Single().Data);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Restore_OfStatesWithoutEvents_ReachesAConsumerThatHadStartedOnTheEmptyRing()
     {
         await using DikeTestCluster source = await DikeTestCluster.StartAsync(Options<Bell>());

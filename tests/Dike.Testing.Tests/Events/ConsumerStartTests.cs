@@ -148,10 +148,10 @@ public sealed class ConsumerStartTests : ConsumerScript
         nodes: 3,
         partitions: 6);
 
-    [Fact]
+    [SlowFact]
     public Task Workload_WithALateStart_Passes() => new FeedWorkload(5).RunAsync();
 
-    [Fact]
+    [SlowFact]
     public Task FirstCommandThatGetsNoSlot_LogsNoStartWithoutARevision() => new FeedWorkload(8).RunAsync();
 
     private async Task AddHeldAsync()

@@ -12,7 +12,7 @@ public sealed class LostHistoryTests
 {
     private const int Group = 2;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("recover-partition")]
     [InlineData("go-on")]
     [InlineData("crash")]
@@ -83,7 +83,7 @@ public sealed class LostHistoryTests
         Assert.Empty(await feed.ReadHistoryAsync(fresh).ToArrayAsync());
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("recover-partition")]
     [InlineData("crash")]
     public Task FailoverMoveAndRestart_AfterALoss_EndNothing(string how) => RunAsync(how, async run =>

@@ -70,7 +70,7 @@ public sealed class ParkedEventTests : ConsumerScript
         Assert.True(await Admin.GetOutboxAsync() is { Entries: [], Problems: [] });
     });
 
-    [Fact]
+    [SlowFact]
     public async Task BelowTheLevel_NothingIsParkedRewoundOrStarted()
     {
         DikeTestClusterOptions options = new DikeTestClusterOptions { Nodes = 1, Services = Ear }.AddStateMachine<Bell>(ring => ring.Partitions = 1)

@@ -49,7 +49,7 @@ public sealed class HandlerLoggerTests : IDisposable
         Assert.Equal(["b: Sold message after 1", "a: Sold timer after 1", "a: Summed", "c: Summed"], _lines.Take());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(2)]
     public async Task Transactions_LogWhatCommits_OrTheCommandThatRefuses(int seed)

@@ -60,7 +60,7 @@ public sealed class HandlerSettingsTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BelowLevel7_TheCommandIsNotApplied_AndTakesNoDefault()
     {
         await using DikeTestCluster cluster = await StartAsync(node => node.Cluster.MaxFeatureLevel = 6);

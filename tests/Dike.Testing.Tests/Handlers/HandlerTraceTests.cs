@@ -30,7 +30,7 @@ public sealed class HandlerTraceTests
         Assert.Null(Assert.Single(lines.Traces).Trace);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StackTraceOfAHandler_HasTheTraceOfItsCaller()
     {
         using var lines = new RecordedLines { Category = NodeLog.Category };

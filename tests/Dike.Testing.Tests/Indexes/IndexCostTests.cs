@@ -24,7 +24,7 @@ public sealed class IndexCostTests
 
     public static MatrixTheoryData<Growing, bool> Inputs => new(Enum.GetValues<Growing>(), [false, true]);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Inputs))]
     public async Task EveryOperation_IsLinear(Growing input, bool isOnDisk)
     {

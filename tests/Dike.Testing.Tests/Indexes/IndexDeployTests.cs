@@ -31,7 +31,7 @@ public sealed class IndexDeployTests
         Assert.Empty(await ProblemsAsync(run));
     });
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public Task Index_Redefined_RefusesOldCallersAndCursors(bool isOnDisk) => RunAsync(3, async run =>
@@ -136,7 +136,7 @@ public sealed class IndexDeployTests
         Assert.Empty(await ProblemsAsync(run));
     });
 
-    [Fact]
+    [SlowFact]
     public async Task HeldFeatureLevel_RefusesLookUps_UntilItRises()
     {
         int? level = 3;
@@ -152,7 +152,7 @@ public sealed class IndexDeployTests
         Assert.Equal(1, await cluster.Client.BillPartitions().ByStage().CountAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(5, 1)]
     [InlineData(6, 2)]
     public async Task Store_GetsItsNewFormat_OnlyWhenNoEarlierReleaseCanReturn(int level, byte format)

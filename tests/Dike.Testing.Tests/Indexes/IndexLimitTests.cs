@@ -15,7 +15,7 @@ public sealed class IndexLimitTests
 {
     private static readonly string Title = new('t', 500);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task RepeatedBytes_PastTheLimit_AreRejected_AlsoInATransaction(bool isOnDisk)
@@ -36,7 +36,7 @@ public sealed class IndexLimitTests
         Assert.Equal(["a"], await cluster.Client.ArticlePartitions().ByTag("tag1").KeysAsync().ToListAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Items_MayReachTheLimit_HoweverTheyAreRolledBack()
     {
         await using DikeTestCluster cluster = await StartAsync<Idol>(isOnDisk: false, nodes: 1, node =>

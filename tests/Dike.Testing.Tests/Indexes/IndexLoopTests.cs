@@ -25,7 +25,7 @@ public sealed class IndexLoopTests : SplitCluster
         Assert.Equal(descends ? Enumerable.Reverse(_wares) : _wares, met);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(100, 100)]
     [InlineData(1_100, 1_100 + 1_024)]
     public async Task Loop_ThatCreatesKeys_Ends(int wares, int turns)
@@ -65,7 +65,7 @@ public sealed class IndexLoopTests : SplitCluster
         Assert.Contains($"key '{_wares[0]}'", failed.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Loop_OutlastsASplitAndAChangeOfLeader()
     {
         await FillAsync(200, partitions: 1, nodes: 3);

@@ -16,7 +16,7 @@ public sealed class IndexOrderTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
-    [Fact]
+    [SlowFact]
     public async Task Numbers_SortByValue()
     {
         await CheckAsync(All.Flag(), All.Flag, value => new(Flag: value), true, false);
@@ -34,7 +34,7 @@ public sealed class IndexOrderTests : IAsyncLifetime
             1.5m, 1.50m, 10, 9.99m, -1.5m, -1.500m, -1.49m, -1, -2, 0, decimal.Negate(0.0m), 1e-28m, -1e-28m, decimal.MaxValue, decimal.MinValue);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Times_SortByTheirInstant()
     {
         var noon = new DateTimeOffset(2025, 1, 1, 12, 0, 0, TimeSpan.Zero);

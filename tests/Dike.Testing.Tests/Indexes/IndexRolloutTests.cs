@@ -22,7 +22,7 @@ public sealed class IndexRolloutTests
         ["tiered"] = new(machines => machines.Add<TieredWallet>(), dike => [dike.TieredWalletPartitions().BySpent(["basic", "gold"]).From(2)]),
     };
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("bare", "indexed", false)]
     [InlineData("bare", "indexed", true)]
     [InlineData("indexed", "bare", true)]
@@ -71,7 +71,7 @@ public sealed class IndexRolloutTests
         Assert.Equal(0, run.Switches);
     });
 
-    [Fact]
+    [SlowFact]
     public Task IndexedMember_ThatAMethodConverts_IsKeptOut_UntilAllNodesStop() => RunAsync(3, async run =>
     {
         await run.RollAsync(Builds["indexed"].Install, run.Nodes);

@@ -15,7 +15,7 @@ public sealed class ListModelTests
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Pick(quick: 4, full: 40))];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public async Task LookUps_MatchTheModel(int seed)
     {

@@ -7,7 +7,7 @@ public sealed class ListPageTests
 {
     private const int Posts = 2_000;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, false)]
     [InlineData(16, false)]
     [InlineData(2, true)]

@@ -8,7 +8,7 @@ public sealed class MeasureRunTests
     private static readonly MeasureOptions Small = new() { RecoveryRuns = 3, HoldMs = 2_000, Sizes = [3], HeapHours = 0.05, IdleGroups = 60, Parallel = 2 };
     private static readonly Lazy<IdleMeasure[]> Idle = new(() => [.. IdleMeasurement.Run(Small)]);
 
-    [Fact]
+    [SlowFact]
     public void Run_Recovery_EveryDisturbanceEndsInTime()
     {
         RecoveryMeasure[] measures = [.. RecoveryMeasurement.Run(Small)];
@@ -22,7 +22,7 @@ public sealed class MeasureRunTests
         Assert.True(measures[0].P50Ms > measures[3].P50Ms, $"{measures[0]} {measures[3]}");
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_RecoveryTwice_SameFigures() => Assert.Equal([.. RecoveryMeasurement.Run(Small)], [.. RecoveryMeasurement.Run(Small with { Parallel = 1 })]);
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class MeasureRunTests
         Assert.InRange(many.Ms, 1, 1_000);
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_Heap_CountsWhatWasDone()
     {
         HeapMeasure heap = HeapMeasurement.Run(Small, warmUpMinutes: Tier.Pick(quick: 1, full: HeapMeasurement.WarmUpMinutes));

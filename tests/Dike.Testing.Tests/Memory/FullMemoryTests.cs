@@ -109,7 +109,7 @@ public sealed class FullMemoryTests : IAsyncDisposable
         Assert.Equal(0, _cluster.Cluster.Replicas.Sum(replica => replica.Applier.Sessions.Idempotency.Count));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Restore_FailsWithTheCause_AndCanBeRepeated()
     {
         await StartAsync();

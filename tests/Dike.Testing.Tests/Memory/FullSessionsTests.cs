@@ -16,7 +16,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(true, 7)]
     [InlineData(false, 6)]
     public async Task FullSessions_RefuseWithoutApplying_AndExpireWithoutACommand(bool isComputed, int level)
@@ -38,7 +38,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
         await _cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FullSessions_StillTakeACommandThatFreesAResult()
     {
         await StartAsync(FeatureLevels.Background);

@@ -5,7 +5,7 @@ namespace Dike.Testing.Tests.Outbox;
 /// <summary>A cluster that is held at level 6 may have nodes of release 0.4, and must write nothing that they cannot read.</summary>
 public sealed class BelowLevel7Tests
 {
-    [Fact]
+    [SlowFact]
     public async Task DeclinedEffect_IsNotMarked_AndAStopIsNotApplied()
     {
         await using DikeTestCluster cluster = await StartAsync(new Decliner(), () => 6);

@@ -207,7 +207,7 @@ public sealed class EffectControlTests
         Assert.Equal(new EffectResult(id, "No.") { MayHaveHappened = false, Code = expected }, result);
     });
 
-    [Fact]
+    [SlowFact]
     public async Task BelowLevel7_ALimitedEffectWaits_AndOptionsAreRefused()
     {
         int level = 6;

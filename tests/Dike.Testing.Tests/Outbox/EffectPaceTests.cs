@@ -79,7 +79,7 @@ public sealed class EffectPaceTests
         Assert.Equal(50, office.Calls.Count(call => call.Key.Length == 1));
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("kill", true)]
     [InlineData("kill", false)]
     [InlineData("pause", true)]

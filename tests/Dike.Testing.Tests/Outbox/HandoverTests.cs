@@ -9,7 +9,7 @@ namespace Dike.Testing.Tests.Outbox;
 
 public sealed class HandoverTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     public Task StopAndLeadershipsReturn_RepeatNothing(int nodes) => RepeatsNothingAsync(nodes, async (run, office) =>
@@ -29,10 +29,10 @@ public sealed class HandoverTests
         await run.Cluster.StartAsync(run.Nodes);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Transfer_RepeatsNothing() => RepeatsNothingAsync(3, TransferAsync);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public Task Move_RepeatsNothing(bool movesLeader) => RepeatsNothingAsync(3, async (run, office) =>
@@ -46,7 +46,7 @@ public sealed class HandoverTests
         await run.Cluster.UntilAsync("the move", () => source.Replicas.Count(one => one.Machine == nameof(Mailer)) == 2);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Deploy_RepeatsNothing() => RepeatsNothingAsync(3, async (run, _) =>
     {
         await run.RollAsync(Build<NextMailer>, run.Nodes);
@@ -74,7 +74,7 @@ public sealed class HandoverTests
         Assert.InRange(office.Now - start, 5, 5.5);
     });
 
-    [Fact]
+    [SlowFact]
     public Task HandoverThatIsCalledOff_LetsWorkContinue() => RepeatsNothingAsync(3, async (run, office) =>
     {
         GroupCore leader = office.Leader.Replicas.First(one => one.IsLeader && one.Machine == nameof(Mailer));

@@ -11,7 +11,7 @@ namespace Dike.Testing.Tests.Outbox;
 
 public sealed class MessageTests
 {
-    [Fact]
+    [SlowFact]
     public Task DeadTarget_DelaysNoOther_AndGetsAllInOrderWhenItReturns() => RunAsync(3, async run =>
     {
         RingRoute ring = (await run.Client.Admin.CreateRingAsync("Safe", 3, 1, "lone")).Rings.Single(one => one.Name == "lone");

@@ -13,7 +13,7 @@ public sealed class OriginTests
 {
     private const string Fixture = "format5-origins.dikebak";
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(2, false)]
     [InlineData(6, true)]
     public async Task Restore_RepeatsEveryCallUnderItsFirstId(int partitions, bool inTransaction)

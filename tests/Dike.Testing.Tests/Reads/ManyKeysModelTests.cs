@@ -14,7 +14,7 @@ public sealed class ManyKeysModelTests
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, Tier.Pick(quick: 4, full: 40))];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public async Task Reads_MatchTheModel(int seed)
     {

@@ -9,7 +9,7 @@ namespace Dike.Testing.Tests.Reads;
 
 public sealed class ManyKeysTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, 100, 1)]
     [InlineData(16, 1, 1)]
     [InlineData(16, 200, 16)]
@@ -70,7 +70,7 @@ public sealed class ManyKeysTests
         Assert.Matches("Author.Portrait of key 'a'.*not-found", Assert.Throws<CommandRejectedException>(() => missing.Value).Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task WithoutAQuorum_TheReadFailsWhole_UnlessItIsStale()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Scores>();

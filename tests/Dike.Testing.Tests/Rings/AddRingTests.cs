@@ -89,7 +89,7 @@ public sealed class AddRingTests
         Assert.Equal([1L << 30, 256 << 20, 64 << 20], [limits.IdempotencyBytesFor(1), limits.IdempotencyBytesFor(4), limits.IdempotencyBytesFor(64)]);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(null, "Page 2x3")]
     [InlineData(8, "Page 8x3")]
     public async Task Restore_ChoosesTheCount_KeepsTheDeclaredReplicas_AndPausesNewRings(int? raised, string expected)
@@ -130,7 +130,7 @@ public sealed class AddRingTests
         Assert.Matches("WaitForRestore.*Nothing was restored", error.Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Leaders_MeetOnOneNode_AndStayTogetherAfterItIsLost()
     {
         await using var cluster = await DikeTestCluster.StartAsync(Options().AddRing<Page>().AddRing<Bell>().AddUniqueValues());
@@ -180,7 +180,7 @@ public sealed class AddRingTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BusyRing_IsToldToGrow_AfterFiveMinutes()
     {
         await using var cluster = await DikeTestCluster.StartAsync(Options(SlowDown, nodes: 1).AddRing<Bell>());

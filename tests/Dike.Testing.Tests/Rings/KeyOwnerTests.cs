@@ -24,7 +24,7 @@ public sealed class KeyOwnerTests
         Assert.Equal(16, await cluster.Client.Donor("a").TotalAsync(Token));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Repeat_AtTheNextLeader_RunsOnlyIfTheFirstCallWasLost()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Donor>();

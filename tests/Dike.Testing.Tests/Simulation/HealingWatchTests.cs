@@ -76,7 +76,7 @@ public sealed class HealingWatchTests
         Assert.Equal(goesOnCounting ? 7 : (long?)null, HealingWatch.AfterChange(7, 7 + waitedUs, areConnected));
 
     /// <summary>A group that does not wait for its disks is left as a chain: all three are needed, and only the one in doubt reaches all.</summary>
-    [Fact]
+    [SlowFact]
     public void Run_ChainWhoseMiddleIsInDoubt_RecoversInTime() => Assert.Null(Simulator.Run(SwarmPlans.Draw(90_000_571, PlanLimits.None)).Failure);
 
     private long Recovery()

@@ -72,7 +72,7 @@ public sealed class MemoryWatchTests
     }
 
     /// <summary>The simulated machine has no states that large, so somebody says that there are.</summary>
-    [Fact]
+    [SlowFact]
     public void RunSpoiled_LargeStatesAreSetAside_Fails()
     {
         RunResult result = Simulator.RunSpoiled(Plan, world => world.Time.At(MiddleUs, () => world.Observer.Memory.Sample(Aside, 0, MiddleUs, 100_000)));

@@ -168,7 +168,7 @@ public sealed class RunObserverTests
         Assert.Contains("'calls of clients' of node ", result.Failure, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_LeaderDiesAndNothingElse_RecoveryIsMeasuredFromItsEnd()
     {
         // Whoever leads group 1 leads nothing else here; of three crashes one hits it, and a plan with three faults would measure nothing.

@@ -8,7 +8,7 @@ public sealed class SimulatorTests
 {
     public static TheoryData<string> Kinds => [.. Enum.GetValues<FaultKind>().Select(kind => kind.ToString())];
 
-    [Fact]
+    [SlowFact]
     public void Run_SamePlanTwice_SameTraceAndSameText()
     {
         List<string> first = [];
@@ -23,7 +23,7 @@ public sealed class SimulatorTests
         Assert.Equal((one.Events, one.VirtualMs, one.Acknowledged), (two.Events, two.VirtualMs, two.Acknowledged));
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_WithAndWithoutText_SameTrace()
     {
         RunResult told = Simulator.Run(Mixed(8), static _ => { });
@@ -31,7 +31,7 @@ public sealed class SimulatorTests
         Assert.Equal(told.TraceHash, Simulator.Run(Mixed(8)).TraceHash);
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_AnotherSeed_AnotherTrace() => Assert.NotEqual(Simulator.Run(Mixed(7)).TraceHash, Simulator.Run(Mixed(9)).TraceHash);
 
     [SampledTheory]
@@ -59,7 +59,7 @@ public sealed class SimulatorTests
         Assert.All(ends, end => Assert.Matches(@"\) (= -?\d+|was rejected|failed) of client ", end));
     }
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Kinds))]
     public void Run_PlanWithOneKind_TheKindFires(string kind)
     {
@@ -147,7 +147,7 @@ public sealed class SimulatorTests
         Assert.Null(result.Invalid);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(3)]
     public void RunSpoiled_StoreForgetsWhatItReportedAsSynced_IsFound(int nodes)
@@ -178,7 +178,7 @@ public sealed class SimulatorTests
     }
 
     /// <summary>With the last member of a group down for seconds more, nothing could recover in time.</summary>
-    [Fact]
+    [SlowFact]
     public void Run_NodeStopsOnlyWhenTheFaultsAreOver_IsStartedAtOnce()
     {
         List<string> lines = [];

@@ -12,7 +12,7 @@ public sealed class TransactionWorkloadTests
         "seed=5 nodes=3 replicas=3 groups=3 clients=2 commands=60 snapshot=12 until=16000 transactions=60 "
         + "faults=crash@2000+800:n0,v2;full-partition@4000+2000:v2;crash-all@8000+3500;wiped-disk@13000+500:n1");
 
-    [Fact]
+    [SlowFact]
     public void Run_UnderFaults_CommitsAndAbortsTransactionsAndReplacesAMember()
     {
         SimulatedWorld? world = null;

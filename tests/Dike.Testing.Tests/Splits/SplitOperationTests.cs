@@ -56,7 +56,7 @@ public sealed class SplitOperationTests : SplitCluster
         Assert.Equal(4, await PartitionsAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task NewPartitions_SpreadOverFiveNodes_AndTheOldOneIsDeleted(bool isOnDisk)
@@ -109,7 +109,7 @@ public sealed class SplitOperationTests : SplitCluster
         Assert.Single((await Admin.GetOutboxAsync()).Entries);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RunningEffectWithMaxAttempts_IsNotCutOff()
     {
         await StartAsync();
@@ -127,7 +127,7 @@ public sealed class SplitOperationTests : SplitCluster
         Assert.Equal(7, await Client.Stall("a").StockAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BackupOfASplitRing_NamesTheSplitThatItsRestoreNeeds()
     {
         await StartAsync();
@@ -253,7 +253,7 @@ public sealed class SplitOperationTests : SplitCluster
     }
 
     /// <summary>In this seed the last event of an upgrade is the removal of a node that is down.</summary>
-    [Fact]
+    [SlowFact]
     public Task RemovedNode_NoLongerHoldsTheLevelBack() => Workloads.GrowthWorkload.Draw(600324).RunAsync();
 
     [Theory]

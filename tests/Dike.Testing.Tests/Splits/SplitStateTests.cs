@@ -11,7 +11,7 @@ namespace Dike.Testing.Tests.Splits;
 public sealed class SplitStateTests : SplitCluster
 {
     /// <summary>In these seeds a transaction's form from before the split still holds its idempotency key when the new form arrives.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(401919)]
     [InlineData(500349)]
     public Task IdempotentTransaction_UnderWayInAnotherRing_IsNotTakenForAReuse(int seed) => Workloads.GrowthWorkload.Draw(seed).RunAsync();
@@ -80,7 +80,7 @@ public sealed class SplitStateTests : SplitCluster
         await AssertStocksAsync(11);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task IdempotencyKey_OfATransaction_ReplaysItsResults_AfterEachSplit(bool isOnDisk)
@@ -106,7 +106,7 @@ public sealed class SplitStateTests : SplitCluster
         }
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task UniqueValues_StayTaken_AlsoAfterASplitOfTheRegistry(bool isOnDisk)
@@ -128,7 +128,7 @@ public sealed class SplitStateTests : SplitCluster
         Assert.Equal("rival k03", await Client.MemberPartitions().OwnerOfEmailAsync("k03@shop"));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task ErasedKeys_StayErased_AndAPurgeRemovesTheirData(bool isOnDisk)

@@ -58,7 +58,7 @@ public sealed class SplitWorkTests : SplitCluster
         Assert.Equal([Keys[0]], await Client.DayPassPartitions().KeysAsync().ToArrayAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task FailingEffects_KeepTheirIds_AndSucceedOnce(bool isOnDisk)
@@ -149,7 +149,7 @@ public sealed class SplitWorkTests : SplitCluster
         Assert.Equal(Keys, await results);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Workflows_KeepASignalThatCameBeforeTheirStart()
     {
         await StartAsync<Intake>();
@@ -178,7 +178,7 @@ public sealed class SplitWorkTests : SplitCluster
     }
 
     /// <summary>A script runs on the cluster's loop, so its calls can begin in every phase.</summary>
-    [Fact]
+    [SlowFact]
     public Task Commands_DuringASplit_WaitAndRunOnce() => DeployScript.RunAsync(
         3,
         async run =>

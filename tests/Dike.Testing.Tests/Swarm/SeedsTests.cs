@@ -13,7 +13,7 @@ public sealed class SeedsTests
 
     private static readonly long SpoiledSeed = From + 2;
 
-    [Fact]
+    [SlowFact]
     public async Task RunAsync_FixedSeeds_AreClean()
     {
         SwarmSummary summary = await RunAsync(Seeds, Canary.IsAsked ? Canary.Spoil(Simulator.Run, SpoiledSeed) : Simulator.Run);
@@ -23,7 +23,7 @@ public sealed class SeedsTests
         Assert.Contains(summary.Statistics.RareBranches, count => count.Seeds > 0);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RunAsync_WithTheCanary_Fails()
     {
         SwarmSummary summary = await RunAsync(3, Canary.Spoil(Simulator.Run, SpoiledSeed));
@@ -57,7 +57,7 @@ public sealed class SeedsTests
     }
 
     /// <summary>When the faults end a change is under way that leaves n0 and n1 as members, and what n0 has sent to n1 is held up for two more seconds.</summary>
-    [Fact]
+    [SlowFact]
     public void Run_MembersChangeToThoseWhoseLinkIsStillClogged_IsClean()
     {
         FaultPlan plan = PlanText.Parse(

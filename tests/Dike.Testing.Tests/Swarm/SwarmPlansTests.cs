@@ -124,7 +124,7 @@ public sealed class SwarmPlansTests
     public void Draw_EverySeed_WrapsItsLogsThreeTimes() =>
         Assert.All(Drawn, plan => Assert.True(plan.Commands * 0.6 / plan.Groups / plan.SnapshotEverySlots >= 3, PlanText.Write(plan)));
 
-    [Fact]
+    [SlowFact]
     public void Draw_EverySeed_LeavesSyncedDataOnAMajorityOfEveryGroup()
     {
         foreach (FaultPlan plan in Drawn)

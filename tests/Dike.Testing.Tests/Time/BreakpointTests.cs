@@ -18,7 +18,7 @@ public sealed class BreakpointTests
         Handler,
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, Stop.Leader)]
     [InlineData(1, Stop.Handler)]
     [InlineData(3, Stop.Leader)]
@@ -129,7 +129,7 @@ public sealed class BreakpointTests
         Assert.DoesNotContain("applied", error.Message, StringComparison.Ordinal);
     });
 
-    [Fact]
+    [SlowFact]
     public Task NodeThatNeverResumes_IsReplacedInTheEnd() => RunAsync(3, async (run, _) =>
     {
         VirtualNode leader = LeaderOf(run);

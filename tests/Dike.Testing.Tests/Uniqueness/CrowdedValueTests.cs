@@ -12,7 +12,7 @@ public sealed class CrowdedValueTests
 {
     private const int Crowd = 40;
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0)]
     [InlineData(1)]
     public Task Value_IsFreeAsSoonAsItsLastHolderLeaves(int left) => DeployScript.RunAsync(3, async run =>
@@ -98,7 +98,7 @@ public sealed class CrowdedValueTests
     });
 
     /// <summary>The first row has ten times the crowded values. The others have ten times the holders, in listed and in crowded claims.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(6, Crowd, 60, Crowd)]
     [InlineData(20, 3, 20, 30)]
     [InlineData(2, Crowd, 2, 10 * Crowd)]

@@ -9,7 +9,7 @@ namespace Dike.Testing.Tests.Uniqueness;
 
 public sealed class DeclaredUniqueTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(16)]
     public async Task Rivals_OneWinsEachValue_AndTheOthersLeaveNoKey(int partitions)
@@ -163,7 +163,7 @@ public sealed class DeclaredUniqueTests
         Assert.Null(await dike.MemberPartitions().OwnerOfEmailAsync("3"));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1)]
     [InlineData(16)]
     public async Task LargestTransaction_RotatesItsValues_AndRefusesToShareOne(int partitions)
@@ -254,7 +254,7 @@ public sealed class DeclaredUniqueTests
         Assert.Equal(["ann: Sets a@b"], lines.Take());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Restore_WithOrWithoutTheClaims_KeepsTheValuesTaken(bool hasClaims)
@@ -275,7 +275,7 @@ public sealed class DeclaredUniqueTests
         Assert.Equal("7", await cluster.Client.MemberPartitions().OwnerOfEmailAsync("7@b"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Claim_OfALongValueIsSmall_AndAFullNodeTakesNone()
     {
         var heap = new FakeHeap();

@@ -7,7 +7,7 @@ namespace Dike.Testing.Tests.Uniqueness;
 
 public sealed class UniqueDeployTests
 {
-    [Fact]
+    [SlowFact]
     public Task RuleOnExistingData_ReportsDuplicates_UntilTheyAreFixed() => DeployScript.RunAsync(3, async run =>
     {
         IDikeClient dike = run.Client;

@@ -107,7 +107,7 @@ public sealed class UniqueTests
         await Assert.ThrowsAsync<CommandRejectedException>(() => SignUpAsync(dike, "cy", "a@b"));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OwnerThatReturns_RacesWithARival_AndOnlyOneHasTheValue()
     {
         await using DikeTestCluster cluster = await StartAsync();

@@ -224,7 +224,7 @@ public sealed class WatchTests
         Assert.All(viewers, viewer => Assert.Equal([0, 1 << 20], viewer.Seen));
     });
 
-    [Fact]
+    [SlowFact]
     public async Task TestCluster_BecomesIdle_AndSkipsTime_BesideAWatch()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<Dial>();

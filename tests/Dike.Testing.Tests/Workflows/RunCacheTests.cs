@@ -95,7 +95,7 @@ public sealed class RunCacheTests : IAsyncLifetime
         Assert.Equal(2 * LongEnough, await tally.WaitForCountAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LargeLocals_StayWithinTheLimit_AndOnlyIdleRunsMakeRoom()
     {
         const int LocalBytes = ResidentBytes / 5;

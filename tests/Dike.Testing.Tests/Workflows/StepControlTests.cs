@@ -44,7 +44,7 @@ public sealed class StepControlTests
         Assert.DoesNotContain("%2", failure.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Parent_SeesTheCode_AndTriesItsChildAgain()
     {
         var bank = new ScriptedBank("later", "later", null);
@@ -74,7 +74,7 @@ public sealed class StepControlTests
         Assert.Equal(WorkflowPhase.Cancelled, (await cluster.Client.CardPayment("key").StatusAsync()).Phase);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Cancel_ReachesAnAttemptWithHeartbeats()
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync<LongCopy>(nodes: 1);

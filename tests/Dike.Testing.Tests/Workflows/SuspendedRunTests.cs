@@ -9,7 +9,7 @@ public sealed class SuspendedRunTests
 {
     public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(3, 30))];
 
-    [Theory]
+    [SlowTheory]
     [MemberData(nameof(Seeds))]
     public void DrawnWorkflows_GiveTheSameResults(int seed)
     {
@@ -27,7 +27,7 @@ public sealed class SuspendedRunTests
         Assert.InRange(continued, 500, int.MaxValue);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public void WorkflowThatChangesItsValues_GivesTheSameResults(int seed)
     {
@@ -44,7 +44,7 @@ public sealed class SuspendedRunTests
         Assert.InRange(continued, 150, int.MaxValue);
     }
 
-    [Fact]
+    [SlowFact]
     public void WorkflowOverTheLimitOfSteps_FailsAlike()
     {
         var replicas = new Triplets<Tally>(new Random(1));

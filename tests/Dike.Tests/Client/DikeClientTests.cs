@@ -306,7 +306,7 @@ public sealed class DikeClientTests
         Assert.Matches($@"{dead}: (no connection yet \()?Connection refused", e.Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ConnectAsync_NodeRefuses_IsAConfigurationErrorWithItsReason()
     {
         await using var node = new ScriptedNode("a") { Refusal = "node 'a' belongs to cluster 'orders', not to 'billing'" };

@@ -13,7 +13,7 @@ public sealed class EditSequenceTests
 {
     private const int BuildCount = 5;
 
-    [Fact]
+    [SlowFact]
     public void EveryValue_ArrivesRightOrIsRefused()
     {
         int first = int.TryParse(Environment.GetEnvironmentVariable("DIKE_FIRST_SEED"), out int given) ? given : 1;

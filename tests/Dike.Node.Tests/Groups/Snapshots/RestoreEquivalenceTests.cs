@@ -113,7 +113,7 @@ public sealed class RestoreEquivalenceTests
     }
 
     /// <summary>The hash alone would find any change; here it fits, so that the reader itself has to.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(null)]
     [InlineData(1)]
     public void Load_AnyByteChangedUnderAFittingHash_IsRefusedOrReadButNothingElse(int? levelAt)

@@ -53,7 +53,7 @@ public sealed class ZonedCronTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public void EveryZone_RunsThroughEachChangeOfThreeYears()
     {
         int changes = 0;

@@ -6,7 +6,7 @@ namespace Dike.Node.Tests.Groups.Transactions;
 public sealed class TransactionScheduleTests
 {
     /// <summary>A failure names its seed, for <c>new TransactionSchedule(seed, level).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(0, "Prepare", "Ask")]
     [InlineData(FeatureLevels.FastTransactions, "Prepare of attempts", "Abandon of attempts", "Commit", "Abandon")]
     public void Run_ManySeeds_EveryHistoryIsStrictlySerializableAndNoLockIsLeft(int level, params string[] letters)

@@ -9,7 +9,7 @@ public sealed class DrawnScriptTests
 {
     public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(6, 40)).Append(41)];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public async Task DrawnWorkflows_KeepTheRuleOfACancel_AndTheMoneyAddsUp(int seed)
     {

@@ -7,7 +7,7 @@ public sealed class DrawnUpdateTests
 {
     public static TheoryData<int> Seeds { get; } = [.. Enumerable.Range(1, Tier.Pick(3, 30))];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Seeds))]
     public void EveryCaller_IsAnswered_AndReplicasAgree(int seed)
     {

@@ -25,7 +25,7 @@ internal sealed partial class Shopper
 /// <summary>Updates from callers that cannot wait: transactions, and the requests of machines.</summary>
 public sealed class UpdateSenderTests : BasketCluster
 {
-    [Fact]
+    [SlowFact]
     public async Task Transaction_GetsAReplyThatComesAtOnce()
     {
         await Basket.StartFillAsync();

@@ -45,7 +45,7 @@ public sealed class WorkflowStartTests : IAsyncLifetime
         Assert.Equal(0, await _cluster.Client.DigestPartitions().CountAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Waiter_GetsTheOutcomeOfItsOwnInstance()
     {
         await Digest.StartCollectAsync("first");

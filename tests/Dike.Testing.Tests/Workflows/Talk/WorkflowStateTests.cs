@@ -24,7 +24,7 @@ public sealed class WorkflowStateTests : BasketCluster
         Assert.Equal(0, await Cluster.Client.BasketPartitions().ByPhase(BasketPhase.Open).CountAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task StateOfAFailure_StaysUntilARetryTakesItBack(bool fromStart)

@@ -119,7 +119,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
         Assert.Equal([1, 4], await Basket.UpdateAsync(new AddItem(4)));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task UpdateThatAFailureHoldsUp_HasAnUnknownOutcome_AndItsKeyGetsTheAnswer()
     {
         await Basket.StartFillAsync();
@@ -167,7 +167,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
         Assert.Equal([1, 2, 3], await Basket.UpdateAsync(new AddItem(3)));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task CallerThatTimesOut_GetsTheAnswerWithItsIdempotencyKey()
     {
         await Basket.StartFillAsync();
