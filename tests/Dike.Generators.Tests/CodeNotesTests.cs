@@ -61,6 +61,8 @@ public sealed class CodeNotesTests : IDisposable
             "N has a JSON converter or JsonRequired"),
         ("public sealed record T([property: System.Text.Json.Serialization.JsonConverter("
             + "typeof(System.Text.Json.Serialization.JsonStringEnumConverter))] DayOfWeek Day);", None),
+        ("public sealed record T([property: System.Text.Json.Serialization.JsonPropertyName(\"first\")] int A, int B);", None),
+        ("public sealed record T([property: System.Text.Json.Serialization.JsonPropertyName(\"b\")] int A, int B);", "A has the name of B in JSON"),
     ];
 
     private static readonly string Library = Helpers + "public sealed record Box<V>(V Value);"
@@ -120,6 +122,22 @@ public sealed class CodeNotesTests : IDisposable
         Assert.Equal("--unchecked Card --unchecked Secret", guard.Waivers);
         Assert.Null(new ArgumentGuard(schema, arguments, new(SkipsValidation: false, ["Card", "Secret"])).Refusal);
         Assert.DoesNotContain(" code ", contract.Schema.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Guard_RefusesAnEnum_WhoseNamesInJsonMeanOtherValues()
+    {
+        MachineContract contract = MachineProbe.Of(
+            Consumer.Of("""
+                public enum Plan { Trial, [System.Text.Json.Serialization.JsonStringEnumMemberName("trial")] Paid }
+                [StateMachine] public partial class M { [Command] public void Put(Plan plan, DayOfWeek day) { } }
+                """).Load(),
+            "M").Contract;
+        var schema = MachineSchema.Parse(contract.Published + "# M code-noted | true\n", "M");
+
+        var guard = new ArgumentGuard(schema, new LayoutReader(schema, schema).Arguments(schema.Sheet.Methods.Single()), WaivedChecks.None);
+
+        Assert.EndsWith("run. Plan: Paid has the name of Trial in JSON.", guard.Refusal, StringComparison.Ordinal);
     }
 
     private static CSharpCompilation Project(string source) => Consumer.Compile(source).WithAssemblyName("Library");

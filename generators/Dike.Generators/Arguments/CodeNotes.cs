@@ -13,6 +13,8 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
 {
     private const string Serialization = "System.Text.Json.Serialization";
 
+    private static readonly string[] Renames = [Serialization + ".JsonPropertyNameAttribute", Serialization + ".JsonStringEnumMemberNameAttribute"];
+
     public IEnumerable<SchemaNote> Find()
     {
         IEnumerable<ITypeSymbol> parameters = machine.Handlers
@@ -23,7 +25,9 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
         // The node makes a converted value with its converter, so only the surrogate must be plain.
         IEnumerable<SchemaNote> notes =
             from shape in machine.Types.Reach(parameters)
-            let code = shape.Object is { } made ? FindCode((INamedTypeSymbol)shape.Type, [.. made.Members]) : null
+            let code = shape.Object is { } made ? FindCode((INamedTypeSymbol)shape.Type, [.. made.Members])
+                : shape.Type.TypeKind == TypeKind.Enum ? FindSwappedName([.. shape.Type.GetMembers().OfType<IFieldSymbol>()])
+                : null
             where code is not null
             select new SchemaNote(SchemaNote.Code, ContractLines.NameOf(shape.Type), code);
         return notes.Distinct().OrderBy(note => note.Place, StringComparer.Ordinal);
@@ -58,6 +62,20 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
     private static bool NamesConverter(INamedTypeSymbol? attribute) => attribute is not null
         && (SymbolNames.Is(attribute, Serialization + ".JsonConverterAttribute") || NamesConverter(attribute.BaseType));
 
+    /// <summary>The tools go by the names in C#, so they would take one member's name in JSON for another member.</summary>
+    private static string? FindSwappedName(ISymbol[] members)
+    {
+        IEnumerable<string> swaps =
+            from member in members
+            from attribute in member.GetAttributes()
+            where attribute.AttributeClass is { } kind && Array.Exists(Renames, rename => SymbolNames.Is(kind, rename))
+            let name = attribute.ConstructorArguments.FirstOrDefault().Value as string
+            from other in members
+            where other.Name != member.Name && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)
+            select $"{member.Name} has the name of {other.Name} in JSON";
+        return swaps.FirstOrDefault();
+    }
+
     /// <summary>It gets an object that has passed the other constructors.</summary>
     private static bool IsCopy(IMethodSymbol constructor) => constructor.Parameters.Length == 1
         && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type.OriginalDefinition, constructor.ContainingType.OriginalDefinition);
@@ -88,8 +106,13 @@ internal sealed class CodeNotes(MachineShape machine, Compilation compilation)
             return "it has code in OnDeserialized";
         }
 
-        IEnumerable<ISymbol> declarations = levels.SelectMany(level => members.SelectMany(member => level.GetMembers(member.Name)).Prepend(level));
-        if (declarations.FirstOrDefault(declaration => declaration.GetAttributes().Any(ChecksJson)) is { } checkedInJson)
+        ISymbol[] declarations = [.. levels.SelectMany(level => members.SelectMany(member => level.GetMembers(member.Name)))];
+        if (FindSwappedName(declarations) is { } swap)
+        {
+            return swap;
+        }
+
+        if (levels.Concat(declarations).FirstOrDefault(declaration => declaration.GetAttributes().Any(ChecksJson)) is { } checkedInJson)
         {
             return $"{checkedInJson.Name} has a JSON converter or JsonRequired";
         }

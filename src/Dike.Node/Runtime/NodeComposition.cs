@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Network;
 using Dike.Node.Replicated;
@@ -124,7 +125,7 @@ internal static class NodeComposition
 
         void OnCostly(HandlerCall call, int bytes)
         {
-            if (costly.TryAdd((call.Machine.Name, call.Method), true))
+            if (call.Machine.Name != DirectoryMachine.WireName && costly.TryAdd((call.Machine.Name, call.Method), true))
             {
                 NodeLog.CheckIsCostly(logger, name, call.Machine.Name, call.Machine.Find(call.Method)!.Name, bytes, call.Key);
             }

@@ -32,8 +32,8 @@ internal sealed class ArgumentGuard
         bool isNoted = schema.Notes(SchemaNote.CodeIsNoted.Kind).Any();
         IEnumerable<(string Name, string Reason)> types =
             from type in WebJson.Reach(arguments)
-            where type.Form is LayoutForm.Class or LayoutForm.Struct
-            let code = schema.Notes(SchemaNote.Code, type.Type).FirstOrDefault(isNoted ? null : NotPublished)
+            where type.Form is LayoutForm.Class or LayoutForm.Struct or LayoutForm.Enum
+            let code = schema.Notes(SchemaNote.Code, type.Type).FirstOrDefault(isNoted || type.Form == LayoutForm.Enum ? null : NotPublished)
             where code is not null
             orderby type.Label
             select (type.Label, $"{type.Label}: {code}.");
