@@ -12,13 +12,16 @@ public enum Hitch
     Deadlock,
     DeadlockBesideAWait,
     DeadlockThatIsRepeated,
+    DeadlockInTheFinally,
+    HugeCallsInTheFinally,
+    ChildThatWaits,
 }
 
 /// <summary>Takes 100, runs into a hitch, and pays back.</summary>
 [StateMachine]
 public sealed partial class Venture
 {
-    public const string Far = "far";
+    public const string Far = "far", Near = "near";
 
     [Workflow]
     private static async WorkflowTask Try(Hitch hitch, WorkflowContext<Venture> flow)
@@ -35,6 +38,16 @@ public sealed partial class Venture
         }
         finally
         {
+            if (hitch == Hitch.DeadlockInTheFinally)
+            {
+                await RunInto(Hitch.Deadlock, flow);
+            }
+
+            if (hitch == Hitch.HugeCallsInTheFinally)
+            {
+                await WorkflowTask.WhenAll(flow.Start().Send(new string('a', 3 << 20)), flow.Start().Send(new string('b', 3 << 20)));
+            }
+
             await flow.Ask<Cashbox>(flow.Key).Add(-100);
         }
     }
@@ -48,6 +61,12 @@ public sealed partial class Venture
                 break;
             case Hitch.Child:
                 await flow.Ask<Venture>("child", Far).Try(Hitch.Request);
+                break;
+            case Hitch.ChildThatWaits:
+                await flow.Ask<Venture>("child", Near).Try(Hitch.DeadlockInTheFinally);
+                break;
+            case Hitch.DeadlockInTheFinally or Hitch.HugeCallsInTheFinally:
+                await flow.Delay(TimeSpan.FromDays(1));
                 break;
             case Hitch.RequestWithinALimit:
                 await flow.Within(TimeSpan.FromSeconds(1), () => flow.Ask<Cashbox>(flow.Key, Far).Add(1));
@@ -87,6 +106,9 @@ public sealed partial class Venture
             await flow.Ask<Cashbox>(flow.Key).Add(-10);
         }
     }
+
+    [Effect]
+    private static Task Send(string text) => Task.CompletedTask;
 
     [Effect]
     private static Task Call() => Task.FromException(new IOException("The line is dead."));
@@ -195,6 +217,41 @@ public sealed class StandstillTests : IAsyncDisposable
         Assert.Matches("wait for each other.*compensation is open", (await Bob.StatusAsync()).Error);
         await Bob.CancelAsync(WorkflowCancelMode.Terminate);
         Assert.Equal(WorkflowPhase.Cancelled, (await Bob.StatusAsync()).Phase);
+    }
+
+    [Theory]
+    [InlineData(Hitch.DeadlockInTheFinally)]
+    [InlineData(Hitch.HugeCallsInTheFinally)]
+    public async Task CompensationThatCannotRun_IsReportedAsOpen(Hitch hitch)
+    {
+        await StartAsync(hitch);
+        await Bob.CancelAsync();
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+
+        WorkflowStatus status = await Bob.StatusAsync();
+        Assert.Equal((WorkflowPhase.Failed, 100), (status.Phase, await PaidAsync()));
+        Assert.Contains("compensation is open", status.Error, StringComparison.Ordinal);
+        Assert.Equal("not-compensated", (await Assert.ThrowsAsync<CommandRejectedException>(() => Bob.CancelAsync())).RejectionCode);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Cancel_EndsAParent_WhoseChildHasGoneWithItsRing(bool isRingReplaced)
+    {
+        await StartAsync(Hitch.ChildThatWaits);
+        await _cluster.Client.Admin.CreateRingAsync(nameof(Venture), 1, 1, Venture.Near);
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+        Assert.Equal(WorkflowPhase.Running, (await _cluster.Client.Venture("child", new() { Ring = Venture.Near }).StatusAsync()).Phase);
+
+        await _cluster.Client.Admin.Cluster.DeleteRingAsync(Venture.Near, force: true);
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(30));
+        if (isRingReplaced)
+        {
+            await _cluster.Client.Admin.CreateRingAsync(nameof(Venture), 1, 1, Venture.Near);
+        }
+
+        Assert.Equal("uncertain", await CancelAsync());
     }
 
     private async Task StartAsync(Hitch hitch, int nodes = 1)

@@ -29,7 +29,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
 
     /// <summary>How often the lane of a message has failed in a row, and why.</summary>
     public (int Attempts, string? Error) Describe(OutboxItem message) =>
-        Find(message.PeerRing, table.Head.Signatures[message.SignatureId].Machine) is { } target
+        Find(message.PeerRing, SignatureOf(message).Machine) is { } target
         && target.Lanes.TryGetValue(target.PartitionOf(message), out Lane? lane)
             ? (lane.Failures, lane.ErrorOf(message.Sequence) ?? ErrorOf(target, lane))
             : default;
@@ -49,7 +49,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
 
         foreach (OutboxItem message in table.Messages.MayHaveAfter(_routedThrough) ? table.Messages.After(_routedThrough) : [])
         {
-            Signature signature = table.Head.Signatures[message.SignatureId];
+            Signature signature = SignatureOf(message);
             Route(new Parcel(message, signature, options.Telemetry?.BoxedTraceOf(group.Group.Value, message.Origin)));
             _routedThrough = message.Sequence;
         }
@@ -86,7 +86,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
     public void FollowStop(long sequence)
     {
         if (sequence <= _routedThrough && table.Messages.Find(sequence) is { } message
-            && Find(message.PeerRing, table.Head.Signatures[message.SignatureId].Machine) is { Route: null })
+            && Find(message.PeerRing, SignatureOf(message).Machine) is { Route: null })
         {
             withdrawals.NoteUnroutable(message);
         }
@@ -157,6 +157,14 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
             }
         }
     }
+
+    private Signature SignatureOf(OutboxItem message)
+    {
+        Signature stored = table.Head.Signatures[message.SignatureId];
+        return stored.Machine == Signature.MachineOfRing ? stored with { Machine = MachineOf(message.PeerRing) } : stored;
+    }
+
+    private string MachineOf(string ring) => options.Routes().Rings.FirstOrDefault(route => route.Name == ring)?.Machine ?? ring;
 
     private RingRoute? RouteOf(string ring, string machine) =>
         options.Routes().Rings.FirstOrDefault(route => route.Name == ring && route.Machine == machine);

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Node.Replicated;
 
 namespace Dike.Node.Groups;
@@ -62,7 +63,9 @@ internal sealed class Withdrawals(OutboxTable table, long ownAfter)
                 continue;
             }
 
-            bool isUnsent = call.LeftAtSlot > ownAfter && !_routedRings.Contains(call.PeerRing);
+            // The start that a notice follows may have been sent.
+            bool isNotice = table.Head.Signatures[call.SignatureId].Method == GeneratedCommands.Notify;
+            bool isUnsent = call.LeftAtSlot > ownAfter && !isNotice && !_routedRings.Contains(call.PeerRing);
             if (isUnsent || dueMs <= nowMs)
             {
                 _unroutable.Remove(sequence);

@@ -171,7 +171,7 @@ internal sealed class CommandApplier(Applier applier, CommandRunner runner)
         StoredResult result = Commit(entry, outcome, hasRun, context);
         if (applier.Type.HasWorkflow && result.KeepsChanges)
         {
-            WorkflowRefusals.FollowCancel(entry, applier);
+            WorkflowRefusals.FollowCancel(entry, held as OutboxItem, applier);
         }
 
         return result;

@@ -12,6 +12,9 @@ namespace Dike.Node.Replicated;
 /// <param name="Schema">The contract lines and notes that the command reaches.</param>
 internal sealed record Signature(string Machine, string Method, string Schema)
 {
+    /// <summary>The <see cref="Machine"/> of a message whose sender knows only the target's ring.</summary>
+    public const string MachineOfRing = "";
+
     private static readonly ConditionalWeakTable<MethodContract, Signature> Known = [];
     private static readonly ConditionalWeakTable<Signature, ConcurrentDictionary<string, Signature>> Replies = [];
 

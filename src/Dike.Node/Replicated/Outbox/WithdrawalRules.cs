@@ -4,7 +4,7 @@ using Dike.Workflows;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>Takes a workflow's request, or the start of its child, out of the outbox, and gives the step its outcome.</summary>
+/// <summary>Takes a workflow's request, or its messages to a child, out of the outbox, and gives the step its outcome.</summary>
 internal static class WithdrawalRules
 {
     // These are applied, and reach the state. Another release must have the same.
@@ -22,7 +22,6 @@ internal static class WithdrawalRules
 
         Invariant.Require(call.Stop != EffectStop.None, $"call {call.Sequence} is withdrawn, and its workflow has not stopped it");
         var outcome = new AskResult(call.EffectId, AskOutcome.Rejected, WorkflowCodes.Cancelled, withdrawal.IsUnsent ? Unsent : MaybeSent);
-        List<OutboxItem> dropped = [call];
         if (call.Ask is not null)
         {
             AskerRules.Fail(withdrawal.IsUnsent ? outcome : new(call.EffectId, AskOutcome.Failed, Error: MaybeSent), applier);
@@ -30,12 +29,14 @@ internal static class WithdrawalRules
         else
         {
             AnswerParent(call, outcome, applier);
-
-            // A child that may have started must still hear of the cancel.
-            dropped.AddRange(table.Messages.OfKey(call.Key).Where(message => withdrawal.IsUnsent && IsNoticeOf(call, message, table)));
         }
 
-        dropped.ForEach(message => table.Remove(message.Sequence));
+        // The start of a child and the notice of its cancel have one id.
+        foreach (OutboxItem message in table.Messages.OfKey(call.Key).Where(one => one.EffectId == call.EffectId).ToArray())
+        {
+            table.Remove(message.Sequence);
+        }
+
         table.Orders = (table.Orders.All + 1, table.Orders.Retries);
         return true;
     }
@@ -49,9 +50,4 @@ internal static class WithdrawalRules
             applier.Outbox.Append(new(WorkKind.Result, start.Key, answer.Tag, arguments) { EffectId = start.EffectId, Source = start.Source });
         }
     }
-
-    /// <summary>The arguments of a parent's notice begin with its step.</summary>
-    private static bool IsNoticeOf(OutboxItem start, OutboxItem message, OutboxTable table) =>
-        table.Head.Signatures[message.SignatureId].Method == GeneratedCommands.Notify
-        && message.Arguments.Span.StartsWith(start.EffectId.ToByteArray());
 }

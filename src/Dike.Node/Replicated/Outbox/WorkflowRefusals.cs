@@ -71,7 +71,7 @@ internal static class WorkflowRefusals
     }
 
     /// <summary>A cancel waits for the calls under way, so it must bring back their outcomes from among the dead letters.</summary>
-    public static void FollowCancel(in LogEntry entry, Applier applier)
+    public static void FollowCancel(in LogEntry entry, OutboxItem? message, Applier applier)
     {
         string? command = applier.Contract.Find(entry.Method)?.Name;
         if (command is not (GeneratedCommands.Cancel or GeneratedCommands.Notify) || applier.Tables.Level < FeatureLevels.HeardRefusals)
@@ -91,6 +91,12 @@ internal static class WorkflowRefusals
         if (command == GeneratedCommands.Notify && ReadCancelledStep(entry.Arguments.Span) is { } step)
         {
             RejectStarts(step, letters, applier);
+
+            // A notice ends with whether the parent waits. A restore may have left it without this child.
+            if (message is { Sender: not null, Arguments.Span: [.., 1] } && !applier.States.Contains(entry.Key))
+            {
+                WorkflowDiscards.TellParent(message, Signature.MachineOfRing, step, applier);
+            }
         }
     }
 

@@ -16,6 +16,7 @@ public sealed class DikeWorkflowStateMember(Func<object, object?> read, Action<o
     {
         ArgumentNullException.ThrowIfNull(flow);
         WorkflowReplay replay = flow.Replay;
+        replay.Refusals.Read();
         return (replay.State ??= new(replay.Catalog.State!.StartOf(replay.Machine))).Value;
     }
 

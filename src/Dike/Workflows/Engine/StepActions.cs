@@ -73,7 +73,7 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
         }
     }
 
-    /// <summary>A cancel below <see cref="Wire.FeatureLevels.WithdrawnCalls"/> has left its requests and children's starts unmarked.</summary>
+    /// <summary>The last cancel may have come below <see cref="Wire.FeatureLevels.WithdrawnCalls"/>, or a child may have gone since.</summary>
     public void StopCallsAgain()
     {
         if (context.Level < Wire.FeatureLevels.WithdrawnCalls)
@@ -85,7 +85,7 @@ internal sealed class StepActions<T>(WorkflowCalls<T> calls, T machine, CommandC
         {
             if (step is { Kind: StepKind.Ask or StepKind.Workflow, IsUnderWay: true, StoppedBy: not StopCause.None })
             {
-                context.StopEffect(step.Id, interrupts: false);
+                AskToStop(step, interrupts: false, WorkflowCancelMode.Wait);
             }
         }
     }

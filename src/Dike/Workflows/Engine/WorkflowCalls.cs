@@ -23,8 +23,12 @@ public sealed class WorkflowCalls<T>(
 
     internal Action<Schedule<T>> Alarm => alarm;
 
-    internal void NotifyChild(CommandContext context, StoredStep step, WorkflowCancelMode? cancel, bool isWaiting) =>
-        Send(context, step.Name.Split(' ')[1], step.Ring, step.Key, to => notify(to, step.Id, cancel, isWaiting));
+    internal void NotifyChild(CommandContext context, StoredStep step, WorkflowCancelMode? cancel, bool isWaiting)
+    {
+        // With the step's id, the node can answer for a child that the notice does not reach.
+        Guid id = isWaiting && context.Level >= Wire.FeatureLevels.WithdrawnCalls ? step.Id : default;
+        Send(context, step.Name.Split(' ')[1], step.Ring, step.Key, to => notify(to, step.Id, cancel, isWaiting), id);
+    }
 
     internal void AnswerParent(CommandContext context, WorkflowParent parent, AskResult outcome, object? value) => Send(
         context, parent.Machine, parent.Address.Ring, parent.Address.Key, to => answer(to, outcome with { Id = parent.Step }, value), parent.Step);

@@ -134,8 +134,11 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
             return Reply.Done;
         }
 
+        string cause = context.Level >= FeatureLevels.WithdrawnCalls
+            ? "An operator has discarded the call or its outcome, or its target is gone."
+            : "An operator has discarded the call or its outcome.";
         return Code.Read(machine) is { HasEnded: false } history && history.Steps.Exists(step => step.Id == id && step.IsUnderWay)
-            ? Receive(machine, context, id, null, "An operator has discarded the call or its outcome. The call may have taken effect.", null)
+            ? Receive(machine, context, id, null, $"{cause} The call may have taken effect.", null)
             : Reply.Done;
     }
 

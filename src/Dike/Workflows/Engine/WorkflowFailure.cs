@@ -29,6 +29,11 @@ internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Cau
             return new(first.Task.Failure!, lost.ConvertAll(step => step.Stored), OpenWork.Compensation);
         }
 
+        if (replay.Refusals.DeadlocksOfCompensation.Find(deadlock => !deadlock.Steps[0].IsCaught) is { } uncaught)
+        {
+            return new(uncaught, [], OpenWork.Compensation);
+        }
+
         if (replay.Runner.Methods.Find(method => HasBrokenOff(method, replay)) is { Failure: { } bug })
         {
             return new(bug, [], OpenWork.Compensation);

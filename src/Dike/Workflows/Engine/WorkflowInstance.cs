@@ -312,6 +312,11 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         if (refused?.Final is { } last && (!replay.HasReturned || replay.Open.Exists(step => step.IsAwaited)))
         {
             FailUnreplayed(last.ToException().Message, last.Code);
+            if (history is { Cancel: not null, Open: OpenWork.Method })
+            {
+                // This was the run of its compensation, so another cancel would end alike.
+                history.Open = OpenWork.Compensation;
+            }
         }
         else if (HasScopes)
         {
@@ -387,6 +392,11 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
         else if (replay.Root.HasEnded)
         {
+            if (replay.Refusals.Standing is { } caught)
+            {
+                history.Error = $"Dike has refused and rolled back its state ({caught.Code}). The workflow has caught that, and has continued.";
+            }
+
             engine.Catalog.Result?.Add(machine, replay.Root.Value);
             Finish(WorkflowPhase.Completed);
         }

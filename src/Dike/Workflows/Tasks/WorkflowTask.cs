@@ -45,6 +45,9 @@ public class WorkflowTask
 
     internal bool HasEnded { get; private set; }
 
+    /// <summary>Whether a method has taken its outcome, other than through a group.</summary>
+    internal bool WasAwaited { get; private set; }
+
     internal object? Value { get; private set; }
 
     internal Exception? Failure { get; private set; }
@@ -153,6 +156,8 @@ public class WorkflowTask
         {
             throw new InvalidOperationException("A workflow cannot block. Await the task.");
         }
+
+        WasAwaited = true;
 
         // A method is compensating from here on, also if a helper has caught the exception for it.
         if (Scope.ThrownCancel is { } cancelled && TaskRunner.Current?.Running is { } awaiting && awaiting.IsWithin(cancelled))

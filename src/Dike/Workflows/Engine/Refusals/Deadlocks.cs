@@ -20,8 +20,19 @@ internal static class Deadlocks
     /// <summary>It does nothing if edited code no longer waits at this event.</summary>
     public static void Break(WorkflowReplay replay)
     {
-        var place = new StoredStep("await") { Code = Code, Error = Error, IsRefused = true };
-        FindVictim(replay)?.Interrupt(new WorkflowStepException(place, Error));
+        if (FindVictim(replay) is not { Task.Scope: var scope } victim)
+        {
+            return;
+        }
+
+        var place = new StoredStep("await") { Code = Code, Error = Error, IsRefused = true, IsCaught = true };
+        var exception = new WorkflowStepException(place, Error);
+        if (scope.IsHandling || scope.IsCompensationBy(checkedBlocks: true))
+        {
+            replay.Refusals.DeadlocksOfCompensation.Add(exception);
+        }
+
+        victim.Interrupt(exception);
     }
 
     /// <summary>The method that was called last, so that its callers unwind after it. A method that has started over waits for ever.</summary>

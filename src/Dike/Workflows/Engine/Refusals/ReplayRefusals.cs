@@ -7,10 +7,20 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
     private int _assignments;
 
     /// <summary>The last assignment of <c>flow.State</c> that has not thrown, with the event on which it ran.</summary>
-    public (int Number, int Event, bool IsCompensation)? LastAssignment { get; private set; }
+    public (int Number, int Event, TaskScope? Method, bool IsCompensation)? LastAssignment { get; private set; }
+
+    /// <summary>The last event on which the method has read <c>flow.State</c>, and whether its first read then was in compensation.</summary>
+    public (int Event, bool IsCompensation)? LastRead { get; private set; }
+
+    /// <summary>The last rollback, unless the method has set the state since.</summary>
+    public StoredRefusal? Standing { get; private set; }
+
+    public List<WorkflowStepException> DeadlocksOfCompensation => field ??= [];
 
     /// <summary>A rollback of which the method has not heard yet, or null.</summary>
     public StoredRefusal? Unheard { get; private set; }
+
+    private bool IsCompensating => replay.Runner.Running is { } method && TaskRunner.IsCompensating(method);
 
     /// <exception cref="WorkflowStepException">The group has refused this assignment.</exception>
     public void Assign()
@@ -24,7 +34,24 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
             }
         }
 
-        LastAssignment = (number, replay.CurrentEvent, replay.Runner.Running is { } method && TaskRunner.IsCompensating(method));
+        LastAssignment = (number, replay.CurrentEvent, replay.Runner.Running, IsCompensating);
+        Standing = null;
+    }
+
+    /// <exception cref="WorkflowStepException">The group has refused what the method has changed in place on this event.</exception>
+    public void Read()
+    {
+        int current = replay.CurrentEvent;
+        if (LastRead?.Event == current)
+        {
+            return;
+        }
+
+        LastRead = (current, IsCompensating);
+        if (replay.History.Events.ElementAtOrDefault(current + 1).Refusal is { Kind: RefusalKind.Read } refusal)
+        {
+            throw refusal.ToException();
+        }
     }
 
     /// <summary>Call it before the event's step, if it has one, ends.</summary>
@@ -33,6 +60,7 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
         if (refusal.Kind == RefusalKind.Rollback)
         {
             Unheard = refusal;
+            Standing = refusal;
             replay.Catalog.State?.RollBack(replay, next.Value);
         }
         else if (refusal.Kind == RefusalKind.Deadlock)

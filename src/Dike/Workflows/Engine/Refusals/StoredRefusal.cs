@@ -16,6 +16,9 @@ internal enum RefusalKind : byte
 
     /// <summary>The methods wait only for each other, so the await of the last one throws.</summary>
     Deadlock = 4,
+
+    /// <summary>The first read of <c>flow.State</c> on the event before this one throws.</summary>
+    Read = 5,
 }
 
 /// <summary>Says in a history that the group has refused what the workflow did. Needs <see cref="Wire.FeatureLevels.HeardRefusals"/>.</summary>
