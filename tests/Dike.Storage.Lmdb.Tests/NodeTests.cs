@@ -199,7 +199,7 @@ public sealed class NodeTests : IDisposable
                 options.Cluster.Seeds.Add(seed);
             }
 
-            options.Cluster.MaxFeatureLevel = _maxLevel;
+            options.LogAt(_maxLevel);
             _ = _isChanged ? options.StateMachines.Add<DoubledSum>() : options.StateMachines.Add<Sum>();
             nodes[i] = await DikeNode.StartAsync(options.UseLmdbStorage(_storage));
         }

@@ -5,15 +5,12 @@ namespace Dike.TestCluster.Tests;
 
 public sealed class ClaimRoundTests
 {
-    [Theory]
-    [InlineData(5, true)]
-    [InlineData(6, false)]
-    public async Task ClientClaimsTheKey_OnlyBelowLevelSix_AndAReuseIsRefusedEitherWay(int level, bool clientClaims)
+    [Fact]
+    public async Task CoordinatorClaimsTheKey_AndAReuseIsRefused()
     {
-        string ring = $"claims{level}";
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions().AddStateMachine<Account>().Configure(node => node.Cluster.MaxFeatureLevel = level));
-        await cluster.Client.Admin.CreateRingAsync("Account", 4, 3, ring);
+        const string Ring = "claims";
+        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions().AddStateMachine<Account>());
+        await cluster.Client.Admin.CreateRingAsync("Account", 4, 3, Ring);
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(3));
         int claims = 0;
         using var listener = new ActivityListener { ShouldListenTo = source => source.Name == "Dike", Sample = Count };
@@ -21,7 +18,7 @@ public sealed class ClaimRoundTests
 
         await Task.WhenAll(Enumerable.Range(0, 20).Select(number => PayAsync($"k{number}", number)));
 
-        Assert.Equal(clientClaims ? 20 : 0, claims);
+        Assert.Equal(0, claims);
         for (int number = 0; number < 20; number++)
         {
             await PayAsync($"k{number}", number);
@@ -29,11 +26,11 @@ public sealed class ClaimRoundTests
             Assert.Equal(1, await cluster.Client.Account($"k{number}").BalanceAsync());
         }
 
-        Assert.Equal(0, await cluster.Client.Account("other", new() { Ring = ring }).BalanceAsync());
+        Assert.Equal(0, await cluster.Client.Account("other", new() { Ring = Ring }).BalanceAsync());
 
         ActivitySamplingResult Count(ref ActivityCreationOptions<ActivityContext> span)
         {
-            if (span.Name == $"{ring}/ReserveKey")
+            if (span.Name == $"{Ring}/ReserveKey")
             {
                 Interlocked.Increment(ref claims);
             }
@@ -44,7 +41,7 @@ public sealed class ClaimRoundTests
         Task PayAsync(string key, int number) => cluster.Client.TransactAsync(
             transaction =>
             {
-                transaction.Account(key, ring).Deposit(1);
+                transaction.Account(key, Ring).Deposit(1);
                 transaction.Account(key).Deposit(1);
             },
             new DikeCallOptions { IdempotencyKey = $"once{number}" });

@@ -138,7 +138,8 @@ public sealed class DivergenceTests
     {
         var cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions()
             .AddStateMachine<Till>(machine => machine.Partitions = 1)
-            .Configure(node => (node.Rehearse, node.Shards, node.Cluster.MaxFeatureLevel) = (false, shards, level)));
+            .Configure(node => (node.Rehearse, node.Shards) = (false, shards))
+            .Configure(node => node.LogAt(level)));
         await cluster.Client.Till("k").OpenAsync(bytes);
         await cluster.Nodes[restored].SnapshotAndRestoreAsync();
         return cluster;

@@ -139,11 +139,8 @@ public sealed class IdempotencyTests
     public async Task Backup_CarriesKeysAndTheirTickets(bool isStored)
     {
         byte[] backup = isStored ? File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Backup", "format2.dikebak")) : await BackUpAsync();
-        await using var held = await DikeTestCluster.StartAsync(HeldAtLevel2(() => true));
         await using var target = await DikeTestCluster.StartAsync(Options());
 
-        string level = isStored ? "level 3" : "level 7";
-        Assert.Matches(level, (await Assert.ThrowsAsync<DikeUnavailableException>(() => held.Client.RestoreAsync(backup))).Message);
         await target.Client.RestoreAsync(backup);
         await target.SnapshotAndRestoreAsync();
 
@@ -154,15 +151,14 @@ public sealed class IdempotencyTests
     }
 
     [SlowFact]
-    public async Task FeatureLevel2_RefusesKeys_AndItsDataServesLevel3()
+    public async Task DataOfFeatureLevel2_TakesKeys()
     {
-        bool isHeld = true;
-        await using var cluster = await DikeTestCluster.StartAsync(HeldAtLevel2(() => isHeld));
+        int? level = 2;
+        await using var cluster = await DikeTestCluster.StartAsync(Options().Configure(node => node.LogAt(level)));
         IAccount once = cluster.Client.Account("a", Key("order"));
         await cluster.Client.Account("a").DepositAsync(1);
 
-        Assert.Matches("Feature level 3 is not active", (await Assert.ThrowsAsync<DikeUnavailableException>(() => once.DepositAsync(1))).Message);
-        isHeld = false;
+        level = null;
         await cluster.SnapshotAndRestoreAsync();
 
         Assert.Equal((2L, 2L), (await once.DepositAsync(1), await once.DepositAsync(1)));
@@ -199,9 +195,6 @@ public sealed class IdempotencyTests
         async run => Assert.Equal((808L, 8L), (await run.Client.Account("a").BalanceAsync(), await run.Client.Account("h").BalanceAsync())));
 
     private static DikeCallOptions Key(string? key) => new() { IdempotencyKey = key };
-
-    private static DikeTestClusterOptions HeldAtLevel2(Func<bool> isHeld) =>
-        Options().Configure(node => (node.Cluster.MaxFeatureLevel, node.Client.Timeout) = (isHeld() ? 2 : null, TimeSpan.FromSeconds(5)));
 
     private static async Task RejectedAsync(string code, Task call) =>
         Assert.Equal(code, (await Assert.ThrowsAsync<CommandRejectedException>(() => call)).RejectionCode);

@@ -187,16 +187,6 @@ public sealed class ScalingTests
         Assert.Equal(1, await cluster.Client.Account("late").BalanceAsync());
     }
 
-    [Fact]
-    public async Task AddNode_AtFeatureLevel1_NamesTheSetting()
-    {
-        await using DikeTestCluster cluster = await StartAsync(1, 1, node => node.Cluster.MaxFeatureLevel = 1);
-
-        var error = await Assert.ThrowsAsync<CommandRejectedException>(() => cluster.AddNodeAsync());
-
-        Assert.Contains("MaxFeatureLevel", error.Message, StringComparison.Ordinal);
-    }
-
     private static async Task<DikeTestCluster> StartAsync(
         int nodes, int partitions, Action<DikeNodeOptions>? configure = null, Durability durability = Durability.Synced)
     {

@@ -56,19 +56,6 @@ public sealed class TransactionResultTests
     }
 
     [SlowFact]
-    public async Task AtFeatureLevel1_OnlyTransactionsWithoutValuesRun()
-    {
-        await using var cluster = await DikeTestCluster.StartAsync(Options.Configure(node => node.Cluster.MaxFeatureLevel = 1));
-
-        await cluster.Client.TransactAsync(tx => tx.Account("a").Deposit(1));
-        var refused = await Assert.ThrowsAnyAsync<DikeException>(
-            () => cluster.Client.TransactAsync(tx => (tx.Account("a").Deposit(1), tx.Account("b").Deposit(1))));
-
-        Assert.Contains("Feature level 2 is not active", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(1, await cluster.Client.Account("a").BalanceAsync());
-    }
-
-    [SlowFact]
     public Task UnderFaults_EachCommitReturnsItsOwnValues() => DikeSimulation.RunAsync(
         Options,
         seeds: Tier.Pick(2, 40),

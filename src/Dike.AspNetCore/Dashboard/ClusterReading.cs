@@ -49,7 +49,7 @@ internal sealed record ClusterReading(IReadOnlyList<NodeStatus> Nodes, Partition
         }
         catch (DikeException)
         {
-            // There is none at feature level 1, or before the node has a cluster map.
+            // There is none before the node has a cluster map.
             return null;
         }
     }
@@ -60,11 +60,7 @@ internal sealed record ClusterReading(IReadOnlyList<NodeStatus> Nodes, Partition
         IEnumerable<PartitionPlacement> routed = table.Rings.SelectMany(
             ring => ring.Partitions.Select((partition, index) => Place(partition.Group, ring.Name, index) with { Members = partition.Members }));
         IEnumerable<PartitionPlacement> reported = nodes.SelectMany(node => node.Groups).Select(one => Place(one.Group, one.Ring, one.Partition));
-
-        // At the first feature level every node is a member of the directory.
-        bool isFixed = !nodes.Any(node => node.FeatureLevel?.Active >= FeatureLevels.Layout);
-        return routed.UnionBy(reported, one => one.Group).OrderBy(one => one.Group)
-            .Select(one => isFixed && one.Group == 0 ? one with { Members = [.. nodes.Select(node => node.Name)] } : one);
+        return routed.UnionBy(reported, one => one.Group).OrderBy(one => one.Group);
 
         static PartitionPlacement Place(int group, string ring, int partition) =>
             new() { Group = group, Ring = ring, Partition = partition, Members = [], Desired = [], IsPlaced = true };

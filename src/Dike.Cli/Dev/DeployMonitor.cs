@@ -161,11 +161,6 @@ internal sealed class DeployMonitor(IReadOnlyList<DevNode> all, DevOptions optio
 
     private async Task<Obstacle?> FindProblemAsync(IDikeAdmin admin, IReadOnlyList<NodeStatus> nodes)
     {
-        if (nodes.Any(node => node.FeatureLevel?.Active < FeatureLevels.Revisions))
-        {
-            return new Obstacle($"A deploy needs feature level {FeatureLevels.Revisions}, which nodes reach from Dike 0.3 on.");
-        }
-
         RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken);
         ClusterStatus cluster = await admin.Cluster.GetStatusAsync(cancellationToken);
         HashSet<int> broken = [.. BrokenGroups.Where(group => group != cluster.Directory.Group)];

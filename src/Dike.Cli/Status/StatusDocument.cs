@@ -1,6 +1,5 @@
 using System.Globalization;
 using Dike.Node.Shards.Scaling;
-using Dike.Storage;
 
 namespace Dike.Cli.Status;
 
@@ -57,7 +56,7 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
             select $"{Name(one)} has no replica on node '{member}', which is a member. {Remedies.MissingReplica}";
         IEnumerable<string> undersized = groups.Values.Where(one => one.Members.Length < one.Desired.Length)
             .Select(one => $"{Name(one)} has {one.Members.Length} of {one.Desired.Length} members. {Remedies.TooFewMembers}");
-        string[] findings = [.. WithoutQuorum(groups.Values, nodes), .. Of(table, serving, isFixed: false).Findings, .. missing, .. undersized];
+        string[] findings = [.. WithoutQuorum(groups.Values, nodes), .. Of(table, serving).Findings, .. missing, .. undersized];
         return new StatusDocument(findings, nodes)
         {
             MovesLeft = cluster.MovesLeft,
@@ -70,8 +69,7 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
 
     /// <param name="table">Which replicas there should be; asked for before the nodes were.</param>
     /// <param name="nodes">What the nodes have said.</param>
-    /// <param name="isFixed">Whether membership is fixed, so that the table and the node list say where replicas should be.</param>
-    public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes, bool isFixed = true)
+    public static StatusDocument Of(RoutingTable table, IReadOnlyList<NodeStatus> nodes)
     {
         string[] ofTable = table.Version == RoutingTable.Empty.Version ? ["The node that was asked has not caught up with the directory, so it is not known which groups there should be."] : [];
         IEnumerable<string> ofNodes = nodes.Where(node => (node.Error ?? node.Shortage) is not null)
@@ -98,10 +96,8 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
         IEnumerable<string> ofGroups = nodes.SelectMany(node => node.Groups).GroupBy(replica => replica.Group).OrderBy(group => group.Key)
             .Where(group => !led.Contains(group.Key) && group.All(replica => replica.Deploy <= DeployState.Standby))
             .Select(group => $"{Name(group.First())} has no leader among the nodes that answered. {Remedies.NoLeader(group.First())}");
-        ILookup<int, GroupStatus> replicas = nodes.SelectMany(node => node.Groups).Where(replica => replica.Role != GroupRole.Retired).ToLookup(replica => replica.Group);
-        IEnumerable<string> missing = nodes.Where(node => isFixed && node.Error is null).SelectMany(node => MissingOn(node, table, replicas));
         string[] ofDeploys = [.. RingDeploy.ProblemsOf(nodes, DeployState.Refused), .. RingDeploy.ProblemsOf(nodes, DeployState.Switching)];
-        return new StatusDocument([.. ofTable, .. ofNodes, .. ofDeploys, .. ofReplicas, .. missing, .. ofGroups], nodes);
+        return new StatusDocument([.. ofTable, .. ofNodes, .. ofDeploys, .. ofReplicas, .. ofGroups], nodes);
     }
 
     /// <summary>A leader keeps its role when it loses its quorum, so the voters are counted.</summary>
@@ -116,23 +112,6 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
                where 2 * count <= one.Members.Length
                select $"{Name(one)} has no quorum: {count} of its members {string.Join(", ", one.Members)} can vote. {Remedies.NoQuorum(one)}";
     }
-
-    /// <summary>A node that has lost its data says nothing of its groups until it is invited to them again, and never of one that had no other replica.</summary>
-    private static IEnumerable<string> MissingOn(NodeStatus node, RoutingTable table, ILookup<int, GroupStatus> replicas)
-    {
-        HashSet<int> present = [.. node.Groups.Select(replica => replica.Group)];
-        IEnumerable<string> ofRings =
-            from ring in table.Rings
-            from partition in ring.Partitions.Index()
-            where partition.Item.Members.Contains(node.Name) && !present.Contains(partition.Item.Group) && IsShort(partition.Item, replicas[partition.Item.Group].Count())
-            select Name(partition.Item.Group, ring.Name, partition.Index);
-        return (present.Contains(GroupId.Directory.Value) ? ofRings : ofRings.Prepend("The directory")).Select(group => $"{group} has no replica on node '{node.Name}', which is a member.");
-    }
-
-    /// <summary>
-    /// A group that a recovery has begun anew is not on all of its founders, whom a node without a replica still names, and its leader besides. Groups have an odd size, so one more is not counted.
-    /// </summary>
-    private static bool IsShort(PartitionRoute partition, int replicas) => replicas < partition.Members.Length - (int.IsEvenInteger(partition.Members.Length) ? 1 : 0);
 
     private static string Name(PartitionPlacement one) => one.Group == 0 ? "The directory" : Name(one.Group, one.Ring, one.Partition);
 

@@ -64,11 +64,6 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
     {
         RoutingTable table = await admin.GetRoutingTableAsync(cancellationToken);
         IReadOnlyList<NodeStatus> nodes = await admin.GetStatusAsync(cancellationToken);
-        if (!nodes.Any(node => node.FeatureLevel?.Active >= FeatureLevels.Layout))
-        {
-            return StatusDocument.Of(table, nodes);
-        }
-
         StatusDocument status;
         try
         {
@@ -77,7 +72,7 @@ internal sealed class StatusJob(Terminal terminal, int rows, bool json)
         catch (DikeException error)
         {
             string unknown = $"It is not known where the replicas should be: {error.Message}";
-            return new StatusDocument([.. StatusDocument.Of(table, nodes, isFixed: false).Findings, unknown], nodes);
+            return new StatusDocument([.. StatusDocument.Of(table, nodes).Findings, unknown], nodes);
         }
 
         if (status.IsHealthy || rereads == 0 || nodes.Any(node => node.Error is not null))

@@ -26,7 +26,7 @@ internal sealed partial class DirectoryMachine
 
     public int LastGroup => _lastGroup;
 
-    /// <summary>Null at feature level 1, where the bootstrap membership is the cluster.</summary>
+    /// <summary>Null before the first map, while the bootstrap membership is the cluster.</summary>
     public ClusterLayout? Layout => _layout;
 
     /// <summary>The split that is under way, or else the last one. Null before the first.</summary>

@@ -11,7 +11,7 @@ namespace Dike.Node.Directory;
 /// <param name="maxLevel">The configured limit, or null.</param>
 internal sealed class FeatureGate(int? maxLevel = null)
 {
-    private volatile int _active = FeatureLevels.Initial;
+    private volatile int _reached = FeatureLevels.Initial;
     private volatile bool _isKnown;
     private volatile (string Node, int? Level)[] _offers = [];
 
@@ -19,28 +19,58 @@ internal sealed class FeatureGate(int? maxLevel = null)
     private volatile int _waitLevel;
     private DateTimeOffset _waitEnd;
 
-    public int Active => _active;
+    /// <summary>The level at which this node proposes.</summary>
+    public int Active => Math.Max(_reached, FeatureLevels.Floor);
 
-    /// <summary>Whether the cluster is known to be below a level. A node that has just joined has to ask its peers first.</summary>
-    public bool IsBelow(int level) => _active < level && (_isKnown || maxLevel < level);
+    /// <summary>
+    /// The level that the cluster is known to have logged. It is below the floor after a start, and on the data of an old release.
+    /// Peers are told only this one, because release 0.5 takes a peer's word for it.
+    /// </summary>
+    public int Reached => _reached;
 
-    public FeatureLevelStatus Status => new(_active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
+    public EarlierPeers Earlier { get; } = new();
 
-    /// <summary>What the directory's leader may raise the level to. An absent node may run any build, so it counts as the oldest.</summary>
+    /// <summary>
+    /// Whether this node must leave the lead to peers of release 0.5. It would log the floor, which they would pass on to a node that is held.
+    /// </summary>
+    public bool AwaitsFloor => _reached < FeatureLevels.Floor && Earlier.AnyAdmitted;
+
+    /// <summary>Whether the cluster's data is known to be from below a level. A node that has just joined has to ask its peers first.</summary>
+    public bool IsBelow(int level) => _reached < level && _isKnown;
+
+    public FeatureLevelStatus Status => new(Active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
+
+    /// <summary>What the directory's leader may raise the level to. An absent node counts as the floor, below which none is let in.</summary>
     public MemberVersions Support =>
-        new(FeatureLevels.Initial, _offers.Min(offer => offer.Level ?? FeatureLevels.Initial)) { RaisesWhenIdle = true };
+        new(FeatureLevels.Initial, _offers.Min(offer => offer.Level ?? FeatureLevels.Floor)) { RaisesWhenIdle = true };
 
     /// <summary>Why a feature that needs <paramref name="level"/> cannot be used, naming the nodes that hold it back; null if it can.</summary>
-    public string? Refuse(int level) => level <= _active ? null : PendingReason(level);
+    public string? Refuse(int level) => level <= Active ? null : PendingReason(level);
 
-    /// <summary>Whether a build or a setting keeps the cluster below a level, so that waiting does not help.</summary>
-    public bool IsHeldBelow(int level) => level > _active && _offers.Any(offer => offer.Level < level);
+    /// <summary>Whether every node allows a level that is not active yet, so that the directory raises it within moments.</summary>
+    /// <param name="level">The level.</param>
+    /// <param name="expectsAbsent">Whether the nodes that are not connected are about to come.</param>
+    public bool IsAboutToReach(int level, bool expectsAbsent)
+    {
+        (string Node, int? Level)[] offers = _offers;
+        if (Active >= level || offers.Length == 0)
+        {
+            return false;
+        }
 
-    /// <summary>Whether every node is connected and allows a level that is not active yet, so that the directory raises it within moments.</summary>
-    public bool IsAboutToReach(int level) => _active < level && _offers is [_, ..] offers && Array.TrueForAll(offers, offer => offer.Level >= level);
+        foreach ((_, int? offered) in offers)
+        {
+            if (offered < level || (offered is null && !expectsAbsent))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Whether this very node keeps the cluster below a level, by its setting or while it waits after an upgrade.</summary>
-    public bool HoldsBack(int level) => _active < level && (maxLevel < level || _waitLevel > 0);
+    public bool HoldsBack(int level) => Active < level && (maxLevel < level || _waitLevel > 0);
 
     /// <summary>The report for this node's heartbeats, which offers no level above the configured limit, and no new one while it waits.</summary>
     public BuildReport Limit(BuildReport build)
@@ -54,7 +84,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
     public void WaitUntil(DateTimeOffset end)
     {
         _waitEnd = end;
-        _waitLevel = _active;
+        _waitLevel = Active;
     }
 
     /// <summary>Ends the wait when it is over, and follows the active level until then.</summary>
@@ -64,7 +94,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
         int before = _waitLevel;
         if (before > 0)
         {
-            _waitLevel = utcTicks < _waitEnd.UtcTicks ? _active : 0;
+            _waitLevel = utcTicks < _waitEnd.UtcTicks ? Active : 0;
         }
 
         return _waitLevel != before;
@@ -88,13 +118,11 @@ internal sealed class FeatureGate(int? maxLevel = null)
     public void AtLeast(int version)
     {
         // Maps report their level from other threads, and must not undo a higher one.
-        for (int seen = _active; seen < version; seen = _active)
+        for (int seen = _reached; seen < version; seen = _reached)
         {
-            Interlocked.CompareExchange(ref _active, version, seen);
+            Interlocked.CompareExchange(ref _reached, version, seen);
         }
     }
-
-    private static string AlsoRecompile(int? level) => level == FeatureLevels.WorkflowScopes - 1 ? " and recompile its workflows" : "";
 
     private string PendingReason(int level)
     {
@@ -108,8 +136,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
             .Where(offer => offer.Level is null || offer.Level < level)
             .Select(offer => offer.Level is null
                 ? $"node '{offer.Node}' is not connected"
-                : $"node '{offer.Node}' allows only level {offer.Level} (upgrade it{AlsoRecompile(offer.Level)}, "
-                    + "or raise its Dike:Cluster:MaxFeatureLevel)")
+                : $"node '{offer.Node}' allows only level {offer.Level} (upgrade it, or raise its Dike:Cluster:MaxFeatureLevel)")
             .DefaultIfEmpty("this node's replica of the directory has not applied it yet");
         return $"Feature level {level} is not active: {string.Join("; ", reasons)}.";
     }

@@ -20,7 +20,7 @@ internal sealed class MapStore(DataDirectory directory)
     private volatile bool _isLate;
     private Action<ClusterMap>? _watchers;
 
-    /// <summary>Null at feature level 1. After a forced recovery it is at first that of the former cluster id.</summary>
+    /// <summary>Null before the first map. After a forced recovery it is at first that of the former cluster id.</summary>
     public ClusterMap? Current => _current;
 
     /// <summary>False while a full disk has no space for the current map.</summary>

@@ -20,7 +20,7 @@ internal sealed class Joiner(LocalNode local, SeedPoll seeds)
             .ConfigureAwait(false);
         if (exchanger.Maps.Of(cluster.ClusterId) is not { Layout: var layout })
         {
-            // At feature level 1 a founder's place is fixed, and there are no others.
+            // Before the first map, a founder's place is fixed, and there are no others.
             string? obstacle = answers.Select(answer => answer?.Obstacle).FirstOrDefault(text => text?.Length > 0);
             return obstacle is not null && cluster.IndexOf(self.Name) >= 0 ? null : obstacle ?? "waiting for the cluster map";
         }

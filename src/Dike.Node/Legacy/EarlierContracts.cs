@@ -45,7 +45,7 @@ internal sealed class EarlierContracts(string location, string node, StateMachin
             throw Refusal.Configuration(
                 $"The data in '{location}' was used by a build whose contract of {contract.Name} differs. "
                 + $"This build would misread the data, because {conflict}. "
-                + "Data from before feature level 5 is not migrated. Start the old code on this version of Dike, wait for the level, and then "
+                + "Data from before feature level 5 is not migrated. Start the old code on this version of Dike, stop it cleanly, and then "
                 + "deploy the change. If you do not need the data, start with an empty directory. "
                 + $"If you know that nothing stored is affected, set Dike:StateMachines:{contract.Name}:AcceptedContract to {contract.Hash}.");
         }

@@ -1,4 +1,5 @@
 using Dike.Node.Diagnostics;
+using Dike.Node.Directory;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Node.Security;
@@ -103,7 +104,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
                 break;
             case ConnectionRole.Peer when _link != 0:
                 NodeMetrics.PeerFrames.Add(1, NodeMetrics.Node(acceptor.Local.Identity.Name));
-                acceptor.Queue.PostQuietly(ReadPeerFrame(kind, body));
+                OnPeerFrame(PeerFrames.Read(_member, _link, kind, body));
                 break;
             case ConnectionRole.Founding when kind == FrameKind.MapExchange:
                 connection.Send(kind, acceptor.Local.Exchanger!.Answer(_asking!, MapExchange.Read(body)).Write);
@@ -138,6 +139,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
         if (_link != 0)
         {
             acceptor.Running.Remove(_sender!);
+            acceptor.Local.Features.Earlier.Closed(_asking!.Name, _link);
             acceptor.Queue.Post(new LinkClosed(_member, LinkDirection.Incoming, _link, reason));
         }
         else if (_role == ConnectionRole.Client)
@@ -215,10 +217,18 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             _member = _admitted!.Place;
             _sender = acceptor.Running.Add(_asking);
             _link = acceptor.NextLink();
+            acceptor.Local.Features.Earlier.Opened(hello.NodeName, _link, FeatureLevel);
             BuildContracts? contracts = hello.Contracts == acceptor.Local.Contracts ? null : new BuildContracts(hello.NodeName, hello.Contracts);
             acceptor.Queue.Post(new LinkOpened(_member, hello.Incarnation, LinkDirection.Incoming, _link, null) { Reader = _reader, Contracts = contracts });
         }
     }
 
-    private ShardInput ReadPeerFrame(FrameKind kind, ReadOnlySpan<byte> body) => PeerFrames.Read(_member, _link, kind, body);
+    private void OnPeerFrame(ShardInput input)
+    {
+        BuildReport? build = (input as HeartbeatReceived)?.Heartbeat.Build;
+        if (!EarlierPeers.Includes(FeatureLevel) || acceptor.Local.Features.Earlier.Admits(_asking!.Name, _link, build))
+        {
+            acceptor.Queue.PostQuietly(input);
+        }
+    }
 }

@@ -19,7 +19,7 @@ internal sealed record MapExchange(Guid ClusterId, NodeClaim Claim, long Version
     /// <summary>In a question, the address that was dialed. A node that listens on all interfaces learns its own from it.</summary>
     public string Dialed { get; init; } = "";
 
-    /// <summary>In an answer without a version: why the cluster is still at feature level 1; empty if a map is about to come.</summary>
+    /// <summary>In an answer without a version: why the cluster has no map yet; empty if a map is about to come.</summary>
     public string Obstacle { get; init; } = "";
 
     /// <exception cref="InvalidFrameException">The body is no exchange.</exception>

@@ -85,7 +85,7 @@ internal sealed class MapExchanger(
         return new MapExchange(cluster, Claim(), map?.Version ?? 0)
         {
             Map = map?.Version > question.Version ? IfItFits(map) : null,
-            Obstacle = local.Features.Refuse(FeatureLevels.Layout) ?? "",
+            Obstacle = local.Features.Reached < FeatureLevels.Layout ? "the cluster has no map until its directory has had a quorum" : "",
         };
     }
 

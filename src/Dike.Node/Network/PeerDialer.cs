@@ -170,7 +170,7 @@ internal sealed class PeerDialer(string seed, Acceptor acceptor, MemberAddresses
         _repeats = 0;
         acceptor.Local.RefusedLinks.TryRemove(seed, out _);
         addresses.Set(welcome.NodeName, seed);
-        var sender = new PeerLink(connection, welcome.Extensions.FeatureLevel, acceptor.Local.Features);
+        var sender = new PeerLink(connection, welcome.NodeName, welcome.Extensions.FeatureLevel, acceptor.Local.Features);
         long link = acceptor.NextLink();
         acceptor.Queue.Post(new LinkOpened(member, welcome.Incarnation, LinkDirection.Outgoing, link, sender));
         acceptor.Local.CountLinks(1);

@@ -21,7 +21,7 @@ public sealed class ClusterOptions
     public string? Secret { get; set; }
 
     /// <summary>
-    /// The highest feature level that this node lets the cluster rise to, 1 or more. Set it to the active level during an upgrade of Dike
+    /// The highest feature level that this node lets the cluster rise to, 7 or more. Set it to the active level during an upgrade of Dike
     /// to keep a downgrade possible. It never lowers the level. Default: no limit.
     /// </summary>
     public int? MaxFeatureLevel { get; set; }

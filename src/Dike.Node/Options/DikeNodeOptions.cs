@@ -168,6 +168,9 @@ public sealed class DikeNodeOptions
     /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
     internal bool SavesAtRest { get; set; } = true;
 
+    /// <summary>The feature level that leaders log in place of the cluster's. Tests set it to write the logs of old releases.</summary>
+    internal int? LoggedLevel { get; set; }
+
     /// <summary>Whether the node's host runs in the Development environment.</summary>
     internal bool IsDevelopment
     {

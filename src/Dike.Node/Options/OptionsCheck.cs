@@ -92,6 +92,11 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             + "restore, Dike:StateMachines:NAME:AcceptUpgrade for a machine that changes with an upgrade of Dike, "
             + "and Dike:Cluster:MaxFeatureLevel to raise the feature level at once");
         Require(options.Client.StrictArguments, "Dike:Client:StrictArguments", $"is false: {ClientSettings.StrictArgumentsAdvice}");
+        Require(
+            options.Cluster.MaxFeatureLevel is null or >= FeatureLevels.Floor,
+            "Dike:Cluster:MaxFeatureLevel",
+            $"is {options.Cluster.MaxFeatureLevel}, and no cluster runs below feature level {FeatureLevels.Floor}: remove the setting. "
+            + "If this cluster is below that level, stop all nodes, copy their data directories as the way back, and start all with this build");
     }
 
     private void Times()
@@ -103,7 +108,6 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         Range("Dike:Lease", options.Lease, TimeSpan.Zero, TimeSpan.FromSeconds(10));
         Range("Dike:Shards", options.ShardCount, 0, 64);
         Range("Dike:LeaseDriftPercent", options.LeaseDriftPercent, 1, 100);
-        Range("Dike:Cluster:MaxFeatureLevel", options.Cluster.MaxFeatureLevel ?? 1, 1, int.MaxValue);
         Range("Dike:BufferedInterval", options.BufferedInterval, TimeSpan.FromMilliseconds(1), TimeSpan.FromMinutes(1));
         Range("Dike:DiskProbeInterval", options.DiskProbeInterval ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromHours(1));
         Range("Dike:MaxStopDelay", options.MaxStopDelay, TimeSpan.Zero, TimeSpan.FromHours(1));

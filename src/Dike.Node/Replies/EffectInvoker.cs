@@ -190,7 +190,7 @@ internal sealed class EffectInvoker(DikeNodeOptions options, ILoggerFactory logg
         {
             await batch.Policy.ConsumeAsync(events, context).ConfigureAwait(true);
         }
-        catch (PermanentEffectException) when (batch.MayPark && !context.CancellationToken.IsCancellationRequested)
+        catch (PermanentEffectException) when (!context.CancellationToken.IsCancellationRequested)
         {
             batch.HasBadEvent = true;
             throw;

@@ -75,6 +75,6 @@ internal sealed class BuildAdmission(NodeParts parts)
         }
 
         // What a run with output gates wrote at its start also covers the groups that have halted.
-        _stops.Write(parts.Local.Features.Active >= FeatureLevels.Revisions && !parts.Options.SavesBeforeAnswering ? Stops : []);
+        _stops.Write(parts.Options.SavesBeforeAnswering ? [] : Stops);
     }
 }

@@ -154,7 +154,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
             TimeSpan left = (_stopWithin ?? ReplyPatience) - _options.Platform.Time.GetElapsedTime(start);
             var replyPatience = TimeSpan.FromTicks(Math.Clamp(left.Ticks, LeastReplyPatience.Ticks, ReplyPatience.Ticks));
             await leading.Replies.DrainAsync(replyPatience).ConfigureAwait(false);
-            if (_options.SavesAtRest && _parts.Local.Features.Active >= FeatureLevels.Revisions)
+            if (_options.SavesAtRest)
             {
                 await Task.WhenAny(leading.SaveAsync(), _failed.Task).ConfigureAwait(false);
             }

@@ -25,15 +25,7 @@ internal sealed class IdempotencyWorkload(int seed) : Workload(seed)
         await History.CheckAsync(run).ConfigureAwait(true);
         if (isLast && History.Writes is [var (call, _, places), ..])
         {
-            LogbookCall used = call;
-            if (BeganAtOldLevel && call.Owner is not null)
-            {
-                // A key from below level 7 has no owner, so other arguments under it are another user's call.
-                used = call with { Kind = CallKind.Append, IdempotencyKey = "of-one-user" };
-                await SendAsync(run, used).ConfigureAwait(true);
-            }
-
-            await RefuseReuseAsync(run, used).ConfigureAwait(true);
+            await RefuseReuseAsync(run, call).ConfigureAwait(true);
             await KeepOwnersApartAsync(run, call with { Kind = CallKind.Append, IdempotencyKey = "of-two-users" }).ConfigureAwait(true);
 
             // Clocks may run slow.

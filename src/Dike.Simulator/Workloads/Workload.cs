@@ -9,7 +9,7 @@ internal abstract class Workload
     private const int Callers = 4;
 
     /// <summary>The feature level from which some seeds upgrade.</summary>
-    private const int HeldLevel = 3;
+    private const int HeldLevel = FeatureLevels.Floor;
 
     private readonly DeterministicRandom _random;
     private readonly int _partitions;

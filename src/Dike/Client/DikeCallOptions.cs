@@ -30,7 +30,7 @@ public sealed record DikeCallOptions
     /// <summary>
     /// Names a command or transaction, so that a repeat from any process gets the first result and runs nothing. Nodes keep it for
     /// <c>Dike:Limits:IdempotencyRetention</c>, 24 hours by default. Other arguments are rejected with the code <c>idempotency-key-reused</c>.
-    /// 1 to 512 bytes of UTF-8. Replaces <see cref="CommandId"/>; queries ignore it. Needs feature level 3. Default: none.
+    /// 1 to 512 bytes of UTF-8. Replaces <see cref="CommandId"/>; queries ignore it. Default: none.
     /// </summary>
     /// <remarks>Its scope is a command's ring and key, or the ring of a transaction's first command.</remarks>
     public string? IdempotencyKey { get; init; }

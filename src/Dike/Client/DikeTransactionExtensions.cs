@@ -9,7 +9,7 @@ public static class DikeTransactionExtensions
 {
     /// <summary>
     /// As <see cref="IDikeClient.TransactAsync(Action{IDikeTransaction}, DikeCallOptions, CancellationToken)"/>, but each command with a value
-    /// gives a <see cref="TransactionResult{T}"/>. The cluster must be at feature level 2.
+    /// gives a <see cref="TransactionResult{T}"/>.
     /// </summary>
     /// <typeparam name="TResult">Whatever holds the results, such as a tuple or a list.</typeparam>
     /// <param name="dike">The client.</param>

@@ -8,9 +8,6 @@ internal static class FeatureLevels
 {
     public const int Initial = 1;
 
-    /// <summary>Every node negotiates the protocol and refuses peers below the active level.</summary>
-    public const int Negotiation = 2;
-
     /// <summary>Logs and snapshots may hold the restore of a backup.</summary>
     public const int Restore = 2;
 
@@ -19,9 +16,6 @@ internal static class FeatureLevels
 
     /// <summary>Logs, snapshots and backups may hold idempotency keys. Nodes tell each other the active level.</summary>
     public const int Idempotency = 3;
-
-    /// <summary>A replica that heartbeats listed as halted counts again when it leaves the list.</summary>
-    public const int BlockedShards = 3;
 
     /// <summary>Each group logs its level. From that entry on, keys have records with their last changed slot, and the hash is a sum.</summary>
     public const int Records = 4;
@@ -68,12 +62,6 @@ internal static class FeatureLevels
     /// <summary>Timers, messages and effects carry an origin, so that work which runs again after a restore gives its effects the same ids.</summary>
     public const int Origins = 7;
 
-    /// <summary>A coordinator passes the retention of an idempotency key on to its peers.</summary>
-    public const int CallRetention = 7;
-
-    /// <summary>Leaders keep the idempotency keys of different owners apart.</summary>
-    public const int KeyOwners = 7;
-
     /// <summary>A group remembers its erased keys, a forgotten key can be erased, and backups keep what an erasure needs.</summary>
     public const int ErasedKeys = 7;
 
@@ -82,9 +70,6 @@ internal static class FeatureLevels
 
     /// <summary>A key does not expire while it waits for an effect or a reply.</summary>
     public const int PatientExpiry = 7;
-
-    /// <summary>A heartbeat may say that its sender waits for a handler or effect, as for a breakpoint.</summary>
-    public const int Pauses = 7;
 
     /// <summary>The directory may split a ring. Logs and snapshots may hold a seal, and snapshots a partition's lineage.</summary>
     public const int Splits = 7;
@@ -124,6 +109,9 @@ internal static class FeatureLevels
 
     /// <summary>If a workflow's methods wait only for each other, one of them is thrown an exception.</summary>
     public const int BrokenDeadlocks = 8;
+
+    /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
+    public const int Floor = Splits;
 
     public const int Newest = KeptSignals;
 }

@@ -201,9 +201,9 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Lists_AtFeatureLevelOne_Work()
+    public async Task Lists_OfOneNode_Work()
     {
-        await StartAsync("a", maxFeatureLevel: 1);
+        await StartAsync("a");
         await RunAsync("rings create simulated --partitions 2 --replicas 1");
 
         Assert.Equal("2", await ColumnAsync("rings list", "partitions"));
@@ -244,12 +244,11 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("rebalance wait");
     }
 
-    private async Task StartAsync(string name, int? maxFeatureLevel = null, Action<DikeNodeOptions>? configure = null)
+    private async Task StartAsync(string name, Action<DikeNodeOptions>? configure = null)
     {
         var options = new DikeNodeOptions
         {
             Node = { Name = name, Listen = "127.0.0.1:0", DataDirectory = Path.Combine(_directory, name) },
-            Cluster = { MaxFeatureLevel = maxFeatureLevel },
             Client = { Timeout = Bound },
             OpenStore = SmallJournal.Open,
         };

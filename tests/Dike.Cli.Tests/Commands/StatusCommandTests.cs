@@ -17,12 +17,13 @@ public sealed class StatusCommandTests
         using var json = new RecordedCommandLine(_ => null);
         var options = new DikeNodeOptions { Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") } };
         options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);
-        options.Cluster.MaxFeatureLevel = 1;
+        options.Cluster.MaxFeatureLevel = 7;
         string address;
         await using (DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken))
         {
             address = node.Address;
             await node.Client.Admin.CreateRingAsync("simulated", 2, 1, cancellationToken: TestContext.Current.CancellationToken);
+            await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, "status", "--node", address);
             Assert.Equal(ExitCode.Done, await cli.RunAsync("status", "--node", address, "--rows", "1"));
             Assert.Equal(ExitCode.Done, await json.RunAsync("status", "--node", $"tcp://{address}, {address}", "--json"));
         }
@@ -31,8 +32,8 @@ public sealed class StatusCommandTests
         Assert.Contains("Buffered", cli.Output, StringComparison.Ordinal);
         using JsonDocument document = JsonDocument.Parse(json.Output);
         Assert.True(document.RootElement.GetProperty("isHealthy").GetBoolean());
-        Assert.Equal(1, document.RootElement.GetProperty("featureLevel").GetProperty("active").GetInt32());
-        Assert.Contains("is not active: node 'a' allows only level 1", cli.Output, StringComparison.Ordinal);
+        Assert.Equal(7, document.RootElement.GetProperty("featureLevel").GetProperty("active").GetInt32());
+        Assert.Contains("is not active: node 'a' allows only level 7", cli.Output, StringComparison.Ordinal);
         JsonElement replica = document.RootElement.GetProperty("nodes")[0].GetProperty("groups")[2];
         Assert.Equal(("Buffered", "Leader", 1), (replica.GetProperty("durability").GetString(), replica.GetProperty("role").GetString(), replica.GetProperty("partition").GetInt32()));
 
@@ -100,40 +101,6 @@ public sealed class StatusCommandTests
             [new NodeStatus("a", "a:1") { Groups = [Directory] }, new NodeStatus("b", "b:1") { Groups = [follower] }, new NodeStatus("c", "c:1") { Groups = [follower with { Leader = null }] }]);
 
         Assert.Contains("on node 'c': It is cut off from its leader.", Assert.Single(status.Findings), StringComparison.Ordinal);
-    }
-
-    /// <summary>Whoever waits for a healthy cluster before stopping the next node would lose the majority.</summary>
-    [Fact]
-    public void Findings_NodesThatCameBackEmpty_NameWhatTheyLack()
-    {
-        var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
-
-        StatusDocument status = StatusDocument.Of(
-            TableOf(["a", "b", "c"], ["b"]),
-            [
-                new NodeStatus("a", "a:1") { Groups = [Directory, led] },
-                new NodeStatus("b", "b:1") { Groups = [Directory with { Role = GroupRole.Follower }, led with { Role = GroupRole.Learner }] },
-                new NodeStatus("c", "c:1"),
-            ]);
-
-        Assert.Equal(
-            [
-                $"Group 1 (ring 'r', partition 0) on node 'b': It is catching up, and has no vote yet. {Remedies.Learner}",
-                "Group 2 (ring 'r', partition 1) has no replica on node 'b', which is a member.",
-                "The directory has no replica on node 'c', which is a member.", "Group 1 (ring 'r', partition 0) has no replica on node 'c', which is a member.",
-            ],
-            status.Findings);
-    }
-
-    [Fact]
-    public void Findings_GroupWasBegunAnewAwayFromItsFounder_AreNone()
-    {
-        var led = new GroupStatus(1, "r", 0, "Synced", GroupRole.Leader, "a", 5, 5, 0, null);
-
-        StatusDocument status = StatusDocument.Of(
-            TableOf([["a", "founder"]]), [new NodeStatus("a", "a:1") { Groups = [Directory, led] }, new NodeStatus("founder", "f:1") { Groups = [Directory with { Role = GroupRole.Follower }] }]);
-
-        Assert.Empty(status.Findings);
     }
 
     [Fact]

@@ -86,11 +86,11 @@ public sealed class SignalDeployTests
             await RaiseAsync(run, level);
             await script(run);
         },
-        configure: (_, node) => node.Cluster.MaxFeatureLevel = level);
+        configure: (_, node) => node.LogAt(level));
 
     private static async Task RaiseAsync(DeployScript run, int level)
     {
-        run.Configure = (_, node) => node.Cluster.MaxFeatureLevel = level;
+        run.Configure = (_, node) => node.LogAt(level);
         await run.RollAsync(Build<Piggy>, run.Nodes);
         await run.WaitAsync(3);
     }

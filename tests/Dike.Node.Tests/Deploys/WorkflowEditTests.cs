@@ -137,7 +137,7 @@ public sealed class WorkflowEditTests
             await DeployAsync<CheckedSale>(run);
             Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
         },
-        configure: (_, node) => node.Cluster.MaxFeatureLevel = 6);
+        configure: (_, node) => node.LogAt(6));
 
     [Fact]
     public Task FailedRefund_HoldsUpAnEditThatCouldNotFinishIt() => WithSaleAsync(async run =>

@@ -303,18 +303,9 @@ public sealed class ErasureTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task EraseAndPurge_BelowTheirLevel_AreRefused()
-    {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 5);
-
-        await AssertFailsAsync<DikeException>(Client.Guest("ann", new() { Timeout = TimeSpan.FromSeconds(1) }).EraseAsync(), "level 6");
-        await AssertFailsAsync<DikeConfigurationException>(Client.Admin.PurgeAsync(), "level 6");
-    }
-
-    [Fact]
     public async Task Purge_AfterARestoreFromLevel6_IsRefusedUntilTheResultsExpire()
     {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 6);
+        await StartAsync(configure: node => node.LogAt(6));
         await Client.Guest("ann", Once).SayAsync("secret");
         await Client.Guest("bob", Once).SayAsync("public");
         await Client.Guest("ann").EraseAsync();

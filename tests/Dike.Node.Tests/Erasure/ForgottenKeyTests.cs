@@ -32,7 +32,7 @@ public sealed class ForgottenKeyTests : ErasureCluster<Lodger>
     [Fact]
     public async Task Erase_AtLevel6_IsNotFound()
     {
-        await StartAsync(node => node.Cluster.MaxFeatureLevel = 6);
+        await StartAsync(node => node.LogAt(6));
         await JoinAndLeaveAsync();
 
         Assert.Equal("not-found", await RejectionAsync(Client.Lodger("ann").EraseAsync(null)));

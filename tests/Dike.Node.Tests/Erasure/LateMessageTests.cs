@@ -26,7 +26,7 @@ public sealed class LateMessageTests : ErasureCluster<Lodger>
     [Fact]
     public async Task Message_AtLevel6_CreatesTheKey()
     {
-        await StartAndEraseAsync(node => node.Cluster.MaxFeatureLevel = 6);
+        await StartAndEraseAsync(node => node.LogAt(6));
 
         Assert.True(await InviteAsync());
     }

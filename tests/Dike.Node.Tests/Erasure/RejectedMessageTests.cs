@@ -39,7 +39,7 @@ public sealed class RejectedMessageTests : ErasureCluster<Lodger>
     [Fact]
     public async Task Erase_BelowLevel7_WarnsOnce_WithoutNamingTheKey()
     {
-        await StartAsync(node => node.Cluster.MaxFeatureLevel = 6, nodes: 3);
+        await StartAsync(node => node.LogAt(6), nodes: 3);
         await RejectPaymentAsync();
 
         await Client.Lodger("ann").EraseAsync(null);

@@ -61,20 +61,23 @@ public sealed class HostingTests
     [Fact]
     public async Task AddDike_BuildThatDoesNotFitItsData_StartsOnlyWithTheSettingThatItsRefusalNames()
     {
-        using var directory = new TemporaryDirectory();
-        using (IHost first = Build<OldPurse>(directory.Path, null, ("Dike:Cluster:MaxFeatureLevel", "4")))
+        await using TestCluster old = await TestCluster.StartAsync(1, static (_, options) =>
         {
-            await first.StartAsync();
-            await first.StopAsync();
-        }
+            options.LogAt(FeatureLevels.Records);
+            options.StateMachines.Add<OldPurse>();
+        });
+        await old.Client.Admin.CreateRingAsync("Purse", 1, 1);
+        await old.Client.OldPurse("k").AddAsync(7);
+        await old.AbortNodeAsync(0);
+        (string, string) name = ("Dike:Node:Name", TestCluster.NameOf(0));
 
         using var refusal = new RecordingLoggers();
-        using IHost refused = Build<BrokenPurse>(directory.Path, refusal, ("Dike:Cluster:MaxFeatureLevel", "4"));
+        using IHost refused = Build<BrokenPurse>(old.DirectoryOf(0), refusal, name);
         string[] words = (await Assert.ThrowsAsync<DikeConfigurationException>(() => refused.StartAsync())).Message.TrimEnd('.').Split(' ');
         Assert.EndsWith("has stopped: it could not start", refusal.Single(2101).Text, StringComparison.Ordinal);
 
         using var log = new RecordingLoggers();
-        using IHost host = Build<BrokenPurse>(directory.Path, log, (words[^3], words[^1]), ("Dike:Cluster:MaxFeatureLevel", "4"));
+        using IHost host = Build<BrokenPurse>(old.DirectoryOf(0), log, name, (words[^3], words[^1]));
         await host.StartAsync();
         await host.StopAsync();
         Assert.Equal(1, log.Count(2117));
@@ -86,7 +89,7 @@ public sealed class HostingTests
         bool isRolled = false;
         await using TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
         {
-            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
+            options.LogAt(FeatureLevels.Records);
             _ = isRolled ? options.StateMachines.Add<FloatingPurse>() : options.StateMachines.Add<OldPurse>();
         });
         await cluster.StopNodeAsync(2);
@@ -94,7 +97,7 @@ public sealed class HostingTests
             cluster.DirectoryOf(2),
             null,
             [
-                ("Dike:Node:Name", TestCluster.NameOf(2)), ("Dike:Node:Listen", cluster.Addresses[2]), ("Dike:Cluster:MaxFeatureLevel", "4"),
+                ("Dike:Node:Name", TestCluster.NameOf(2)), ("Dike:Node:Listen", cluster.Addresses[2]),
                 .. cluster.Addresses.Select((seed, place) => ($"Dike:Cluster:Seeds:{place}", seed)),
             ]);
         await host.StartAsync();

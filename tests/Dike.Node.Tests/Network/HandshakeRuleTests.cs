@@ -19,15 +19,17 @@ public sealed class HandshakeRuleTests
     [Fact]
     public void Refuse_MemberWithAnotherIncarnation_LeftToTheRoster() => Assert.Null(HandshakeRule.Refuse(Peer("b", 9), _local));
 
-    [Fact]
-    public void Refuse_BuildBelowTheActiveFeatureLevel_RefusedAsPeerOnly()
+    [Theory]
+    [InlineData(FeatureLevels.Initial, 6)]
+    [InlineData(FeatureLevels.Newest, FeatureLevels.Floor)]
+    public void Refuse_BuildBelowTheActiveFeatureLevel_RefusedAsPeerOnly(int applied, int supported)
     {
-        _local.Features.Applied(8);
-        Hello released = Peer("b", 2) with { Extensions = new(6, 7) };
+        _local.Features.Applied(applied);
+        Hello older = Peer("b", 2) with { Extensions = HandshakeExtensions.OfThisBuild with { FeatureLevel = (ushort)supported } };
 
-        Assert.Contains("node 'b' supports only level 7", HandshakeRule.Refuse(released, _local), StringComparison.Ordinal);
+        Assert.Contains($"node 'b' supports only level {supported}", HandshakeRule.Refuse(older, _local), StringComparison.Ordinal);
         Assert.Null(HandshakeRule.Refuse(Peer("b", 2), _local));
-        Assert.Null(HandshakeRule.Refuse(released with { Role = ConnectionRole.Client }, _local));
+        Assert.Null(HandshakeRule.Refuse(older with { Role = ConnectionRole.Client }, _local));
     }
 
     [Fact]
@@ -130,5 +132,6 @@ public sealed class HandshakeRuleTests
         Assert.Equal(isRefused, refusal is not null);
     }
 
-    private static Hello Peer(string name, ulong incarnation) => new(Protocols.Oldest, ConnectionRole.Peer, "c", Cluster.ClusterId, name, incarnation, 1, 1);
+    private static Hello Peer(string name, ulong incarnation) =>
+        new(Protocols.Oldest, ConnectionRole.Peer, "c", Cluster.ClusterId, name, incarnation, 1, 1) { Extensions = HandshakeExtensions.OfThisBuild };
 }

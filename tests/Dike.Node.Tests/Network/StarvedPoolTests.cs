@@ -55,7 +55,7 @@ public sealed class StarvedPoolTests : IAsyncDisposable
         await cluster.Client.Tally("k").AddAsync(1);
         await Eventually.GetAsync(
             () => cluster.Client.Admin.GetStatusAsync(),
-            nodes => nodes.All(node => node is { FeatureLevel.Active: > 1, Groups: [_, { Applied: > 0 }] }),
+            nodes => nodes.All(node => node is { FeatureLevel.Active: > FeatureLevels.Floor, Groups: [_, { Applied: > 0 }] }),
             "the ring on every node");
         await cluster.StopNodeAsync(0);
         await using StarvedHost host = StarvedHost.Start(cluster.OptionsOf(0));

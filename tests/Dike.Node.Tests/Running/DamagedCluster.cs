@@ -24,11 +24,10 @@ internal static class DamagedCluster
     private const int Groups = 2 + SnapshotEverySlots;
     private const int HasNewMembers = 2408;
 
-    public static async Task<TestCluster> StartAsync(int? featureLevel = null)
+    public static async Task<TestCluster> StartAsync()
     {
         TestCluster cluster = await TestCluster.StartAsync(3, (_, options) =>
         {
-            options.Cluster.MaxFeatureLevel = featureLevel;
             options.OpenStore = OpenSmall;
             options.SnapshotEverySlots = SnapshotEverySlots;
         });
@@ -46,16 +45,19 @@ internal static class DamagedCluster
     /// <param name="leastRepairs">How many of the damages the others must make good, at least.</param>
     public static async Task TryAllAsync(string file, int leastRepairs)
     {
-        await using TestCluster cluster = await StartAsync(featureLevel: file == "roster.dike" ? 1 : null);
+        await using TestCluster cluster = await StartAsync();
         await AddAsync(cluster, after: 0);
         long expected = Adds;
         int node = 0;
         if (file == "roster.dike")
         {
-            // It is there once it differs from the founding, because a member has come back as another incarnation.
-            await DamageJournalAsync(cluster, node);
-            Assert.True(await ComesUpAsync(cluster, node));
-            await Eventually.TrueAsync(() => VotesAgain(cluster.Logs[node]), "the votes of the first node");
+            // A node has it once it has come back as another incarnation.
+            for (int each = 0; each < 3; each++)
+            {
+                await DamageJournalAsync(cluster, each);
+                Assert.True(await ComesUpAsync(cluster, each));
+                await Eventually.TrueAsync(() => VotesAgain(cluster.Logs[each]), $"the votes of node {each}");
+            }
         }
 
         int tried = 0;

@@ -13,7 +13,7 @@ public sealed class FeatureLevelTests
         await using TestCluster cluster = await TestCluster.StartAsync(1, (_, options) => options.Cluster.MaxFeatureLevel = limit);
         await WaitAsync(cluster.Client, level => level == Raised);
 
-        limit = 1;
+        limit = FeatureLevels.Floor;
         await cluster.StopNodeAsync(0);
         await cluster.StartNodeAsync(0);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
@@ -24,10 +24,10 @@ public sealed class FeatureLevelTests
     [SlowFact]
     public async Task Level_OneNodeLimitedThenAbsent_NamesItAndRisesWhenItAgrees()
     {
-        int? limit = 1;
+        int? limit = FeatureLevels.Floor;
         await using TestCluster cluster =
             await TestCluster.StartAsync(3, (index, options) => options.Cluster.MaxFeatureLevel = index == 2 ? limit : null);
-        await WaitAsync(cluster.Client, level => IsHeld(level, "node 'node-2' allows only level 1"));
+        await WaitAsync(cluster.Client, level => IsHeld(level, "node 'node-2' allows only level 7"));
 
         // The directory's first command comes under a leader that has never heard of the absent node's build.
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
@@ -43,18 +43,21 @@ public sealed class FeatureLevelTests
         Assert.Equal(1, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Fact]
-    public async Task Start_LimitBelowOne_IsRefused()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(6)]
+    public async Task Start_LimitBelowTheFloor_IsRefusedWithTheUpgradeStep(int limit)
     {
-        await using TestCluster cluster = TestCluster.Make(1, static (_, options) => options.Cluster.MaxFeatureLevel = 0);
+        await using TestCluster cluster = TestCluster.Make(1, (_, options) => options.Cluster.MaxFeatureLevel = limit);
 
         DikeConfigurationException error = await Assert.ThrowsAsync<DikeConfigurationException>(() => cluster.StartNodeAsync(0));
 
-        Assert.Contains("Dike:Cluster:MaxFeatureLevel", error.Message, StringComparison.Ordinal);
+        Assert.Matches($"Dike:Cluster:MaxFeatureLevel is {limit}.*remove the setting.*stop all nodes, copy their data directories", error.Message);
     }
 
     private static bool IsHeld(FeatureLevelStatus? level, string reason) =>
-        level is { Active: 1, PendingReason: { } pending } && pending.Contains($": {reason}", StringComparison.Ordinal);
+        level is { Active: FeatureLevels.Floor, PendingReason: { } pending } && pending.Contains($": {reason}", StringComparison.Ordinal);
 
     private static Task<IReadOnlyList<NodeStatus>> WaitAsync(IDikeClient client, Predicate<FeatureLevelStatus?> isExpected, int absent = 0) =>
         Eventually.GetAsync(

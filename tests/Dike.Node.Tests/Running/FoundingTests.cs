@@ -101,7 +101,7 @@ public sealed class FoundingTests
     [SlowFact]
     public async Task StartAsync_LostDirectoryTurnsUpAgain_SupersededForGood()
     {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Cluster.MaxFeatureLevel = 1);
+        await using TestCluster cluster = await TestCluster.StartAsync(3);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
         await cluster.AbortNodeAsync(2);
         using var lost = new TemporaryDirectory();
@@ -113,42 +113,14 @@ public sealed class FoundingTests
 
         System.IO.Directory.Delete(cluster.DirectoryOf(2), recursive: true);
         Copy(lost.Path, cluster.DirectoryOf(2));
-        await cluster.StartNodeAsync(2);
+        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(async () =>
+        {
+            DikeNode old = await cluster.StartNodeAsync(2);
+            await old.Completion.WaitAsync(TestCluster.Bound);
+        });
 
-        await Eventually.TrueAsync(
-            () => cluster.Logs[2].Lines.Any(line => line.EventId == 2304 && line.Text.Contains("superseded", StringComparison.Ordinal)),
-            "the refusal of the superseded incarnation");
+        Assert.Contains("was superseded", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(1, await cluster.Client.Tally("k").AddAsync(1));
-    }
-
-    /// <summary>A node that comes back with nothing has seen nobody superseded: it must know before it opens its door, from whoever answers it.</summary>
-    [SlowFact]
-    public async Task StartAsync_WipedNodeMeetsADirectoryThatTheOthersSuperseded_RefusesIt()
-    {
-        await using TestCluster cluster = await TestCluster.StartAsync(3, (_, options) => options.Cluster.MaxFeatureLevel = 1);
-        await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
-        await cluster.AbortNodeAsync(2);
-        using var lost = new TemporaryDirectory();
-        Copy(cluster.DirectoryOf(2), lost.Path);
-        System.IO.Directory.Delete(cluster.DirectoryOf(2), recursive: true);
-        await cluster.StartNodeAsync(2);
-        await Eventually.TrueAsync(() => Admissions(cluster.Logs[2]).Contains(1), "the admission of the new incarnation");
-        await cluster.AbortNodeAsync(2);
-        await cluster.AbortNodeAsync(1);
-        System.IO.Directory.Delete(cluster.DirectoryOf(1), recursive: true);
-
-        // Alone with one that was there when it happened, and without a quorum that could admit it: what it knows, it knows from that one's answer.
-        DikeNode wiped = await cluster.StartNodeAsync(1);
-        await wiped.Ready.WaitAsync(TestCluster.Bound);
-        await cluster.AbortNodeAsync(0);
-        System.IO.Directory.Delete(cluster.DirectoryOf(2), recursive: true);
-        Copy(lost.Path, cluster.DirectoryOf(2));
-        await cluster.StartNodeAsync(2);
-
-        await Eventually.TrueAsync(
-            () => cluster.Logs[1].Lines.Any(line => line.EventId is 2302 or 2304 && line.Text.Contains("superseded", StringComparison.Ordinal)),
-            "the refusal of the superseded incarnation by the wiped node");
-        Assert.DoesNotContain(cluster.Logs[1].Lines.SkipWhile(line => line.EventId != 2204), IsNode2Up);
     }
 
     [SlowFact]

@@ -10,12 +10,10 @@ public sealed class MajorityLossTests
     private const int Keys = 8;
     private const int Partitions = 2;
 
-    [SampledTheory(IsSlow = true)]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain(int level)
+    [SlowFact]
+    public async Task ApplyAsync_TwoOfThreeAreLost_OneGoesOnAndEmptyNodesMakeItThreeAgain()
     {
-        await using TestCluster cluster = await StartAsync(level);
+        await using TestCluster cluster = await StartAsync();
         await AddAsync(cluster.Client, expected: 1);
         using var former = new TemporaryDirectory();
         await LoseAsync(cluster, former.Path);
@@ -84,10 +82,9 @@ public sealed class MajorityLossTests
         Assert.Contains("cluster of one", Assert.Throws<DikeConfigurationException>(() => MajorityRecovery.Look(cluster.DirectoryOf(0), false)).Message, StringComparison.Ordinal);
     }
 
-    private static async Task<TestCluster> StartAsync(int? level = null)
+    private static async Task<TestCluster> StartAsync()
     {
-        TestCluster cluster = await TestCluster.StartAsync(
-            3, (_, options) => (options.SnapshotEverySlots, options.Cluster.MaxFeatureLevel) = (4, level));
+        TestCluster cluster = await TestCluster.StartAsync(3, static (_, options) => options.SnapshotEverySlots = 4);
         await cluster.Client.Admin.CreateRingAsync("Tally", Partitions, 3);
         return cluster;
     }

@@ -118,7 +118,7 @@ public sealed class ProofTests
         TestCluster cluster = await TestCluster.StartAsync(nodes, (node, options) =>
         {
             // These two classes stand for one source, but would be two revisions.
-            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
+            options.LogAt(FeatureLevels.Records);
             if (isProven(node))
             {
                 options.StateMachines.Add<TrustedRacks>();

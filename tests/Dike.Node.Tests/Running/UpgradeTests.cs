@@ -81,7 +81,7 @@ public sealed class UpgradeTests
         {
             _builds[node](options.StateMachines);
             options.SnapshotEverySlots = 16;
-            options.Cluster.MaxFeatureLevel = FeatureLevels.Records;
+            options.LogAt(FeatureLevels.Records);
         });
         await cluster.Client.Admin.CreateRingAsync("Purse", 1, 1);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 1);
@@ -229,7 +229,7 @@ public sealed class UpgradeTests
         TestCluster cluster = await TestCluster.StartAsync(3, (node, options) =>
         {
             _builds[node](options.StateMachines);
-            options.Cluster.MaxFeatureLevel = maxLevel;
+            options.LogAt(maxLevel);
         });
         await cluster.Client.Admin.CreateRingAsync("Purse", partitions, 3);
         return cluster;

@@ -161,7 +161,7 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
     [Fact]
     public async Task BelowTheFeatureLevel_NothingIsKept_AndAScheduleIsNotApplied()
     {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 5);
+        await StartAsync(configure: node => node.LogAt(5));
         await FailOnceAsync();
 
         DikeException error = await Assert.ThrowsAnyAsync<DikeException>(() => Plan.EveryAsync(TimeSpan.FromHours(1)));

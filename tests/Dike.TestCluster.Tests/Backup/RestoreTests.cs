@@ -141,17 +141,6 @@ public sealed class RestoreTests
             Seal(Split(Encoding.Latin1.GetBytes(Encoding.Latin1.GetString(Stored).Replace("Note", machine, StringComparison.Ordinal)))));
     }
 
-    [Fact]
-    public async Task BelowItsFeatureLevel_IsRefused_ButBackupWorks()
-    {
-        await using DikeTestCluster target = await DikeTestCluster.StartAsync(
-            Options().Configure(node => (node.Cluster.MaxFeatureLevel, node.Client.Timeout) = (1, TimeSpan.FromSeconds(2))));
-
-        await AssertFailsAsync<DikeUnavailableException>("Feature level 2", target.Client.RestoreAsync(Stored));
-
-        Assert.Equal(0, (await DikeBackup.CreateAsync(target.Client, Stream.Null)).Rings.Single().Keys);
-    }
-
     private static async Task AssertFailsAsync<T>(string text, Task call)
         where T : Exception => Assert.Contains(text, (await Assert.ThrowsAsync<T>(() => call)).Message, StringComparison.Ordinal);
 }

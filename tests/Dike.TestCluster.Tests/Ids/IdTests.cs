@@ -85,28 +85,19 @@ public sealed class IdTests
     }
 
     [Fact]
-    public async Task WorkflowOfAnEarlierLevel_KeepsItsGuids_AndOneOfALaterLevelIsRefused()
+    public async Task WorkflowOfAnEarlierLevel_KeepsItsGuids()
     {
         await using DikeTestCluster held = await DikeTestCluster.StartAsync(Options(LevelOfRelease4, nodes: 1));
         await using DikeTestCluster newest = await DikeTestCluster.StartAsync(Options(LevelOfRelease4 + 1, nodes: 1));
         await StartRafflesAsync(held);
         await newest.Client.RestoreAsync(await held.Client.BackUpAsync());
         Assert.Equal(await EndRafflesAsync(held), await EndRafflesAsync(newest));
-
-        await newest.Client.Raffle("late").StartHoldAsync();
-        await newest.AdvanceTimeAsync(TimeSpan.FromSeconds(11));
-        byte[] file = await newest.Client.BackUpAsync();
-        await using DikeTestCluster target = await DikeTestCluster.StartAsync(Options(LevelOfRelease4, nodes: 1));
-        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => target.Client.RestoreAsync(file));
-
-        Assert.Matches("Raffle '[^']+' has run at a later feature level.*MaxFeatureLevel", refusal.Message);
-        Assert.Equal(Outcome.NotApplied, refusal.Outcome);
     }
 
     private static DikeTestClusterOptions Options(int? level, int nodes = 3) => new DikeTestClusterOptions { Nodes = nodes }
         .AddStateMachine<Mint>(ring => ring.Partitions = 8)
         .AddStateMachine<Raffle>(ring => ring.Partitions = 4)
-        .Configure(node => node.Cluster.MaxFeatureLevel = level);
+        .Configure(node => node.LogAt(level));
 
     private static Task StartRafflesAsync(DikeTestCluster cluster) => Task.WhenAll(Keys.Select(key => cluster.Client.Raffle(key).StartHoldAsync()));
 

@@ -104,19 +104,6 @@ public sealed class EventBackupTests : IDisposable
         Assert.True((await admin.GetConsumersAsync()).Consumers is [{ IsAbandoned: false, State: DikeConsumerState.Removed, Lag: 0 }]);
     }
 
-    [SlowFact]
-    public async Task BelowTheFeatureLevel_EventsOrAMachineWithConsumersAreRefused()
-    {
-        await using DikeTestCluster consuming = await _books.StartAsync<Till>(node => node.Cluster.MaxFeatureLevel = 4);
-        await using DikeTestCluster plain = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Till>().Configure(node => node.Cluster.MaxFeatureLevel = 4));
-
-        foreach ((DikeTestCluster cluster, byte[] file) in new[] { (plain, Stored), (consuming, await plain.Client.BackUpAsync()) })
-        {
-            Assert.Matches("level 5", (await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.RestoreAsync(file))).Message);
-        }
-    }
-
     internal static async Task<List<DikeEvent>> HistoryAsync(IDikeEventFeed<object> feed, string? cursor = null) =>
         await feed.ReadHistoryAsync(cursor).OrderBy(one => one.Key).ToListAsync();
 

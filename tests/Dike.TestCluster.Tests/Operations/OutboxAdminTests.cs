@@ -70,14 +70,6 @@ public sealed class OutboxAdminTests
         Assert.Empty(_supplier.Sales);
     }
 
-    [SlowFact]
-    public async Task BelowTheFeatureLevel_AnOrderSaysSo()
-    {
-        await using DikeTestCluster cluster = await _supplier.StartAsync(node => node.Cluster.MaxFeatureLevel = 4);
-
-        Assert.Matches("level 5", (await cluster.Client.Admin.PauseEffectsAsync()).Problems[0]);
-    }
-
     [Fact]
     public async Task Status_WarnsWithoutAFinding_AndAFullOutboxTakesOrders()
     {

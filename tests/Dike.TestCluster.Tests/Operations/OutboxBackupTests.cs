@@ -61,19 +61,6 @@ public sealed class OutboxBackupTests
         Assert.Matches("Note.Append as a command", await RefusalAsync<NoteThatAppendsByEffect>(Backups.Stored));
     }
 
-    [SlowFact]
-    public async Task BelowTheFeatureLevel_AnOutboxOrAMachineWithEffectsIsRefused()
-    {
-        await using DikeTestCluster cluster = await new Supplier().StartAsync(node => node.Cluster.MaxFeatureLevel = 4);
-
-        foreach (byte[] file in new[] { Stored, await cluster.Client.BackUpAsync() })
-        {
-            Assert.Matches("level 5", (await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.RestoreAsync(file))).Message);
-        }
-
-        Assert.Equal(0, await cluster.Client.Depot("a").StockAsync());
-    }
-
     [Fact]
     public async Task OneOfTwoRings_BackupAndRestoreSayWhatThatMeans()
     {

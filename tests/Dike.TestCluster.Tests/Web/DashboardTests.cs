@@ -18,13 +18,13 @@ public sealed class DashboardTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Cluster_LosingNodeAfterNode_IsStillShown(bool isAtLevelOne)
+    public async Task Cluster_LosingNodeAfterNode_IsStillShown(bool isHeld)
     {
         var options = new DikeTestClusterOptions().AddStateMachine<Account>();
         await using var cluster = await DikeTestCluster.StartAsync(
-            isAtLevelOne ? options.Configure(node => node.Cluster.MaxFeatureLevel = 1) : options);
+            isHeld ? options.Configure(node => node.Cluster.MaxFeatureLevel = 7) : options);
         await using WebApplication app = await StartAsync(cluster.Client);
-        string[] notes = isAtLevelOne ? ["Upgrade unfinished", "Placement unknown"] : [];
+        string[] notes = isHeld ? ["Upgrade unfinished"] : [];
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
 
         JsonNode healthy = await PollAsync(app);

@@ -49,15 +49,6 @@ public sealed class UserIdempotencyTests
     }
 
     [Fact]
-    public async Task WhileAnEarlierReleaseCanRun_ItsRepeatIsNotRunAgain()
-    {
-        await using PurseApp app = await StartAsync(configure: options => options.Configure(node => node.Cluster.MaxFeatureLevel = 6));
-
-        Assert.Equal("200 5", await app.SendAsync(Tip, Five, Once, Ann));
-        Assert.Equal(5, await app.Cluster.Client.Jar("a", Shared).TipAsync(5));
-    }
-
-    [Fact]
     public async Task UserWithoutAnId_IsRefused_UntilItsClaimIsNamed()
     {
         (string, string)[] device = [Once, ("User", "-"), ("Claim", "device=1")];

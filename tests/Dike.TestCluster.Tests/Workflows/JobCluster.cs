@@ -23,7 +23,7 @@ public abstract class JobCluster : IAsyncLifetime
     }
 
     protected Task<DikeTestCluster> StartAsync(int seed, int? level = null) => DikeTestCluster.StartAsync(
-        new DikeTestClusterOptions { Nodes = 1, Seed = seed, Services = Outside }.Configure(node => node.Cluster.MaxFeatureLevel = level)
+        new DikeTestClusterOptions { Nodes = 1, Seed = seed, Services = Outside }.Configure(node => node.LogAt(level))
             .AddStateMachine<Job>(ring => ring.Partitions = 1).AddStateMachine<Purse>(ring => ring.Partitions = 1));
 
     protected async Task ThenWaitAsync(Task call, double seconds = 3)

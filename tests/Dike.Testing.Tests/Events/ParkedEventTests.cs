@@ -1,5 +1,3 @@
-using Dike.Node;
-
 namespace Dike.Testing.Tests.Events;
 
 #pragma warning disable xUnit1051 // Virtual time bounds every call.
@@ -69,24 +67,6 @@ public sealed class ParkedEventTests : ConsumerScript
         await Run.DeployAsync<MuteBell>(ring => ring.Partitions = 1);
         Assert.True(await Admin.GetOutboxAsync() is { Entries: [], Problems: [] });
     });
-
-    [SlowFact]
-    public async Task BelowTheLevel_NothingIsParkedRewoundOrStarted()
-    {
-        DikeTestClusterOptions options = new DikeTestClusterOptions { Nodes = 1, Services = Ear }.AddStateMachine<Bell>(ring => ring.Partitions = 1)
-            .AddConsumer<Bell, Listener>("ear").AddConsumer<Bell, Listener>("new", one => one.Start = DikeConsumerStart.Now);
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options.Configure(node => node.Cluster.MaxFeatureLevel = 5));
-        IDikeAdmin admin = cluster.Client.Admin;
-        Ear.IsBad = _ => true;
-
-        await cluster.Client.Bell("a").RingAsync(2, "");
-        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(3));
-
-        Assert.True((await admin.PauseConsumerAsync("ear")).Before is [{ Lag: 2, ParkedEvents: 0, FailingEvents: [_] }]);
-        Assert.Matches("level 6", (await admin.RewindConsumerAsync("ear", null)).Problems.Single());
-        Assert.Matches("'new' has not started", string.Concat((await admin.GetStatusAsync()).Single().Warnings));
-        Assert.Matches("has not started", await RefusalAsync(admin.PauseConsumerAsync("new")));
-    }
 
     private async Task ParkAsync(int count)
     {

@@ -63,7 +63,7 @@ public sealed class HandlerSettingsTests
     [SlowFact]
     public async Task BelowLevel7_TheCommandIsNotApplied_AndTakesNoDefault()
     {
-        await using DikeTestCluster cluster = await StartAsync(node => node.Cluster.MaxFeatureLevel = 6);
+        await using DikeTestCluster cluster = await StartAsync(node => node.LogAt(6));
 
         var error = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Stall("a").SellAsync("tea"));
 

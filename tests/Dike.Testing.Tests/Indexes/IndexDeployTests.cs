@@ -137,14 +137,14 @@ public sealed class IndexDeployTests
     });
 
     [SlowFact]
-    public async Task HeldFeatureLevel_RefusesLookUps_UntilItRises()
+    public async Task DataOfLevel3_RefusesLookUps_UntilTheLevelRises()
     {
         int? level = 3;
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Bill>().Configure(node => node.Cluster.MaxFeatureLevel = level));
+            new DikeTestClusterOptions { Nodes = 1 }.AddStateMachine<Bill>().Configure(node => node.LogAt(level)));
         await cluster.Client.Bill("k").SetAsync(Stage.Open);
 
-        Assert.Matches("needs feature level 4", await FailureAsync<DikeUnavailableException>(cluster.Client.BillPartitions().ByStage()));
+        Assert.Matches("data of an old release", await FailureAsync<DikeUnavailableException>(cluster.Client.BillPartitions().ByStage()));
         Assert.All(await cluster.Client.Admin.Cluster.CheckAsync(), check => Assert.True(check.Agrees));
 
         level = null;
@@ -161,7 +161,7 @@ public sealed class IndexDeployTests
         var options = new DikeTestClusterOptions { Nodes = 1 };
         options.ConfigureNode = (node, settings) => settings.RecordStore = new RecordStoreSetup(_ => (only = node).Disk.OpenRecords());
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            options.AddStateMachine<Bill>(ring => ring.Partitions = 1).Configure(node => node.Cluster.MaxFeatureLevel = level));
+            options.AddStateMachine<Bill>(ring => ring.Partitions = 1).Configure(node => node.LogAt(level)));
         await cluster.Client.Bill("k").SetAsync(Stage.Paid);
         await cluster.Client.Bill("k").SetAsync(Stage.Open);
         await cluster.SnapshotAndRestoreAsync();

@@ -129,16 +129,6 @@ public sealed class FullMemoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task BelowLevel5_PeersAreNotTold()
-    {
-        await StartAsync(node => node.Cluster.MaxFeatureLevel = 4);
-        await UseAsync(Follower, 85);
-        await Client.Page("old").AppendAsync(Large);
-        await UseAsync(Leader, 72);
-        await RefusedAsync(Client.Page("old").AppendAsync(Large));
-    }
-
-    [Fact]
     public async Task HundredPercent_TurnsTheCheckOff()
     {
         await StartAsync(node => node.Limits.MaxMemoryPercent = 100);

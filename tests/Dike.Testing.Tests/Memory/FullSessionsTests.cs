@@ -18,7 +18,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
 
     [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(true, 7)]
-    [InlineData(false, 6)]
+    [InlineData(false, 8)]
     public async Task FullSessions_RefuseWithoutApplying_AndExpireWithoutACommand(bool isComputed, int level)
     {
         await StartAsync(level);
@@ -41,7 +41,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
     [SlowFact]
     public async Task FullSessions_StillTakeACommandThatFreesAResult()
     {
-        await StartAsync(FeatureLevels.Background);
+        await StartAsync(FeatureLevels.Newest);
         await Client.Archive("a").FetchAsync();
         int kept = await FillAsync(isComputed: false);
 
@@ -72,12 +72,10 @@ public sealed class FullSessionsTests : IAsyncDisposable
         Assert.InRange(SessionBytes >> 20, 20, 22);
     }
 
-    [Theory]
-    [InlineData(7, 0)]
-    [InlineData(6, 2)]
-    public async Task WaitingCommand_KeepsFewOtherResults(int level, int results)
+    [Fact]
+    public async Task WaitingCommand_KeepsNoOtherResults()
     {
-        await StartAsync(level);
+        await StartAsync(FeatureLevels.Floor);
         Task wait = Client.Archive("a").WaitAsync();
         for (int call = 0; call < 10; call++)
         {
@@ -87,7 +85,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
         await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(2));
 
         Assert.False(wait.IsCompleted);
-        Assert.Equal(results, SessionBytes / Archive.ResultBytes);
+        Assert.Equal(0, SessionBytes / Archive.ResultBytes);
     }
 
     private async Task<int> FillAsync(bool isComputed)

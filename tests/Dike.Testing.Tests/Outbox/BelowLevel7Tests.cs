@@ -2,7 +2,7 @@ namespace Dike.Testing.Tests.Outbox;
 
 #pragma warning disable xUnit1051 // Virtual time bounds every call.
 
-/// <summary>A cluster that is held at level 6 may have nodes of release 0.4, and must write nothing that they cannot read.</summary>
+/// <summary>Logs of level 6 keep the results that release 0.4 gave them.</summary>
 public sealed class BelowLevel7Tests
 {
     [SlowFact]
@@ -45,7 +45,7 @@ public sealed class BelowLevel7Tests
         new DikeTestClusterOptions { Nodes = 1, Services = services }
             .AddStateMachine<Club>(ring => ring.Partitions = 1)
             .AddStateMachine<Courier>(ring => ring.Partitions = 1)
-            .Configure(node => node.Cluster.MaxFeatureLevel = level()));
+            .Configure(node => node.LogAt(level())));
 
     private static async Task<byte[]> BackUpAsync(DikeTestCluster cluster)
     {

@@ -208,23 +208,15 @@ public sealed class EffectControlTests
     });
 
     [SlowFact]
-    public async Task BelowLevel7_ALimitedEffectWaits_AndOptionsAreRefused()
+    public async Task BelowLevel7_OptionsAreNotApplied()
     {
-        int level = 6;
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }
-            .AddStateMachine<Exporter>(ring => ring.Partitions = 1).Configure(node => node.Cluster.MaxFeatureLevel = level));
-        await cluster.Client.Exporter("key").StartLimitedAsync();
+            .AddStateMachine<Exporter>(ring => ring.Partitions = 1).Configure(node => node.LogAt(6)));
+
         DikeException error = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Exporter("key").StartWithAsync(1, null, null));
-        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
-        DikeOutboxEntry waiting = Assert.Single((await cluster.Client.Admin.GetOutboxAsync()).Entries);
 
-        level = 7;
-        await cluster.Nodes[0].RestartAsync();
-        await cluster.RunUntilIdleAsync();
-
-        Assert.Equal((Outcome.NotApplied, 0), (error.Outcome, waiting.Attempts));
-        Assert.Matches("MaxAttempts needs feature level 7", waiting.LastError);
-        Assert.Single(await cluster.Client.Exporter("key").ResultsAsync());
+        Assert.Equal(Outcome.NotApplied, error.Outcome);
+        Assert.Empty((await cluster.Client.Admin.GetOutboxAsync()).Entries);
     }
 
     [Fact]

@@ -13,7 +13,7 @@ public sealed class FirstCommandTests
     [InlineData(3)]
     public async Task FirstCommandOfAGroup_WaitsForTheLevelThatIsAboutToCome(int seed)
     {
-        int? limit = FeatureLevels.Initial;
+        int? limit = FeatureLevels.Floor;
         var options = new DikeTestClusterOptions { Nodes = 1, Seed = seed, ConfigureNode = (_, node) => node.Cluster.MaxFeatureLevel = limit };
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options.AddStateMachine<LevelProbe>());
         await cluster.Nodes[0].KillAsync();

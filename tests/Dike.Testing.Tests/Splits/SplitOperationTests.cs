@@ -242,16 +242,6 @@ public sealed class SplitOperationTests : SplitCluster
         await AssertStocksAsync(1);
     }
 
-    [Fact]
-    public async Task HeldFeatureLevel_RefusesTheSplit()
-    {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 6);
-
-        await AssertRefusedAsync("feature-level", "level 7");
-
-        Assert.Null((await Admin.Cluster.GetStatusAsync()).Split);
-    }
-
     /// <summary>In this seed the last event of an upgrade is the removal of a node that is down.</summary>
     [SlowFact]
     public Task RemovedNode_NoLongerHoldsTheLevelBack() => Workloads.GrowthWorkload.Draw(600324).RunAsync();

@@ -62,7 +62,7 @@ public sealed class PatientExpiryTests : Erasure.ErasureCluster<Tab>
     [Fact]
     public async Task RunningCharge_AtLevel6_LosesItsKey()
     {
-        await StartAsync(node => node.Cluster.MaxFeatureLevel = 6);
+        await StartAsync(node => node.LogAt(6));
         await Client.Admin.PauseEffectsAsync();
         await Key.PayAsync();
 

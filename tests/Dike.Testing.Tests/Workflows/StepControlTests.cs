@@ -116,6 +116,6 @@ public sealed class StepControlTests
     }
 
     private static Task<DikeTestCluster> StartAsync(ScriptedBank bank, int? level = null) => DikeTestCluster.StartAsync(
-        new DikeTestClusterOptions { Services = bank }.Configure(node => node.Cluster.MaxFeatureLevel = level)
+        new DikeTestClusterOptions { Services = bank }.Configure(node => node.LogAt(level))
             .AddStateMachine<CardPayment>(ring => ring.Partitions = 1).AddStateMachine<CardCheckout>(ring => ring.Partitions = 1));
 }

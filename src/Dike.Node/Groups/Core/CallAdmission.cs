@@ -36,7 +36,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (_, ref call) => call.Node?.RefuseDuringBackup(call),
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
         static (_, ref call) => call.Node?.RefuseWithFullSessions(call),
-        static (_, ref call) => RefuseBeforeLevel(call),
+        static (_, ref call) => RefuseEarlyRelease(call),
         static (group, ref call) => group.Signals.Refuse(call),
         static (group, ref call) => group.Outbox.Refuse(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
@@ -86,24 +86,11 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         Transactions.Admitted(pending, call);
     }
 
-    private static CallResult? RefuseBeforeLevel(in IncomingCall call)
-    {
-        if (call.Command is not { } command || command.Level <= call.Options.ClusterLevel())
-        {
-            return null;
-        }
-
-        if (command is not ReleaseResults)
-        {
-            return Answer.Of(call.Ticket, StoredResult.TooEarly(default));
-        }
-
-        // This refusal is final, or clients would repeat releases for as long as a cluster is held at a lower level.
-        // So the group's own level counts too: a node that has just started may not have heard of the cluster's.
-        return command.Level <= call.Applier.Tables.Level
-            ? null
-            : Answer.ContractMismatch(call.Ticket, $"Releasing results needs feature level {command.Level}.");
-    }
+    /// <summary>Apply has no rule for a release in the log of an old level.</summary>
+    private static CallResult? RefuseEarlyRelease(in IncomingCall call) =>
+        call.Command is ReleaseResults && call.Options.ClusterLevel() < FeatureLevels.SessionReleases
+            ? Answer.ContractMismatch(call.Ticket, $"Releasing results needs feature level {FeatureLevels.SessionReleases}.")
+            : null;
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
     private static CallResult? RefuseIdempotencyKey(in IncomingCall call)
@@ -215,8 +202,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     }
 
     /// <summary>
-    /// Gives a user's idempotency key the id under which it is logged. Earlier releases know only the id that all callers share. A call keeps that
-    /// id while such a node could get its repeat, and if it repeats a call that has it.
+    /// Gives a user's idempotency key the id under which it is logged. A call keeps the id that all callers share if it repeats
+    /// a call that has it.
     /// </summary>
     private CallResult? ScopeToOwner(ref IncomingCall call, UInt128 owner)
     {
@@ -232,7 +219,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         bool repeatsShared = commands.HasRepeat(call.Call, shared.Id) || (table.Find(shared.Id) is { } first && first.Expires > call.LogTime
             && CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first.Result));
         bool repeatsOwn = commands.HasRepeat(call.Call, own.Id) || table.Find(own.Id)?.Expires > call.LogTime;
-        if (repeatsOwn || (!repeatsShared && call.Options.ClusterLevel() >= FeatureLevels.KeyOwners))
+        if (repeatsOwn || !repeatsShared)
         {
             call.Stamp = own;
         }

@@ -14,9 +14,6 @@ internal sealed class ConsumerBatch(ConsumerPolicy policy, string ring, MachineT
     /// <summary>The sequence of the dead letter that it retries, or 0.</summary>
     public long Letter { get; init; }
 
-    /// <summary>Whether the cluster's feature level has parked events.</summary>
-    public bool MayPark { get; init; }
-
     /// <summary>Whether the consumer has said that one of the events is bad.</summary>
     public bool HasBadEvent { get; set; }
 

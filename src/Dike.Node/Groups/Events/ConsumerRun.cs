@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>Feeds one consumer a batch at a time, while this replica leads. It runs ahead of the logged position. Not replicated.</summary>
-internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<bool> hasLevel)
+internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
 {
     /// <summary>Bounds the errors in one batch of the log.</summary>
     private const int MaxUnloggedLetters = 32;
@@ -36,8 +36,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
     public bool HasUnlogged => _hasMoved || _retried.Count > 0;
 
     /// <summary>The entries that log the position, and the outcomes of retries.</summary>
-    public SystemCommand[] ToEntries() =>
-        [.. _retried, hasLevel() || _at.IsExtended ? new ConsumerProgress(_at, [.. _parked]) : new Consumed(policy.Consumer, _at.Through)];
+    public SystemCommand[] ToEntries() => [.. _retried, new ConsumerProgress(_at, [.. _parked])];
 
     /// <summary>The monotonic time of its next step, or null if it has none.</summary>
     public long? NextDueMs => IsUnderWay ? 0 : HasWork(policy, applier) ? _dueMs : null;
@@ -118,7 +117,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
             _dueMs = now.MonotonicMs + policy.DelayMs(++Failures, now.Entropy);
 
             // An operator can skip only the logged position's next event. The entry also notes a gap before a skip could hide it.
-            if (Failing > _at.Through + 1 && (_at.StatesAfter is not null || (_at.Through < _log.Trimmed && hasLevel())))
+            if (Failing > _at.Through + 1 && (_at.StatesAfter is not null || _at.Through < _log.Trimmed))
             {
                 _at = _at with { Through = Failing - 1 };
                 _hasMoved = true;
@@ -163,7 +162,7 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier, Func<b
             return null;
         }
 
-        return new(policy, applier.Description.Ring, applier.Type, page) { Number = Failures + 1, MayPark = hasLevel() };
+        return new(policy, applier.Description.Ring, applier.Type, page) { Number = Failures + 1 };
     }
 
     private void Pass(ConsumerPage page)

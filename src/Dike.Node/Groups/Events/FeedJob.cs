@@ -32,9 +32,9 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
     /// <summary>For a consumer with its own start. An unused group waits for its first command, because an entry ties it to a build.</summary>
     public bool OwesStart(string name) => Applier.Events.Find(name) is { } known
         ? Applier.Events.AwaitsStart(known) && Level >= FeatureLevels.LateStarts
-        : Applier.Version.Number > 0 || Proposer.IsRaisingVersion || !HasLevel();
+        : Applier.Version.Number > 0 || Proposer.IsRaisingVersion;
 
-    public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && HasLevel() && !Applier.IsClosed;
+    public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && !Applier.IsClosed;
 
     /// <summary>A start goes before the leader's first command, so that the consumer misses no event of a build that registers it.</summary>
     public override void AddDue(in Moment now, GroupOutputs outputs)
@@ -51,10 +51,6 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
         }
     }
 
-    public override string? FindWarning(long utcTicks) => FindUnstarted() is { } start && !HasLevel()
-        ? $"The consumer '{start.Name}' has not started, because its Start needs feature level 6. 'dike status' shows which node holds it back."
-        : null;
-
     public override void Ended(WorkAttempt attempt, AttemptOutcome outcome, in Moment now, GroupOutputs outputs)
     {
         if (attempt is ConsumerBatch batch)
@@ -66,7 +62,7 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
     protected override ConsumerRun[] BeginTerm()
     {
         _isConfigured = false;
-        return [.. policy.Consumers.Select(consumer => new ConsumerRun(consumer, Applier, HasLevel))];
+        return [.. policy.Consumers.Select(consumer => new ConsumerRun(consumer, Applier))];
     }
 
     protected override void EndTerm(ConsumerRun[] term, GroupOutputs outputs) => Array.ForEach(term, run => run.Stop(outputs));
@@ -95,8 +91,6 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
         Array.ForEach(term, static run => run.Logged());
         return true;
     }
-
-    private bool HasLevel() => Level >= FeatureLevels.Background;
 
     private StartConsumer? FindUnstarted()
     {

@@ -12,8 +12,14 @@ internal sealed record GroupOptions
     /// <summary>Null where a group runs without a node.</summary>
     public NodeTelemetry? Telemetry { get; init; }
 
-    /// <summary>The cluster's active feature level. Only a leader reads it, to propose it: nodes learn of it at different slots.</summary>
+    /// <summary>
+    /// The cluster's active feature level. Only a leader reads it, to propose it: nodes learn of it at different slots.
+    /// It is below the floor only in tests, which write the logs of old releases.
+    /// </summary>
     public Func<int> ClusterLevel { get; init; } = static () => 0;
+
+    /// <summary>Larger transactions take the ordered path. An attempt would delay consensus, whose links direct calls share.</summary>
+    public int MaxAttemptBytes { get; init; } = 16 << 10;
 
     /// <summary>Other random bits at each call, for the seed and the secret of a batch. Constant where a group runs without a node.</summary>
     public Func<UInt128> NextSecret { get; init; } = static () => UInt128.Zero;

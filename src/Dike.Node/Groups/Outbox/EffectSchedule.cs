@@ -249,7 +249,7 @@ internal sealed partial class EffectSchedule(Applier applier, Leadership leaders
 
         Invariant.Require(effect.Stop == EffectStop.None, $"effect {run.Sequence} is tried after its stop");
         int maxAttempts = queue.Policy.MaxAttemptsOf(effect);
-        if (maxAttempts > 0 && !MayCount(run, effect, maxAttempts, now))
+        if (maxAttempts > 0 && !MayCount(run, effect, maxAttempts))
         {
             queue.Ready.Release(run.Key);
             return;

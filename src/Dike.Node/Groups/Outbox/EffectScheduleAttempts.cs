@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 // What a leader logs about attempts, so that its successors know it: their count, if it is limited, and their heartbeats.
 internal sealed partial class EffectSchedule
 {
-    /// <summary>How often the heartbeats of running attempts are saved, and how often an effect looks whether its level has come.</summary>
+    /// <summary>How often the heartbeats of running attempts are saved.</summary>
     private const int PollMs = 1_000;
 
     private readonly LinkedList<Run> _running = [];
@@ -19,9 +19,6 @@ internal sealed partial class EffectSchedule
 
     /// <summary>The entries that the job has yet to log.</summary>
     public List<AttemptCommand> Unlogged { get; } = [];
-
-    /// <summary>An idle group has not logged the level yet. These entries mean the same at any, so the cluster's level is enough.</summary>
-    private bool MayLog => Math.Max(applier.Tables.Level, options.ClusterLevel()) >= FeatureLevels.EffectControl;
 
     /// <summary>Logs an attempt that has got its place on the node. Any earlier, a handover would use up attempts that only stood in line.</summary>
     public void Count(EffectAttempt attempt, in Moment now)
@@ -87,8 +84,8 @@ internal sealed partial class EffectSchedule
     private DateTimeOffset DateOf(long monotonicMs) =>
         AttemptReport.TimeOf(_polledAt.UtcTicks + ((monotonicMs - _polledAt.MonotonicMs) * TimeSpan.TicksPerMillisecond));
 
-    /// <summary>Whether an effect with limited attempts can have another now. Otherwise this ends it, or lets it wait.</summary>
-    private bool MayCount(Run run, OutboxItem effect, int maxAttempts, in Moment now)
+    /// <summary>Whether an effect with limited attempts can have another now. Otherwise this ends it.</summary>
+    private bool MayCount(Run run, OutboxItem effect, int maxAttempts)
     {
         EffectPolicy policy = run.Queue!.Policy;
         run.Attempts = effect.Control?.Attempts ?? 0;
@@ -97,13 +94,6 @@ internal sealed partial class EffectSchedule
             // A last attempt that ends under its leader is final. So this one was cut off, or a deploy has lowered the limit.
             string error = FormattableString.Invariant($"It has used {run.Attempts} of {maxAttempts} attempts, and the last has left no outcome.");
             End(run, effect, FinalOutcomes.OfFailure(policy, effect.EffectId, error, mayHaveHappened: true));
-            return false;
-        }
-
-        if (!MayLog)
-        {
-            Fail(run, $"{policy.Name}: it waits, because MaxAttempts needs feature level 7. 'dike status' shows which node holds that back.");
-            Enqueue(run, now.MonotonicMs + PollMs);
             return false;
         }
 
@@ -134,9 +124,6 @@ internal sealed partial class EffectSchedule
         }
 
         run.Heartbeat = last;
-        if (MayLog)
-        {
-            Unlogged.Add(new SaveHeartbeat(run.Sequence, run.Attempt.Id, last));
-        }
+        Unlogged.Add(new SaveHeartbeat(run.Sequence, run.Attempt.Id, last));
     }
 }

@@ -63,7 +63,7 @@ internal sealed class MessageRouter(OutboxTable table, GroupDescription group, G
         {
             if (_waiting[index] is var lane && lane.DueMs <= nowMs && (!isBusy || lane.SentAtMs + LingerMs <= nowMs))
             {
-                outputs.Calls.Add(lane.Send(nowMs, options.ClusterLevel() >= FeatureLevels.CarriedTimes ? logTime : null));
+                outputs.Calls.Add(lane.Send(nowMs, logTime));
                 _waiting.RemoveAt(index);
             }
         }

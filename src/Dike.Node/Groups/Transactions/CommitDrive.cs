@@ -4,15 +4,15 @@ using Dike.Wire;
 namespace Dike.Node.Groups.Transactions;
 
 /// <summary>A coordinator has committed, and must remember that until all others have.</summary>
-/// <param name="transaction">The transaction.</param>
-/// <param name="isDirect">Whether the first call to each group may be direct.</param>
-internal sealed class CommitDrive(PreparedTransaction transaction, bool isDirect) : Drive(transaction)
+internal sealed class CommitDrive(PreparedTransaction transaction) : Drive(transaction)
 {
     private const long Told = UnderWay - 1;
 
     private readonly long[] _dueMs = new long[transaction.Others.Length];
     private int _untold = transaction.Others.Length;
-    private bool _isDirect = isDirect;
+
+    // Only the first call to each group is direct.
+    private bool _isDirect = true;
 
     public bool IsDone => _untold == 0;
 
@@ -35,7 +35,7 @@ internal sealed class CommitDrive(PreparedTransaction transaction, bool isDirect
         }
 
         _isDirect = false;
-        return IsDone ? new ForgetTransaction(Transaction.Id) : null;
+        return null;
     }
 
     public override void Answered(TransactionCall call, StoredResult result, long nowMs, GroupOutputs outputs)

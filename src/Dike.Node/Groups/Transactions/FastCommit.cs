@@ -9,11 +9,8 @@ namespace Dike.Node.Groups.Transactions;
 /// The fast path: a leader holds a transaction back, asks all other groups at once, and then logs it with their <see cref="GatheredVotes"/>. None of
 /// this is replicated, and it needs no term: the log alone decides between the votes and an <see cref="AbandonTransaction"/>.
 /// </summary>
-internal sealed class FastCommit(Applier applier, PendingCommands commands, BusyKeys busy, GroupOptions options)
+internal sealed class FastCommit(Applier applier, PendingCommands commands, BusyKeys busy)
 {
-    /// <summary>Larger transactions would delay consensus, whose links direct calls share.</summary>
-    public const int MaxBytes = 16 << 10;
-
     /// <summary>The rest of the caller's time is left for plain two-phase commit.</summary>
     private const int TimeoutDivisor = 4;
     private const int FirstPauseMs = 5;
@@ -167,12 +164,10 @@ internal sealed class FastCommit(Applier applier, PendingCommands commands, Busy
         // The claim of an idempotency key is one more vote, so it takes no round of its own.
         if (attempt.Command.Call.Extras is { HomePart: byte home } extras)
         {
-            // A peer of an earlier release could not read a retention. Its claim then outlives the result, which is safe.
-            TimeSpan? retention = options.ClusterLevel() >= FeatureLevels.CallRetention ? extras.Retention : null;
             outputs.Calls.Add(new TransactionCall(id, parts.Length - 1, parts[home].Address, attempt.Begin with { Layout = "" })
             {
                 DirectTimeoutMs = attempt.TimeoutMs,
-                Claim = new() { IdempotencyKey = extras.IdempotencyKey, IsClaim = true, Trace = extras.Trace, Retention = retention },
+                Claim = new() { IdempotencyKey = extras.IdempotencyKey, IsClaim = true, Trace = extras.Trace, Retention = extras.Retention },
             });
         }
     }

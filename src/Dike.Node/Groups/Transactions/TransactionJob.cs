@@ -30,16 +30,12 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
     private long _nextLookMs;
     private (long Previous, long Last) _partsAtMs = (-LookMs, -LookMs);
 
-    public FastCommit FastCommit => field ??= new(applier, commands, _busy, options);
+    public FastCommit FastCommit => field ??= new(applier, commands, _busy);
 
     public override bool IsBusy => _drives.Count > 0 || (!applier.Transactions.IsIdle && replica.IsLeader);
 
-    private bool IsFast => options.ClusterLevel() >= FeatureLevels.FastTransactions;
-
-    private bool CanClaim => options.ClusterLevel() >= FeatureLevels.Background;
-
     /// <summary>Before a leader has applied the first slot of its term, it could give out an id of an earlier leader.</summary>
-    private bool CanAttempt => IsFast && replica.IsLeader && applier.Applied >= _inherited;
+    private bool CanAttempt => replica.IsLeader && applier.Applied >= _inherited;
 
     /// <summary>The admission rule for a part that an operator has skipped, which would crash the nodes again.</summary>
     public CallResult? RefuseSkipped(in IncomingCall call)
@@ -63,30 +59,13 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
     /// <summary>The admission rule of the fast path. It counts the keys of the parts that it admits, so it must be the last rule.</summary>
     public CallResult? RefuseBusyKeys(in IncomingCall call)
     {
-        if (call.Command is not TransactionMessage message)
-        {
-            return null;
-        }
-
-        bool isAttempt = message is PreparePart { Id.IsAttempt: true };
-        if (!IsFast)
-        {
-            bool needsLevel = isAttempt || Sessionless.Is(call.Call.CommandId) || message.Kind >= SystemCommandKind.Voted;
-            return needsLevel ? Answer.Of(call.Ticket, StoredResult.TooEarly(default)) : null;
-        }
-
-        if (call.Call.Extras is { IsClaim: true } && Sessionless.Is(call.Call.CommandId) && !CanClaim)
-        {
-            return Answer.Unclaimed(call.Ticket);
-        }
-
-        if (message is not (BeginTransaction or PreparePart) || call.Call.Extras is { IsClaim: true })
+        if (call.Command is not (TransactionMessage message and (BeginTransaction or PreparePart)) || call.Call.Extras is { IsClaim: true })
         {
             return null;
         }
 
         _partsAtMs = (_partsAtMs.Last, call.Now.MonotonicMs);
-        return _busy.Note(message, call.Call.CommandId, call.Now.MonotonicMs) is { } vote && isAttempt
+        return _busy.Note(message, call.Call.CommandId, call.Now.MonotonicMs) is { } vote && message is PreparePart { Id.IsAttempt: true }
             ? Answer.Of(call.Ticket, vote.ToResult(Slot.None))
             : null;
     }
@@ -103,8 +82,8 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
             && !call.IsRepeatAt(call.Now.UtcTicks))
         {
             FollowTerm();
-            if (call.Call.Arguments.Length <= FastCommit.MaxBytes && FastCommit.Count < TransactionTable.MostPrepared && CanAttempt
-                && (call.Call.Extras?.HomePart is not byte home || (CanClaim && home < begin.Parts.Length)))
+            if (call.Call.Arguments.Length <= options.MaxAttemptBytes && FastCommit.Count < TransactionTable.MostPrepared && CanAttempt
+                && (call.Call.Extras?.HomePart is not byte home || home < begin.Parts.Length))
             {
                 FastCommit.Begin(pending, begin, call.Now, call.Outputs);
                 return;
@@ -195,7 +174,7 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
     /// <summary>
     /// Whether a commit may wait to share the next round: parts arrive often, and it changes only states, whose readers would end the wait.
     /// </summary>
-    private bool CanLinger(FinishPart finish, long nowMs) => IsFast && nowMs >= _forgets.UrgentUntilMs && nowMs - _partsAtMs.Previous < LookMs
+    private bool CanLinger(FinishPart finish, long nowMs) => nowMs >= _forgets.UrgentUntilMs && nowMs - _partsAtMs.Previous < LookMs
         && applier.Transactions.Find(finish.Id)?.Effects is { Replies.IsEmpty: true } effects && ReferenceEquals(effects.Output, CommandOutput.None);
 
     private void FollowTerm()
@@ -262,7 +241,7 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
             return;
         }
 
-        if (drive is CommitDrive { IsDone: true } done && IsFast)
+        if (drive is CommitDrive { IsDone: true } done)
         {
             _forgets.Add(done, nowMs);
         }
@@ -289,7 +268,7 @@ internal sealed class TransactionJob(Replica replica, Applier applier, Proposer 
         string? layout = applier.Tables.Layouts.Find(transaction.Layout);
         Invariant.Require(layout is not null, $"the layout of the transaction {transaction.Id} is gone");
         return _drives[transaction.Id] = !transaction.IsDecidedHere ? new ParticipantDrive(transaction, nowMs)
-            : transaction.Effects is null ? new CommitDrive(transaction, IsFast)
+            : transaction.Effects is null ? new CommitDrive(transaction)
             : new VoteDrive(transaction, layout, applier);
     }
 

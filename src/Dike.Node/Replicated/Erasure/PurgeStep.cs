@@ -8,8 +8,6 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
 {
     public override bool IsCallable => true;
 
-    public override int Level => FeatureLevels.Background;
-
     public static PurgeStep? TryRead(ref WireReader reader) =>
         reader.Byte() == (byte)SystemCommandKind.Purge ? new(PurgeOrder.Read(ref reader)) : null;
 

@@ -8,9 +8,6 @@ internal abstract record FeedCommand(SystemCommandKind Kind) : SystemCommand(Kin
 {
     public override bool IsCallable => this is ConsumerOrderMessage;
 
-    public override int Level =>
-        this is ConsumerOrderMessage { Order.Action: >= ConsumerAction.Rewind } ? FeatureLevels.Background : FeatureLevels.Outbox;
-
     public static FeedCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
     {
         SystemCommandKind.ConfigureFeed => new ConfigureFeed(Retention.Read(ref reader), reader.Strings()),

@@ -126,7 +126,7 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
         if (!states.KeepsBytes)
         {
             return states.Count == 0 ? null
-                : $"the index {name} needs feature level {FeatureLevels.Records}, so upgrade all nodes and remove Dike:Cluster:MaxFeatureLevel";
+                : $"the index {name} waits until the partition has converted the data of an old release";
         }
 
         if (_indexes[position] is not { IsBuilt: true } && !BuildSlice(position))

@@ -5,8 +5,6 @@ namespace Dike.Node.Replicated;
 /// <summary>What a leader logs about the attempts of an effect. It names the id too, because after a replay a sequence may be another's.</summary>
 internal abstract record AttemptCommand(SystemCommandKind Kind, long Sequence, Guid EffectId) : SystemCommand(Kind)
 {
-    public override int Level => FeatureLevels.EffectControl;
-
     public static AttemptCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
     {
         SystemCommandKind.CountAttempt => new CountAttempt(reader.Int64(), reader.Guid(), reader.Int32(), reader.UInt64()),

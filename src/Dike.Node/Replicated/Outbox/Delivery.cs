@@ -46,10 +46,6 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
 
     public override ImmutableArray<TransactionStep> OwnSteps => [.. Letters.Where(letter => letter.HasCommand).Select(letter => letter.Step)];
 
-    public override int Level => HasOrigins ? FeatureLevels.Origins
-        : Letters.Any(letter => letter.Ask is not null) ? FeatureLevels.Background
-        : base.Level;
-
     private bool HasOrigins => Letters.Any(static letter => letter.Origin is not null);
 
     public static Delivery Read(SystemCommandKind kind, ref WireReader reader)

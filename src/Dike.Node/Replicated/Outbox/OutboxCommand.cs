@@ -8,8 +8,6 @@ internal abstract record OutboxCommand(SystemCommandKind Kind) : SystemCommand(K
 {
     public override bool IsCallable => this is Delivery or OrderMessage;
 
-    public override int Level => this is OrderMessage { Order.Action: OutboxAction.StopLoops } ? FeatureLevels.Background : FeatureLevels.Outbox;
-
     public static OutboxCommand? TryRead(ref WireReader reader) => (SystemCommandKind)reader.Byte() switch
     {
         (SystemCommandKind.Messages or SystemCommandKind.Results) and var kind => Delivery.Read(kind, ref reader),

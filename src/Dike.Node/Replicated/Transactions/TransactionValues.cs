@@ -1,5 +1,4 @@
 using Dike.Paxos;
-using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
@@ -8,10 +7,6 @@ internal static class TransactionValues
 {
     /// <summary>They travel in the log entry of the decision. A constant, because it decides what a transaction comes to.</summary>
     public const int MostBytes = 256 << 10;
-
-    /// <summary>Whether the call begins such a transaction, which the first release cannot apply.</summary>
-    public static bool AreAskedBy(Call call) =>
-        call is { Purpose: CallPurpose.Transaction, Arguments.Span: [(byte)SystemCommandKind.BeginWithValues, ..] };
 
     public static byte[] Join(IEnumerable<ReadOnlyMemory<byte>> parts) => [.. parts.SelectMany(values => values.ToArray())];
 

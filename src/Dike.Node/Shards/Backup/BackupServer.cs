@@ -66,8 +66,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private CallResult Describe(BackupRequest request)
     {
-        int level = request.Methods.Select(methods => LevelFor(methods.Machine)).Append(int.CreateSaturating(request.Call.Number)).Max();
-        return setup.Features.Refuse(level) is { } reason ? Answer.NoQuorum(request.Ticket, reason)
+        return setup.Features.Refuse(int.CreateSaturating(request.Call.Number)) is { } reason ? Answer.NoQuorum(request.Ticket, reason)
             : request.Methods.Select(FindConflict).FirstOrDefault(found => found is not null) is { } conflict ? request.Failed(conflict)
             : request.Done(Payloads.Encode(writer => WriteBuild(writer, request)));
     }
@@ -89,9 +88,6 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             select (methods.Machine, period.Value);
         new NodeTerms([.. unsized], [.. periods]).Write(writer);
     }
-
-    /// <summary>A restore ends with an order to pause effects and consumers, which a node of an earlier release could not apply.</summary>
-    private int LevelFor(string machine) => ActsOutside(machine) ? FeatureLevels.Outbox : FeatureLevels.Restore;
 
     private bool ActsOutside(string machine) =>
         setup.Machines.Find(machine) is { Effects.IsEmpty: false } || !setup.GroupOptions.FeedOf(machine).Consumers.IsEmpty;
@@ -128,7 +124,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             }
 
             Shortage? shortage = space.Of(host) ?? (call.Action == BackupAction.Load ? memory.Of(host) : null);
-            if ((setup.Features.Refuse(LevelFor(host.Core.Machine)) ?? shortage?.Reason) is { } reason)
+            if (shortage?.Reason is { } reason)
             {
                 return Answer.NoQuorum(request.Ticket, reason);
             }

@@ -52,7 +52,7 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
             Log();
         }
 
-        if (Own != Reported && setup.Features.Active >= FeatureLevels.Revisions)
+        if (Own != Reported)
         {
             Reported = Own;
             control.MarkChanged();

@@ -56,8 +56,6 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
             Note(Number(host), null);
         }
 
-        // A released node would never count a halted replica again. Below this level the whole node falls silent instead.
-        bool namesBlocked = setup.Features.Active >= FeatureLevels.BlockedShards;
         ImmutableArray<LedGroup> led =
         [
             .. all
@@ -66,7 +64,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
                 .OrderBy(group => group.Group),
         ];
         ImmutableArray<int> halted =
-            [.. all.Where(host => host.IsHalted || (host.IsBlocked && namesBlocked)).Select(Number).Concat(notOpened).Order()];
+            [.. all.Where(host => host.IsHalted || host.IsBlocked).Select(Number).Concat(notOpened).Order()];
         node.SetReport(new GroupReport(led, halted) { IsFull = isFull, Memory = memory });
     }
 

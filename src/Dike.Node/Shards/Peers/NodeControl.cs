@@ -35,7 +35,7 @@ internal sealed class NodeControl
 
     public NodePlaces Places { get; }
 
-    /// <summary>The map that the shard acts on; null at feature level 1.</summary>
+    /// <summary>The map that the shard acts on; null before the first one.</summary>
     public ClusterMap? Map { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Whether it has all that was decided before this node started.</summary>

@@ -58,6 +58,9 @@ internal sealed class NodeSide
 
     public bool MayLead => _mayLead;
 
+    /// <summary>The monotonic time of the node's first turn.</summary>
+    public long? StartedAtMs { get; private set; }
+
     /// <summary>Whether the disk works, also where nothing is written.</summary>
     public DiskWatch Disk { get; }
 
@@ -78,6 +81,7 @@ internal sealed class NodeSide
     /// <returns>The moment as the groups see it: with the time of the cluster instead of this node's wall clock, so that one mad clock moves nothing.</returns>
     public Moment Begin(in Moment now)
     {
+        StartedAtMs ??= now.MonotonicMs;
         _setup.Features.Applied(_groups.Directory?.Core.Version.Number ?? 0);
         Core.ObserveClocks(now, _outputs);
         Moment shared = now with { UtcTicks = _time.Advance(now, Core.ClusterTicks(now.UtcTicks, now.MonotonicMs)) };
@@ -165,6 +169,8 @@ internal sealed class NodeSide
 
     public void Heard(HeartbeatReceived input, in Moment now)
     {
+        // Before the groups hear that a peer of release 0.5 is up.
+        TellMayLead(now);
         Core.HeartbeatReceived(input.Member, input.Link, input.Heartbeat, now, _outputs);
         CarryOut(now);
     }
@@ -187,7 +193,7 @@ internal sealed class NodeSide
         }
 
         _pauses?.Tick(now.MonotonicMs);
-        Core.Tick(now, BlockedSinceMs() ?? Disk.OldestMs(oldestAppendMs), _outputs, unread);
+        Core.Tick(now, Disk.OldestMs(oldestAppendMs), _outputs, unread);
         CarryOut(now);
         LogClock();
         TellMayLead(now);
@@ -244,10 +250,6 @@ internal sealed class NodeSide
         host.WhenFree(_ => host.Touch(), now);
     }
 
-    /// <summary>Where peers cannot be told of single blocked groups, a blocked shard silences the node as a hanging disk does.</summary>
-    private long? BlockedSinceMs() =>
-        _setup.Features.Active < FeatureLevels.BlockedShards ? _setup.Shards.FirstOrDefault(shard => shard.IsBlocked)?.SinceMs : null;
-
     /// <summary>A clock that has jumped by less than a lease leaves for drift harms none.</summary>
     private static long JumpMs(PaxosOptions options) => options.LeaseMs == 0 ? ClusterClock.DefaultJumpMs : options.DriftMs;
 
@@ -267,7 +269,7 @@ internal sealed class NodeSide
 
     private void TellMayLead(in Moment now)
     {
-        bool mayLead = !_isStopping && !Core.IsClockOff;
+        bool mayLead = !_isStopping && !Core.IsClockOff && !_setup.Features.AwaitsFloor;
         if (mayLead != _mayLead)
         {
             _mayLead = mayLead;

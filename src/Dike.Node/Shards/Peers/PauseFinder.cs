@@ -2,7 +2,6 @@ using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Identity;
 using Dike.Node.Liveness;
-using Dike.Wire;
 
 namespace Dike.Node.Shards;
 
@@ -21,7 +20,7 @@ internal sealed class PauseFinder(ShardSetup setup, BreakpointWatch watch, NodeC
         string? own = FindHandler(nowMs - thresholdMs) ?? watch.FindAttemptBefore(nowMs - thresholdMs);
 
         // Only its own cause, or two nodes would keep each other paused.
-        core.IsPaused = own is not null && setup.Features.Active >= FeatureLevels.Pauses;
+        core.IsPaused = own is not null;
         string? cause = own ?? (core.FindPausedPeer(nowMs - thresholdMs) is int peer ? $"node {places[peer]}" : null);
         watch.Tick(nowMs, cause is not null, nowMs + thresholdMs);
         if (cause is null)

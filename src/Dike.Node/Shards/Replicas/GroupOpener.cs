@@ -79,7 +79,7 @@ internal sealed class GroupOpener
     /// <param name="group">The group.</param>
     /// <param name="invite">The invitation.</param>
     /// <param name="directory">The directory as this node knows it.</param>
-    /// <param name="journal">Takes the learner's first record; null at feature level 1, where no replica is ever deleted.</param>
+    /// <param name="journal">Takes the learner's first record; null without a cluster map, where no replica is ever deleted.</param>
     public GroupHost? OpenInvited(GroupId group, Invite invite, DirectoryMachine? directory, List<LogRecord>? journal)
     {
         (DirectoryRing Ring, int Partition)? place = directory is null ? null : DirectoryAgent.Find(directory, group);

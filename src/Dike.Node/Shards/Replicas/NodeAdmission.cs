@@ -9,6 +9,9 @@ namespace Dike.Node.Shards;
 internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSide node, SpaceWatch space, MemoryGuard memory, BackupFences fences)
     : INodeAdmission
 {
+    /// <summary>How long the nodes of a new cluster may take to connect.</summary>
+    private const int ConnectMs = 5_000;
+
     private readonly DescribedParts _parts = new(setup.Machines.Find);
 
     public CallResult? RefuseBeforeRestore(in IncomingCall call) =>
@@ -17,16 +20,14 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
     /// <summary>The client retries these answers, because a new cluster reaches its feature level within moments.</summary>
     public CallResult? RefuseBeforeUpgrade(in IncomingCall call)
     {
-        // A group's first command would be logged without a revision, and the next build would take it for data that cannot be migrated.
-        if (setup.Features.IsAboutToReach(FeatureLevels.Revisions)
-            && call.Call is { Group: not 0, IsQuery: false } && call.Applier.Version.Number == 0)
+        // A new cluster begins at the floor, whose rules its first commands must not get.
+        if (call.Call is { Group: not 0, IsQuery: false } && call.Applier.Version.Number == 0)
         {
-            return call.RetryLater(setup.Features.Refuse(FeatureLevels.Revisions));
-        }
-
-        if (TransactionValues.AreAskedBy(call.Call) && setup.Features.Refuse(FeatureLevels.Negotiation) is { } pending)
-        {
-            return call.RetryLater($"a transaction cannot return values yet. {pending}");
+            bool isNew = setup.Identity.Boot == 1 && call.Now.MonotonicMs - node.StartedAtMs < ConnectMs;
+            if (setup.Features.IsAboutToReach(FeatureLevels.Newest, expectsAbsent: isNew))
+            {
+                return call.RetryLater(setup.Features.Refuse(FeatureLevels.Newest));
+            }
         }
 
         if (call.Stamp is { } stamp && RefuseIdempotencyKeys(new TimeSpan(stamp.Retention)) is { } held)
@@ -39,8 +40,7 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
 
     public void Describe(ref IncomingCall call)
     {
-        if (call.Command is BeginTransaction begin && setup.Features.Active >= FeatureLevels.Revisions
-            && _parts.Describe(begin, call.Call.Machine) is { Length: > 0 } layout)
+        if (call.Command is BeginTransaction begin && _parts.Describe(begin, call.Call.Machine) is { Length: > 0 } layout)
         {
             call.Replace(begin with { Layout = layout });
         }
@@ -77,5 +77,5 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
     // A key that is stamped with a late time expires when the time is corrected, and its command could run twice.
     private string? RefuseIdempotencyKeys(TimeSpan retention) => node.Core.PossibleLag > retention / 10
         ? "No two clocks have agreed since this node started, so a key could expire early. Start the other nodes, or correct their clocks."
-        : setup.Features.Refuse(FeatureLevels.Idempotency);
+        : null;
 }

@@ -7,7 +7,7 @@ using Dike.Paxos;
 namespace Dike.Node.Shards;
 
 /// <summary>
-/// At feature level 1, which has no planner, brings groups back to the members that the directory wants for them,
+/// Without a cluster map, and so without a planner, brings groups back to the members that the directory wants for them,
 /// after a recovery from the loss of a majority has left each with one. Nodes that come back with empty directories are
 /// taken in two at a time: with an even number of members a group would need more of them, and stand no more losses. Owned by the shard.
 /// </summary>

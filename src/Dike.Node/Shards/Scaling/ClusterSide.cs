@@ -205,9 +205,7 @@ internal sealed class ClusterSide
         {
             ({ Action: ClusterAction.Snapshot }, _) => Snapshot(input, now),
             ({ Action: ClusterAction.Inspect }, _) => Inspect(input),
-            (_, null) when _setup.Features.IsHeldBelow(FeatureLevels.Layout) =>
-                input.Refused("feature-level", _setup.Features.Refuse(FeatureLevels.Layout) ?? ""),
-            (_, null) => Answer.NoQuorum(input.Ticket, _setup.Features.Refuse(FeatureLevels.Layout) ?? "This node has no cluster map yet."),
+            (_, null) => Answer.NoQuorum(input.Ticket, "This node has no cluster map yet."),
             ({ Action: ClusterAction.Purge }, { } map) => _purge.Answer(input, map, now),
             ({ Action: ClusterAction.Status } order, { } map) when isLeader || leader is null || order.IsRepeat => input.Done(
                 map.Version,

@@ -65,7 +65,7 @@ internal sealed class MapGossip(ShardSetup setup, ScalingSetup scaling, NodeCont
     /// <summary>Sets this node's note, which the next tick sends if it is new.</summary>
     public void Say(NodeNote note)
     {
-        note = note with { FeatureLevel = setup.Features.Active };
+        note = note with { FeatureLevel = setup.Features.Reached };
         _buffer.ResetWrittenCount();
         note.Write(new WireWriter(_buffer));
         if (!_buffer.WrittenSpan.SequenceEqual(_said))

@@ -9,11 +9,11 @@ namespace Dike.Node.Shards.Scaling;
 /// <param name="Claim">The sender.</param>
 /// <param name="MapVersion">The version of its map.</param>
 /// <param name="IsCurrent">Whether that map has all that was decided before the sender started.</param>
-/// <param name="MayLead">False while it stops, or its clock is off.</param>
+/// <param name="MayLead">False while it stops, its clock is off, or it awaits the floor of the feature levels.</param>
 /// <param name="Groups">News of its replicas.</param>
 internal sealed record NodeNote(NodeClaim Claim, long MapVersion, bool IsCurrent, bool MayLead, GroupNews Groups)
 {
-    /// <summary>The active feature level, for nodes without a replica of the directory. Builds of level 2 do not know the field.</summary>
+    /// <summary>The feature level that the cluster has logged, for nodes without a replica of the directory.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.Layout;
 
     /// <summary>Null unless its map has a split under way, which needs <see cref="FeatureLevels.Splits"/>.</summary>

@@ -24,7 +24,7 @@ internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
     public CallResult Answer(ClusterOrderReceived input, ClusterMap map, in Moment now)
     {
         string? refusal = setup.Store is IPurgeableLog
-            ? setup.Features.IsHeldBelow(FeatureLevels.Background) ? setup.Features.Refuse(FeatureLevels.Background) : null
+            ? null
             : $"Its log store {setup.Store.GetType().Name} cannot purge. Replace the node by one that uses the built-in journal.";
         if (refusal is null && input.Order.Barriers.IsEmpty)
         {

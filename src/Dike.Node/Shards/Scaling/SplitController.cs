@@ -49,9 +49,7 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
 
     public void Obey(ClusterOrderReceived order, ClusterMap map, in Moment now)
     {
-        SplitRuling ruling = setup.Features.Refuse(FeatureLevels.Splits) is { } held
-            ? new(null, "feature-level", held)
-            : SplitOrders.Judge(order.Order, map, gossip.Facts(map.Layout));
+        SplitRuling ruling = SplitOrders.Judge(order.Order, map, gossip.Facts(map.Layout));
         CallResult answer = ruling.Code.Length > 0 ? order.Refused(ruling.Code, ruling.Reason) : order.Done(map.Version + 1);
         if (ruling.Step is not null)
         {

@@ -5,7 +5,7 @@ namespace Dike.Testing.Workloads;
 /// <summary>An operator who splits rings whatever else goes on, and now and then thinks better of it.</summary>
 internal sealed class Splitter(SimulationContext run)
 {
-    private static readonly string[] Refusals = ["busy", "feature-level", "split-cancelled", "no-split", "unknown-ring"];
+    private static readonly string[] Refusals = ["busy", "split-cancelled", "no-split", "unknown-ring"];
 
     public bool AimsFaults { get; init; }
 

@@ -75,7 +75,7 @@ internal abstract class PurseBase
     [Query]
     public string[] Draws() => [.. _draws];
 
-    /// <summary>From level 7, some purchases lead by a timer and a message to a mail, which a restore must repeat under its first id.</summary>
+    /// <summary>Some purchases lead by a timer and a message to a mail, which a restore must repeat under its first id.</summary>
     protected static bool IsThanked(int entry, CommandContext context) => context.Secret is not null && entry % 2 == 0;
 
     protected void Draw(CommandContext context)
@@ -90,7 +90,7 @@ internal abstract class PurseBase
     protected void PostTime(PostingKind kind, int entry, CommandContext context) =>
         Post(kind, entry, context.Time.UtcTicks.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>From level 7, some purchases stop their own bill, and some the one before, which may be in any phase.</summary>
+    /// <summary>Some purchases stop their own bill, and some the one before, which may be in any phase.</summary>
     protected void PostBill(int entry, Guid id, CommandContext context)
     {
         Posting? previous = _postings.FindLast(one => one.Kind == PostingKind.Started);

@@ -35,12 +35,7 @@ internal sealed class SessionWorkload(int seed) : Workload(seed)
 
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
-        // A cluster that is held at a lower level refuses releases.
-        if (!UpgradesDike)
-        {
-            await run.Cluster.UntilAsync("retired sessions to hold only abandoned results", () => HaveDrained(run)).ConfigureAwait(true);
-        }
-
+        await run.Cluster.UntilAsync("retired sessions to hold only abandoned results", () => HaveDrained(run)).ConfigureAwait(true);
         await Task.WhenAll(Writes.Select(call => RepeatAsync(run, call))).ConfigureAwait(true);
         await CheckEntriesAsync(run).ConfigureAwait(true);
         if (isLast)

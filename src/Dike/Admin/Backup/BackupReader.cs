@@ -9,14 +9,8 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
 
     public BackupManifest Manifest => manifest;
 
-    /// <summary>The feature level that a restore needs.</summary>
-    public int Level => manifest.Partitions.Any(one => one.NeedsFormat6) ? FeatureLevels.EventDeletions
-        : manifest.Partitions.Any(one => one.NeedsFormat5) ? FeatureLevels.Origins
-        : manifest.Partitions.Any(one => one.NeedsFormat4) ? FeatureLevels.Background
-        : manifest.HasOutbox || manifest.HasEvents ? FeatureLevels.Outbox
-        : blocks.Format >= BackupBlocks.FormatWithLayouts ? FeatureLevels.Revisions
-        : manifest.HasIdempotencyKeys ? FeatureLevels.Idempotency
-        : FeatureLevels.Restore;
+    /// <summary>The feature level that a restore needs. Nodes of release 0.5 may be held below the floor, and then refuse it.</summary>
+    public int Level => manifest.Partitions.Any(one => one.NeedsFormat6) ? FeatureLevels.EventDeletions : FeatureLevels.Floor;
 
     /// <summary>Whether an empty <see cref="BackupManifest.Omitted"/> means that the backup has all rings.</summary>
     public bool NamesOmittedRings => blocks.Format >= BackupBlocks.FormatWithOrigins;

@@ -25,8 +25,6 @@ internal sealed class RestorePlan
         }
     }
 
-    public bool SplitsAny => _splits.Count > 0;
-
     /// <summary>The rings as they will be. Their counts of keys and timers are right once all pages are <see cref="CountAsync"/>ed.</summary>
     public IEnumerable<ManifestRing> Rings =>
         _manifest.Rings.Select(ring => _raised.TryGetValue(ring.Name, out int count) ? Split(ring, count) : ring);

@@ -56,10 +56,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         plan.Reduce(reader.Editor);
         survey.AddDeleted(reader.Editor.RejectedLetters);
         var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", manifest.Id, cancellationToken), manifest, plan, source);
-
-        // Earlier nodes cannot look up the idempotency key of a transaction that had fewer parts.
-        int[] levels = [plan.SplitsAny ? FeatureLevels.Background : 0, source.Erased.IsEmpty ? 0 : FeatureLevels.ErasedKeys, reader.Level];
-        RoutingTable table = await run.CheckAsync(levels.Max()).ConfigureAwait(false);
+        RoutingTable table = await run.CheckAsync(reader.Level).ConfigureAwait(false);
         if (run.Converts)
         {
             await run.ConvertAsync(await source.ReopenAsync(now).ConfigureAwait(false), take: null, options.Progress).ConfigureAwait(false);
@@ -222,7 +219,6 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
             "The backup must be migrated, but the nodes differ in their builds or in DropMembers. Nothing was restored. Finish the deploy first.",
             CommandId.None);
         calls = calls with { Id = source.IdFor(_idOfBuild) };
-        await calls.DescribeAsync(Converts ? nodes : [], FeatureLevels.Revisions).ConfigureAwait(false);
     }
 
     private async Task<CallResult> CheckMethodsAsync(string node)

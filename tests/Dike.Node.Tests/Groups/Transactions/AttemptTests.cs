@@ -168,17 +168,6 @@ public sealed class AttemptTests : FastWorld
     }
 
     [Fact]
-    public void Transact_BelowTheLevel_NeitherSendsNorTakesAnythingNew()
-    {
-        Level = FeatureLevels.Records;
-        World.Call(Append(7, "1a", "2a"));
-
-        AssertEndsWith([7], "1a", "2a");
-        Assert.All(World.Letters, letter => Assert.Equal((false, 0), (letter.Said.Id.IsAttempt, letter.Said.DirectTimeoutMs)));
-        Assert.Equal(CallStatus.NoQuorum, World.Call(Client.Send(new AbandonTransaction(World.Letters[0].Said.Id))).Status);
-    }
-
-    [Fact]
     public void Submit_ACallerBringsAPlanOrHasNoSession_IsRefused()
     {
         Call planned = Client.Send(Begin(Step(Ledger.Add, "1a", 1), Step(Ledger.Add, "2a", 1)) with { Plan = new Delegation(0, 2) });

@@ -5,17 +5,15 @@ using static Dike.Node.Tests.Groups.Transactions.Transact;
 
 namespace Dike.Node.Tests.Groups.Transactions;
 
-/// <summary>Three groups at the level of attempts and last agents.</summary>
+/// <summary>Three groups that use attempts and last agents.</summary>
 public abstract class FastWorld
 {
     protected FastWorld()
     {
-        World = new GroupWorld(1, new GroupOptions { ClusterLevel = () => Level }, 3, 3, 1);
+        World = new GroupWorld(1, new GroupOptions { ClusterLevel = () => FeatureLevels.Floor }, 3, 3, 1);
         Client = World.Groups[0].NewCaller();
         Array.ForEach(["1z", "2z", "3z"], key => World.Call(Client.Command(Ledger.Add, 1, key)));
     }
-
-    private protected int Level { get; set; } = FeatureLevels.FastTransactions;
 
     private protected GroupWorld World { get; }
 

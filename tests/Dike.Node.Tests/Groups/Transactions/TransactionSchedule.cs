@@ -20,11 +20,18 @@ internal sealed class TransactionSchedule
     private readonly List<(Operation Operation, Call Call, List<Attempt> Attempts)> _open = [];
     private int _step;
 
-    public TransactionSchedule(int seed, int level)
+    public TransactionSchedule(int seed, bool hasAttempts)
     {
         _seed = seed;
         _random = new Random(seed);
-        var options = new GroupOptions { CheckpointEverySlots = 5, SnapshotEverySlots = 8, SnapshotBytesPerTurn = 64, ClusterLevel = () => level };
+        var options = new GroupOptions
+        {
+            CheckpointEverySlots = 5,
+            SnapshotEverySlots = 8,
+            SnapshotBytesPerTurn = 64,
+            ClusterLevel = () => FeatureLevels.Floor,
+            MaxAttemptBytes = hasAttempts ? int.MaxValue : 0,
+        };
         _world = new GroupWorld(seed, options, [.. Enumerable.Range(0, 3).Select(_ => _random.Next(4) == 0 ? 1 : 3)]);
     }
 

@@ -1,15 +1,14 @@
 using System.Globalization;
-using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups.Transactions;
 
 public sealed class TransactionScheduleTests
 {
-    /// <summary>A failure names its seed, for <c>new TransactionSchedule(seed, level).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
+    /// <summary>A failure names its seed, for <c>new TransactionSchedule(seed, hasAttempts).Run()</c>. DIKE_TRANSACTION_SEEDS runs more.</summary>
     [SlowTheory]
-    [InlineData(0, "Prepare", "Ask")]
-    [InlineData(FeatureLevels.FastTransactions, "Prepare of attempts", "Abandon of attempts", "Commit", "Abandon")]
-    public void Run_ManySeeds_EveryHistoryIsStrictlySerializableAndNoLockIsLeft(int level, params string[] letters)
+    [InlineData(false, "Prepare", "Ask")]
+    [InlineData(true, "Prepare of attempts", "Abandon of attempts", "Commit", "Abandon")]
+    public void Run_ManySeeds_EveryHistoryIsStrictlySerializableAndNoLockIsLeft(bool hasAttempts, params string[] letters)
     {
         int seeds = Environment.GetEnvironmentVariable("DIKE_TRANSACTION_SEEDS") is { } asked
             ? int.Parse(asked, CultureInfo.InvariantCulture)
@@ -17,7 +16,7 @@ public sealed class TransactionScheduleTests
         var counts = new SortedDictionary<string, int>(StringComparer.Ordinal);
         for (int seed = 1; seed <= seeds; seed++)
         {
-            var schedule = new TransactionSchedule(seed, level);
+            var schedule = new TransactionSchedule(seed, hasAttempts);
             try
             {
                 schedule.Run();

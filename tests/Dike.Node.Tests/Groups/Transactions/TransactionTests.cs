@@ -9,7 +9,7 @@ namespace Dike.Node.Tests.Groups.Transactions;
 /// <summary>Two-phase commit between whole groups, one situation at a time.</summary>
 public sealed class TransactionTests
 {
-    private readonly GroupWorld _world = new(1, new GroupOptions(), 3, 3, 1);
+    private readonly GroupWorld _world = new(1, new GroupOptions { MaxAttemptBytes = 0 }, 3, 3, 1);
     private readonly Caller _caller;
 
     public TransactionTests() => _caller = _world.Groups[0].NewCaller();
@@ -206,7 +206,10 @@ public sealed class TransactionTests
     [Fact]
     public void Transact_WhatWaitsForItFillsTheLimit_TheCommitIsTakenAllTheSame()
     {
-        var world = new GroupWorld(1, new GroupOptions { MaxInFlight = 2 }, 1, 1) { Holds = letter => letter.Said.Message is FinishPart };
+        var world = new GroupWorld(1, new GroupOptions { MaxInFlight = 2, MaxAttemptBytes = 0 }, 1, 1)
+        {
+            Holds = letter => letter.Said.Message is FinishPart,
+        };
         world.Call(Append(7, "1a", "2a"));
         Attempt[] queries = [.. Enumerable.Range(0, 3).Select(_ => world.Send(Calls.Query(Ledger.ReadTokens, "2a", timeoutMs: 600_000)))];
         Assert.Equal(CallStatus.Overloaded, queries[2].Result.Status);
