@@ -23,7 +23,7 @@ public sealed class StoredClubsTests : IDisposable
         string[] recorded = await File.ReadAllLinesAsync(ClubData.ReportOf(file), TestContext.Current.CancellationToken);
         await using var clubs = new StoredClubs(_directory.FullName, file);
 
-        await clubs.OpenAsync();
+        await clubs.OpenAsync(TwoOfThree.ServeAsync);
         Reports.AssertSameLines(recorded, await clubs.ReadAsync());
 
         // The second start reads the release's records followed by this build's.

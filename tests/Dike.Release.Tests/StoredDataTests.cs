@@ -7,6 +7,7 @@ namespace Dike.Release.Tests;
 public sealed class StoredDataTests : IAsyncDisposable
 {
     private static readonly DikeCallOptions Remote = new() { Ring = StoredKeys.RemoteRing };
+    private static readonly DikeCallOptions Once = new() { IdempotencyKey = "while-a-node-is-down" };
 
     private readonly string _directory = Directory.CreateTempSubdirectory("dike-test-").FullName;
     private readonly List<DikeNode> _nodes = [];
@@ -51,14 +52,23 @@ public sealed class StoredDataTests : IAsyncDisposable
         var problem = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var log = new ProblemLog(line => problem.TrySetException(new InvalidDataException(line)));
 
-        await await Task.WhenAny(problem.Task, assert(await StartAsync(log, maxLevel: null), 1));
+        IDikeClient client = await StartAsync(log, maxLevel: null, async two => await await Task.WhenAny(problem.Task, ServeAsync(two)));
+        await await Task.WhenAny(problem.Task, assert(client, 1));
         await StopAsync();
 
         // The second start reads the release's records followed by this build's.
-        IDikeClient client = await StartAsync(log, Levels.Newest);
+        client = await StartAsync(log, Levels.Newest);
         await await Task.WhenAny(problem.Task, Levels.ReachNewestAsync(client));
         await await Task.WhenAny(problem.Task, assert(client, 2));
+        Assert.Equal(5, await client.Account("newcomer", Once).DepositAsync(5, "caller", Token));
         await StopAsync();
+    }
+
+    /// <summary>Release 0.1 had no idempotency keys.</summary>
+    private static async Task ServeAsync(IDikeClient client)
+    {
+        await TwoOfThree.ServeAsync(client);
+        Assert.Equal(5, await client.Account("newcomer", Once).DepositAsync(5, "caller", Token));
     }
 
     private static async Task AssertGrownAsync(IDikeClient client, int start)
@@ -105,12 +115,17 @@ public sealed class StoredDataTests : IAsyncDisposable
         Assert.Equal(42, await saver.DepositedByAsync("timer", Token));
     }
 
-    private async Task<IDikeClient> StartAsync(ProblemLog log, int? maxLevel)
+    private async Task<IDikeClient> StartAsync(ProblemLog log, int? maxLevel, Func<IDikeClient, Task>? beforeLastNode = null)
     {
         DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
         string[] seeds = [.. listeners.Select(listener => listener.Address)];
         foreach ((int node, DikeListener listener) in listeners.Index())
         {
+            if (node == TwoOfThree.LastNode && beforeLastNode is not null)
+            {
+                await beforeLastNode(_nodes[0].Client);
+            }
+
             string directory = Path.Combine(_directory, ProcessCluster.NameOf(node));
             DikeNodeOptions options = NodeHost.Options(directory, listener, seeds, log);
             options.Cluster.MaxFeatureLevel = maxLevel;

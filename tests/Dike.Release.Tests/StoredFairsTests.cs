@@ -37,7 +37,7 @@ public sealed class StoredFairsTests : IAsyncDisposable
 
         string[] report = await LoadReportAsync(archive);
         await ZipFile.ExtractToDirectoryAsync(PathOf(archive), _directory, Token);
-        await WatchAsync(StartAsync(maxLevel: null));
+        await WatchAsync(StartAsync(maxLevel: null, delaysLastNode: true));
         await WatchAsync(AssertReportAsync(report));
         await StopAsync();
 
@@ -193,7 +193,7 @@ public sealed class StoredFairsTests : IAsyncDisposable
 
     private async Task WatchAsync(Task work) => await await Task.WhenAny(_problem.Task, work);
 
-    private async Task StartAsync(int? maxLevel)
+    private async Task StartAsync(int? maxLevel, bool delaysLastNode = false)
     {
         var office = new Office();
         office.Open();
@@ -201,6 +201,11 @@ public sealed class StoredFairsTests : IAsyncDisposable
         string[] seeds = [.. listeners.Select(listener => listener.Address)];
         foreach ((int node, DikeListener listener) in listeners.Index())
         {
+            if (node == TwoOfThree.LastNode && delaysLastNode)
+            {
+                await TwoOfThree.ServeAsync(Client);
+            }
+
             DikeNodeOptions options = NodeHost.Options(Path.Combine(_directory, ProcessCluster.NameOf(node)), listener, seeds, _log, _setup);
             options.Cluster.MaxFeatureLevel = maxLevel;
             options.Services = office;

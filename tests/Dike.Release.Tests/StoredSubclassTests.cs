@@ -47,12 +47,12 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("46062e8-subclass-killed.zip", BalanceIfFailed)]
     [InlineData("502be2a-subclass-killed.zip", BalanceIfStored)]
-    public async Task Join_WhileTheLevelIsHeld_FollowsTheReleaseAndRemembersIt(string archive, int balance)
+    public async Task Join_ReplaysTheLogLikeTheRelease_AndRemembersIt(string archive, int balance)
     {
         await ExtractAsync(archive);
-        IDikeClient client = await AddNodeAsync(maxLevel: 3);
-        await AddNodeAsync();
-        await AddNodeAsync();
+        IDikeClient client = await AddNodeAsync(loggedLevel: 3);
+        await AddNodeAsync(loggedLevel: 3);
+        await AddNodeAsync(loggedLevel: 3);
         await client.Admin.Cluster.SetReplicasAsync(nameof(Wallet), 3, Token);
         await client.Admin.Cluster.WaitAsync(cancellationToken: Token).WaitAsync(Expect.Timeout, Token);
 
@@ -67,9 +67,9 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Start_NewClusterAtALowLevel_TakesSubclasses()
+    public async Task Start_NewLogAtALowLevel_TakesSubclasses()
     {
-        IDikeClient client = await AddNodeAsync(maxLevel: 1);
+        IDikeClient client = await AddNodeAsync(loggedLevel: 1);
         await client.Admin.CreateRingAsync(nameof(Wallet), partitions: 1, replicas: 1, cancellationToken: Token);
         Assert.Equal(BalanceIfStored, await PayAsync(client, Round));
         await StopAsync(kill: true);
@@ -114,11 +114,11 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     private Task ExtractAsync(string archive) =>
         ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
 
-    private async Task<IDikeClient> AddNodeAsync(int? maxLevel = null, string? loggedBy = null)
+    private async Task<IDikeClient> AddNodeAsync(int? loggedLevel = null, string? loggedBy = null)
     {
         string directory = Path.Combine(_directory, ProcessCluster.NameOf(_nodes.Count));
         DikeNodeOptions options = NodeHost.Options(directory, DikeListener.Bind("127.0.0.1:0"), _nodes.Take(1).Select(node => node.Address), _log);
-        options.Cluster.MaxFeatureLevel = maxLevel ?? Levels.Newest;
+        options.LogAt(loggedLevel ?? Levels.Newest);
         options.StateMachines.OptionsOf(nameof(Wallet)).LoggedBy = loggedBy;
         _nodes.Add(await DikeNode.StartAsync(options, Token));
         await _nodes[^1].Ready.WaitAsync(Expect.Timeout, Token);

@@ -36,7 +36,7 @@ internal sealed class ProcessCluster(string directory) : IDisposable
 
     public Task<DikeClient> ConnectAsync(TimeSpan timeout) => DikeClient.ConnectAsync(_seeds, new DikeClientOptions { Timeout = timeout });
 
-    public async Task StartAsync(int node, string build, int seeds = Size)
+    public async Task StartAsync(int node, string build, int seeds = Size, int? heldAt = null)
     {
         string program = Path.Combine(build, "Dike.Release.Driver.dll");
         string[] arguments = [program, "node", $"{Setup}", Path.Combine(directory, NameOf(node)), _seeds[node], .. _seeds[..seeds]];
@@ -46,6 +46,11 @@ internal sealed class ProcessCluster(string directory) : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        if (heldAt is not null)
+        {
+            start.Environment["DIKE_RELEASE_LEVEL"] = $"{heldAt}";
+        }
+
         Process process = Process.Start(start)!;
         _running.Add(node, process);
         process.ErrorDataReceived += (_, line) =>

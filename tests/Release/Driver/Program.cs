@@ -43,10 +43,11 @@ try
         ["write", "fair-hashes", _, string file] => File.WriteAllTextAsync(file, FairTexts.CodeHashes),
         ["write", "fair-schemas", _, string file] => File.WriteAllTextAsync(file, FairTexts.Schemas),
         ["upgrade", string directory, string oldBuild, string newBuild] => RollingUpgrade.RunAsync(directory, oldBuild, newBuild),
+        ["upgrade-held", string directory, string oldBuild, string newBuild] => HeldUpgrade.RunAsync(directory, oldBuild, newBuild),
 #endif
         _ => throw new ArgumentException(
             "Usage: node SETUP DIR ADDRESS SEED... | write KIND DIR FILE, with a kind that write-data names"
-            + " | record-end DIR FILE | upgrade DIR OLD_BUILD NEW_BUILD"),
+            + " | record-end DIR FILE | upgrade[-held] DIR OLD_BUILD NEW_BUILD"),
     });
     return 0;
 }
