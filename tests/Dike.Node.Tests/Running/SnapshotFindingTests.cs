@@ -30,7 +30,7 @@ public sealed class SnapshotFindingTests
             options.StateMachines.Add<Unexportable>();
 
             // A quiet group may take its snapshot before the export is broken.
-            options.LogAt(3);
+            options.SavesAtRest = false;
         });
         IDikeAdmin admin = cluster.Client.Admin;
         await admin.CreateRingAsync("Unexportable", 1, 1, "r");

@@ -36,7 +36,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (_, ref call) => call.Node?.RefuseDuringBackup(call),
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
         static (_, ref call) => call.Node?.RefuseWithFullSessions(call),
-        static (_, ref call) => RefuseEarlyRelease(call),
+        static (_, ref call) => RefuseBeforeLevel(call),
         static (group, ref call) => group.Signals.Refuse(call),
         static (group, ref call) => group.Outbox.Refuse(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
@@ -86,11 +86,18 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         Transactions.Admitted(pending, call);
     }
 
-    /// <summary>Apply has no rule for a release in the log of an old level.</summary>
-    private static CallResult? RefuseEarlyRelease(in IncomingCall call) =>
-        call.Command is ReleaseResults && call.Options.ClusterLevel() < FeatureLevels.SessionReleases
-            ? Answer.ContractMismatch(call.Ticket, $"Releasing results needs feature level {FeatureLevels.SessionReleases}.")
-            : null;
+    private static CallResult? RefuseBeforeLevel(in IncomingCall call)
+    {
+        if (call.Command is not { } command || command.Level <= call.Options.ClusterLevel())
+        {
+            return null;
+        }
+
+        // The refusal of a release is final, or clients would repeat it.
+        return command is ReleaseResults
+            ? Answer.ContractMismatch(call.Ticket, $"Releasing results needs feature level {command.Level}.")
+            : Answer.Of(call.Ticket, StoredResult.TooEarly(default));
+    }
 
     /// <summary>Keeps two kinds of call out of the log: a repeat that would only hear "not yet", and a new key without room.</summary>
     private static CallResult? RefuseIdempotencyKey(in IncomingCall call)

@@ -26,6 +26,9 @@ internal abstract record SystemCommand(SystemCommandKind Kind)
     /// <summary>Whether it may arrive as a call. Otherwise only the group's leader logs it.</summary>
     public virtual bool IsCallable => false;
 
+    /// <summary>The feature level below which a leader refuses the call.</summary>
+    public virtual int Level => 0;
+
     /// <summary>The buffer that <see cref="Encode"/> starts with.</summary>
     protected virtual int UsualBytes => 160;
 

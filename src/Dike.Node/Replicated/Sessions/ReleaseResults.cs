@@ -9,13 +9,15 @@ internal sealed record ReleaseResults(ImmutableArray<SessionRelease> Releases) :
 {
     public override bool IsCallable => true;
 
+    public override int Level => FeatureLevels.SessionReleases;
+
     public static ReleaseResults? TryRead(ref WireReader reader) =>
         reader.Byte() == (byte)SystemCommandKind.ReleaseResults ? new(reader.List(SessionRelease.Read)) : null;
 
     public override StoredResult Execute(in LogEntry entry, in SystemContext context)
     {
         RecordTable tables = context.Applier.Tables;
-        Invariant.Require(tables.Level >= FeatureLevels.SessionReleases, $"a release at level {tables.Level}");
+        Invariant.Require(tables.Level >= Level, $"a release at level {tables.Level}");
         foreach (SessionRelease release in Releases)
         {
             tables.Sessions.Release(release);
