@@ -27,7 +27,7 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("61086c1-killed.zip")]
     [InlineData("61086c1-level3-killed.zip")]
     [InlineData("61086c1-level4-killed.zip")]
-    public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertDataAsync);
+    public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, ServeAsync, AssertDataAsync);
 
     [SampledTheory]
     [InlineData("502be2a-grown-stopped.zip")]
@@ -38,7 +38,7 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("3a05a94-grown-killed.zip")]
     [InlineData("61086c1-grown-stopped.zip")]
     [InlineData("61086c1-grown-killed.zip")]
-    public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, AssertGrownAsync);
+    public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, TwoOfThree.ServeAsync, AssertGrownAsync);
 
     public async ValueTask DisposeAsync()
     {
@@ -46,13 +46,13 @@ public sealed class StoredDataTests : IAsyncDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private async Task OpenTwiceAsync(string archive, Func<IDikeClient, int, Task> assert)
+    private async Task OpenTwiceAsync(string archive, Func<string[], Task> beforeLastNode, Func<IDikeClient, int, Task> assert)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
         var problem = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var log = new ProblemLog(line => problem.TrySetException(new InvalidDataException(line)));
 
-        IDikeClient client = await StartAsync(log, maxLevel: null, async two => await await Task.WhenAny(problem.Task, ServeAsync(two)));
+        IDikeClient client = await StartAsync(log, maxLevel: null, beforeLastNode);
         await await Task.WhenAny(problem.Task, assert(client, 1));
         await StopAsync();
 
@@ -60,15 +60,14 @@ public sealed class StoredDataTests : IAsyncDisposable
         client = await StartAsync(log, Levels.Newest);
         await await Task.WhenAny(problem.Task, Levels.ReachNewestAsync(client));
         await await Task.WhenAny(problem.Task, assert(client, 2));
-        Assert.Equal(5, await client.Account("newcomer", Once).DepositAsync(5, "caller", Token));
         await StopAsync();
     }
 
     /// <summary>Release 0.1 had no idempotency keys.</summary>
-    private static async Task ServeAsync(IDikeClient client)
+    private async Task ServeAsync(string[] running)
     {
-        await TwoOfThree.ServeAsync(client);
-        Assert.Equal(5, await client.Account("newcomer", Once).DepositAsync(5, "caller", Token));
+        await TwoOfThree.ServeAsync(running);
+        Assert.Equal(5, await _nodes[0].Client.Account("newcomer", Once).DepositAsync(5, "caller", Token));
     }
 
     private static async Task AssertGrownAsync(IDikeClient client, int start)
@@ -94,6 +93,7 @@ public sealed class StoredDataTests : IAsyncDisposable
 
         await AssertStageAsync(client, new StoredKeys(table, "snapshot"));
         await AssertStageAsync(client, new StoredKeys(table, "tail"));
+        Assert.Equal(5, await client.Account("newcomer", Once).DepositAsync(5, "caller", Token));
         var filler = new StoredKeys(table, "filler");
         Assert.Equal(128 + start, await client.Account(filler.Payer).DepositAsync(1, "caller", Token));
         Assert.Equal(128 + start, await client.Account(filler.Payee).DepositAsync(1, "caller", Token));
@@ -115,17 +115,10 @@ public sealed class StoredDataTests : IAsyncDisposable
         Assert.Equal(42, await saver.DepositedByAsync("timer", Token));
     }
 
-    private async Task<IDikeClient> StartAsync(ProblemLog log, int? maxLevel, Func<IDikeClient, Task>? beforeLastNode = null)
+    private async Task<IDikeClient> StartAsync(ProblemLog log, int? maxLevel, Func<string[], Task>? beforeLastNode = null)
     {
-        DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
-        string[] seeds = [.. listeners.Select(listener => listener.Address)];
-        foreach ((int node, DikeListener listener) in listeners.Index())
+        await foreach ((int node, DikeListener listener, string[] seeds) in Listeners.BindAsync(beforeLastNode))
         {
-            if (node == TwoOfThree.LastNode && beforeLastNode is not null)
-            {
-                await beforeLastNode(_nodes[0].Client);
-            }
-
             string directory = Path.Combine(_directory, ProcessCluster.NameOf(node));
             DikeNodeOptions options = NodeHost.Options(directory, listener, seeds, log);
             options.Cluster.MaxFeatureLevel = maxLevel;

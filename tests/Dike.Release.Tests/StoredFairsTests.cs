@@ -37,7 +37,7 @@ public sealed class StoredFairsTests : IAsyncDisposable
 
         string[] report = await LoadReportAsync(archive);
         await ZipFile.ExtractToDirectoryAsync(PathOf(archive), _directory, Token);
-        await WatchAsync(StartAsync(maxLevel: null, delaysLastNode: true));
+        await WatchAsync(StartAsync(maxLevel: null, TwoOfThree.ServeAsync));
         await WatchAsync(AssertReportAsync(report));
         await StopAsync();
 
@@ -193,19 +193,12 @@ public sealed class StoredFairsTests : IAsyncDisposable
 
     private async Task WatchAsync(Task work) => await await Task.WhenAny(_problem.Task, work);
 
-    private async Task StartAsync(int? maxLevel, bool delaysLastNode = false)
+    private async Task StartAsync(int? maxLevel, Func<string[], Task>? beforeLastNode = null)
     {
         var office = new Office();
         office.Open();
-        DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
-        string[] seeds = [.. listeners.Select(listener => listener.Address)];
-        foreach ((int node, DikeListener listener) in listeners.Index())
+        await foreach ((int node, DikeListener listener, string[] seeds) in Listeners.BindAsync(beforeLastNode))
         {
-            if (node == TwoOfThree.LastNode && delaysLastNode)
-            {
-                await TwoOfThree.ServeAsync(Client);
-            }
-
             DikeNodeOptions options = NodeHost.Options(Path.Combine(_directory, ProcessCluster.NameOf(node)), listener, seeds, _log, _setup);
             options.Cluster.MaxFeatureLevel = maxLevel;
             options.Services = office;

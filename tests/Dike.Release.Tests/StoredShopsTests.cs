@@ -31,7 +31,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
         using ProblemLog log = NodeHost.LogOf(setup, line => problem.TrySetException(new InvalidDataException(line)));
         var outside = new Outside();
 
-        var checks = new ShopChecks(await StartAsync(setup, log, outside, delaysLastNode: true), outside, hasTransactions: true);
+        var checks = new ShopChecks(await StartAsync(setup, log, outside, TwoOfThree.ServeAsync), outside, hasTransactions: true);
         await await Task.WhenAny(problem.Task, checks.FinishPendingWorkAsync());
         await Expect.EventuallyAsync(HaveTheirBuildsRevisionAsync, "the schemas of this release, which a later deploy converts without a guess");
         await StopAsync();
@@ -92,17 +92,10 @@ public sealed class StoredShopsTests : IAsyncDisposable
 
     private static string PathOf(string file) => Path.Combine(AppContext.BaseDirectory, "Data", file);
 
-    private async Task<IDikeClient> StartAsync(NodeSetup setup, ProblemLog log, Outside outside, bool delaysLastNode = false)
+    private async Task<IDikeClient> StartAsync(NodeSetup setup, ProblemLog log, Outside outside, Func<string[], Task>? beforeLastNode = null)
     {
-        DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
-        string[] seeds = [.. listeners.Select(listener => listener.Address)];
-        foreach ((int node, DikeListener listener) in listeners.Index())
+        await foreach ((int node, DikeListener listener, string[] seeds) in Listeners.BindAsync(beforeLastNode))
         {
-            if (node == TwoOfThree.LastNode && delaysLastNode)
-            {
-                await TwoOfThree.ServeAsync(_nodes[0].Client);
-            }
-
             DikeNodeOptions options = NodeHost.Options(Path.Combine(_directory, ProcessCluster.NameOf(node)), listener, seeds, log, setup);
             options.Services = outside;
             _nodes.Add(await DikeNode.StartAsync(options, Token));

@@ -28,6 +28,9 @@ internal sealed class FeatureGate(int? maxLevel = null)
     /// </summary>
     public int Reached => _reached;
 
+    /// <inheritdoc cref="DikeNodeOptions.LoggedLevel"/>
+    public int? LoggedLevel { get; init; }
+
     public EarlierPeers Earlier { get; } = new();
 
     /// <summary>
@@ -36,7 +39,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
     public bool AwaitsFloor => _reached < FeatureLevels.Floor && Earlier.AnyAdmitted;
 
     /// <summary>Whether the cluster's data is known to be from below a level. A node that has just joined has to ask its peers first.</summary>
-    public bool IsBelow(int level) => _reached < level && _isKnown;
+    public bool IsBelow(int level) => (_reached < level && _isKnown) || LoggedLevel < level;
 
     public FeatureLevelStatus Status => new(Active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
 

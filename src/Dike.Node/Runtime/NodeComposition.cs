@@ -142,7 +142,7 @@ internal static class NodeComposition
 
     private static GroupOptions GroupOptionsOf(GroupOptions tuned, DikeNodeOptions options, MemberEnvironment host, ILogger logger) => tuned with
     {
-        ClusterLevel = options.LoggedLevel is int level ? () => level : () => host.Features.Active,
+        ClusterLevel = () => host.Features.LoggedLevel ?? host.Features.Active,
         NextSecret = options.Platform.NextSecret,
         Switches = new(SwitchBytes),
         Barrier = new DeployBarrier { IsRescue = host.IsRescue },

@@ -45,7 +45,7 @@ internal sealed class NodeParts
         ImmutableArray<string> seeds = [.. options.Cluster.Seeds.Order(StringComparer.Ordinal)];
         Local = new LocalNode(files.Identity, options.Cluster.Name, seeds, options.Limits.MaxFrameBytes, () => files.Membership)
         {
-            Features = new(options.Cluster.MaxFeatureLevel),
+            Features = new(options.Cluster.MaxFeatureLevel) { LoggedLevel = options.LoggedLevel },
             Limits = RingLimits.Announce(options),
             Machines = options.StateMachines,
             Contracts = options.StateMachines.ForPeers(options.Limits.MaxFrameBytes) + options.StateMachines.Revisions,

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
 
 namespace Dike.Node.Tests.Hosting;
 
@@ -100,6 +101,7 @@ public sealed class HostingTests
                 ("Dike:Node:Name", TestCluster.NameOf(2)), ("Dike:Node:Listen", cluster.Addresses[2]),
                 .. cluster.Addresses.Select((seed, place) => ($"Dike:Cluster:Seeds:{place}", seed)),
             ]);
+        host.Services.GetRequiredService<IOptions<DikeNodeOptions>>().Value.LogAt(FeatureLevels.Records);
         await host.StartAsync();
 
         // Before the refusal, the node is not ready for another reason.

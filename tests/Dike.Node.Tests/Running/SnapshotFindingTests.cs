@@ -29,8 +29,8 @@ public sealed class SnapshotFindingTests
         {
             options.StateMachines.Add<Unexportable>();
 
-            // A quiet group may take its snapshot before the export is broken.
-            options.SavesAtRest = false;
+            // From level 4, a group may take its snapshot before the export is broken.
+            options.LogAt(3);
         });
         IDikeAdmin admin = cluster.Client.Admin;
         await admin.CreateRingAsync("Unexportable", 1, 1, "r");

@@ -50,16 +50,12 @@ internal static class Expect
     {
         foreach ((int partition, PartitionRoute route) in ring.Partitions.Index())
         {
-            await EqualReplicasAsync(client, ring.Name, partition, route.Members.Length);
+            string[] hashes = [];
+            await EventuallyAsync(
+                async () => (hashes = await HashesAsync(client, ring.Name, partition)).Length == route.Members.Length,
+                $"all replicas of {ring.Name}/{partition}");
+            Equal(1, hashes.Distinct().Count(), $"Distinct state hashes of {ring.Name}/{partition}");
         }
-    }
-
-    public static async Task EqualReplicasAsync(IDikeClient client, string ring, int partition, int replicas)
-    {
-        string[] hashes = [];
-        await EventuallyAsync(
-            async () => (hashes = await HashesAsync(client, ring, partition)).Length == replicas, $"{replicas} replicas of {ring}/{partition}");
-        Equal(1, hashes.Distinct().Count(), $"Distinct state hashes of {ring}/{partition}");
     }
 
     private static async Task<string[]> HashesAsync(IDikeClient client, string ring, int partition)

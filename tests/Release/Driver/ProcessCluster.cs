@@ -15,9 +15,6 @@ internal sealed class ProcessCluster(string directory) : IDisposable
     /// <summary>Fails as soon as a node logs a problem.</summary>
     public Task Problem => _problem.Task;
 
-    /// <summary>A warning that the scenario causes on purpose.</summary>
-    public int ExpectedEvent { get; init; }
-
     /// <summary>Applies to the nodes that start from now on.</summary>
     public NodeSetup Setup { get; set; }
 
@@ -58,7 +55,7 @@ internal sealed class ProcessCluster(string directory) : IDisposable
         _running.Add(node, process);
         process.ErrorDataReceived += (_, line) =>
         {
-            if (line.Data is not null && !line.Data.StartsWith($"Warning {ExpectedEvent}:", StringComparison.Ordinal))
+            if (line.Data is not null)
             {
                 Console.Error.WriteLine($"{NameOf(node)}: {line.Data}");
                 _problem.TrySetException(new InvalidOperationException($"{NameOf(node)} logged a problem."));

@@ -29,7 +29,7 @@ internal sealed class StoredClubs : IAsyncDisposable
 
     /// <summary>Starts the nodes on the data, and waits until all its pending work is done.</summary>
     /// <param name="beforeLastNode">Runs on an archive while two of its nodes have started.</param>
-    public async Task OpenAsync(Func<IDikeClient, Task>? beforeLastNode = null)
+    public async Task OpenAsync(Func<string[], Task>? beforeLastNode = null)
     {
         if (!IsBackup)
         {
@@ -85,17 +85,10 @@ internal sealed class StoredClubs : IAsyncDisposable
 
     private async Task WatchAsync(Task work) => await await Task.WhenAny(_problem.Task, work);
 
-    private async Task StartAsync(Func<IDikeClient, Task>? beforeLastNode = null)
+    private async Task StartAsync(Func<string[], Task>? beforeLastNode = null)
     {
-        DikeListener[] listeners = [.. Enumerable.Range(0, ProcessCluster.Size).Select(_ => DikeListener.Bind("127.0.0.1:0"))];
-        string[] seeds = [.. listeners.Select(listener => listener.Address)];
-        foreach ((int node, DikeListener listener) in listeners.Index())
+        await foreach ((int node, DikeListener listener, string[] seeds) in Listeners.BindAsync(beforeLastNode))
         {
-            if (node == ProcessCluster.Size - 1 && beforeLastNode is not null)
-            {
-                await beforeLastNode(Client);
-            }
-
             DikeNodeOptions options = NodeHost.Options(Path.Combine(_directory, ProcessCluster.NameOf(node)), listener, seeds, _log, Setup);
             options.Services = _office;
             _nodes.Add(await DikeNode.StartAsync(options));

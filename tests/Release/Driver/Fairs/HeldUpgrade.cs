@@ -8,12 +8,9 @@ internal static class HeldUpgrade
     private const int Partitions = 3;
     private const int Keys = 12;
 
-    /// <summary>The warning in which a node names a peer that it refuses.</summary>
-    private const int NeedsOperator = 2607;
-
     public static async Task RunAsync(string directory, string release, string build)
     {
-        using var cluster = new ProcessCluster(directory) { ExpectedEvent = NeedsOperator };
+        using var cluster = new ProcessCluster(directory);
         await cluster.StartAsync(0, release);
         await cluster.StartAsync(1, release);
         await cluster.StartAsync(HeldNode, release, heldAt: HeldLevel);
