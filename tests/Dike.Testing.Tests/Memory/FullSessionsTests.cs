@@ -41,7 +41,8 @@ public sealed class FullSessionsTests : IAsyncDisposable
     [SlowFact]
     public async Task FullSessions_StillTakeACommandThatFreesAResult()
     {
-        await StartAsync(FeatureLevels.Newest);
+        // At this level the idle client cannot release its result, so only its next command frees it.
+        await StartAsync(FeatureLevels.Background);
         await Client.Archive("a").FetchAsync();
         int kept = await FillAsync(isComputed: false);
 
@@ -110,7 +111,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
     private async Task StartAsync(int level) => _cluster = await DikeTestCluster.StartAsync(
         new DikeTestClusterOptions { ConfigureNode = (node, _) => node.Heap = new FakeHeap() }
             .AddStateMachine<Archive>(ring => ring.Partitions = 1)
-            .Configure(node => node.Cluster.MaxFeatureLevel = level));
+            .Configure(node => node.LogAt(level)));
 
     private async Task<IEnumerable<string>> FindingsAsync() => (await Client.Admin.GetStatusAsync()).SelectMany(node => node.Findings);
 }
