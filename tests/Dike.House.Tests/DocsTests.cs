@@ -65,7 +65,8 @@ public sealed partial class DocsTests
         [
             .. from file in Repository.SourcesBelow("tests")
                from method in file.Unit.DescendantNodes().OfType<MethodDeclarationSyntax>()
-               where method.AttributeLists.SelectMany(list => list.Attributes).Any(attribute => attribute.Name.ToString() is "Fact" or "Theory")
+               where method.AttributeLists.SelectMany(list => list.Attributes)
+                   .Any(attribute => attribute.Name.ToString() is "Fact" or "SlowFact" or "Theory" or "SlowTheory" or "SampledTheory")
                select $"{((BaseTypeDeclarationSyntax)method.Parent!).Identifier.ValueText}.{method.Identifier.ValueText}",
         ];
         string[] named = [.. TestName().Matches(Repository.Read("docs/internals/faults.md")).Select(match => match.Groups["name"].Value)];

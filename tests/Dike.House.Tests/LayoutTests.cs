@@ -66,7 +66,7 @@ public sealed partial class LayoutTests
     [InlineData("the root of the tree")]
     public void PlaceOfThisMachine_OtherText_DoesNotMatch(string text) => Assert.DoesNotMatch(PlaceOfThisMachine(), text);
 
-    [GeneratedRegex(@"\[(Fact|Theory|SampledTheory)\b")]
+    [GeneratedRegex(@"\[(Fact|SlowFact|Theory|SlowTheory|SampledTheory)\b")]
     private static partial Regex TestAttribute();
 
     // The dots in brackets keep this very line from matching itself.

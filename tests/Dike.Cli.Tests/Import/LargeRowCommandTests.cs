@@ -25,6 +25,7 @@ public sealed class LargeRowCommandTests(KioskNode node) : IClassFixture<KioskNo
         string[] line = [typeof(Dike.Cli.Terminal).Assembly.Location, "import", "Patron", "Register", files.PathOf("in"), "--new-journal"];
         var tool = new ProcessStartInfo("dotnet", [.. line, .. node.As("shop")]) { RedirectStandardOutput = true, RedirectStandardError = true };
         tool.Environment["DOTNET_GCHeapHardLimit"] = $"{192 << 20:x}";
+        tool.Environment.Remove("DOTNET_GCgen0size");
 
         using Process process = Process.Start(tool)!;
         string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(token), process.StandardError.ReadToEndAsync(token));
