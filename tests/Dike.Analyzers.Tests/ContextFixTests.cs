@@ -45,7 +45,7 @@ public sealed class ContextFixTests
         await test.RunAsync(TestContext.Current.CancellationToken);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FixAll_AddsOneParameterPerHandler_WhateverTheText()
     {
         var test = new RuleTest<DIKE0001Fix>(

@@ -25,7 +25,7 @@ public sealed class ContextInHelperFixTests
         $"private Guid id; [Command] public void Bid() => id = {{|DIKE0003:{call}|}}; {helper} {{ {first} return Guid.NewGuid(); }}",
         $"private Guid id; [Command] public void Bid(CommandContext context) => id = {fixedCall}; {fixedHelper} {{ {first} return context.NewGuid(); }}");
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(
         "[Command] public Guid A(CommandContext ctx) => {|DIKE0003:Make()|}; [Command] public Guid B(int context) => {|DIKE0003:Via()|}; Guid Via() => Make(); Guid Make() => Guid.NewGuid();",
         "[Command] public Guid A(CommandContext ctx) => Make(ctx); [Command] public Guid B(int context, CommandContext commandContext) => Via(commandContext); "

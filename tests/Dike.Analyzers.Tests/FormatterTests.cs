@@ -7,7 +7,7 @@ namespace Dike.Analyzers.Tests;
 /// <summary>Fixes as <c>dotnet format</c> applies them, with nobody there to choose. <c>PackageTests</c> run the real one.</summary>
 public sealed class FormatterTests
 {
-    [Fact]
+    [SlowFact]
     public async Task FaultsOfShape_AreAllMended_ButNothingIsLeftOutOfTheState()
     {
         using UserProject project = Of("""

@@ -25,7 +25,7 @@ public sealed class OutboxTests
         static void Tell(CommandContext c, string k) => c.Send<Auction>(k).Put("");
         """));
 
-    [Fact]
+    [SlowFact]
     public Task Proofs_AllowRequests_AndLookIntoResults() => MarkedLines.AssertAsync(Verify.InMachine("""
         public sealed class Box { public int N; }
         Box? a, b;

@@ -68,7 +68,7 @@ public sealed class RobustnessTests
         [Dike.StateMachine] public partial class Extending { [Dike.Command] public long A(Money money) => money.Plus(1).Twice; }
         """;
 
-    [Fact]
+    [SlowFact]
     public async Task Everything_Compiles_AndIsJudged()
     {
         ImmutableArray<Diagnostic> diagnostics = await AnalyzerRun.DiagnosticsAsync(Everything, Extension);

@@ -8,7 +8,7 @@ public sealed class SubclassContractTests
     private const string Base = "public class T { public int A; } ";
     private const string Subclass = Base + "public class S : T { /*new*/ }";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(Subclass, "T? held;")]
     [InlineData(Subclass, "readonly StateDictionary<int, T> held = [];")]
     [InlineData(Subclass, "[Command] public void Take(List<T> all) { }")]

@@ -85,7 +85,7 @@ public sealed class BaseClassTests
         Assert.Equal(Probe.Export(machine), Probe.Export(restored));
     }
 
-    [Fact]
+    [SlowFact]
     public void Apply_MachineWithGenericBaseClasses_IsAsOneWithTheTypesWrittenOut()
     {
         const string Inner = "private readonly Dictionary<int, T> all = []; protected T Last { get; private set; } = default!; [Transient] int size; protected void OnRestored() => size = all.Count; "

@@ -62,7 +62,7 @@ public sealed class CachingTests
         Assert.Single(OutputReasons(result), reason => reason != IncrementalStepRunReason.Cached);
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_MoreMachinesThanFiles_TheyShareFilesThatCompileAndOneIsGeneratedAgain()
     {
         string[] files = [.. Enumerable.Range(0, FileModel.MostFiles + 1).Select(number => $"{(number % 3 == 0 ? "" : $"namespace N{number % 3};")} [StateMachine] public partial class M{number} {{ string s = \"\"; }}")];
@@ -99,7 +99,7 @@ public sealed class CachingTests
         Assert.True(visited.Count > 100, $"The walk saw {visited.Count} objects, so it missed most.");
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_EightEdits_NoOldCompilationStaysAlive()
     {
         (WeakReference[] old, GeneratorDriver driver) = RunEightTimes();

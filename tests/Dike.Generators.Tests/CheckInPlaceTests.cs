@@ -11,7 +11,7 @@ public sealed class CheckInPlaceTests
     private const string Local = "new DateTime(5, DateTimeKind.Local)";
     private const string Blind = "StringComparer.OrdinalIgnoreCase";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("DateTime value;", "new DateTime(n, DateTimeKind.Utc)", Local)]
     [InlineData("DateTime? value { get; set; } readonly List<int> more = [];", "n == 2 ? null : new DateTime(n)", Local)]
     [InlineData("Dictionary<string, int> value = [];", "new(value, StringComparer.Ordinal) { [\"a\"] = n }", $"new({Blind})")]

@@ -81,7 +81,7 @@ public sealed class CodeNotesTests : IDisposable
     [Fact]
     public void InAnotherProjectOfAnEditor() => AssertCases(Consumer.Referencing(Project(Library).ToMetadataReference(), Machine));
 
-    [Theory]
+    [SlowTheory]
     [InlineData(OptimizationLevel.Debug)]
     [InlineData(OptimizationLevel.Release)]
     public void InACompiledLibrary(OptimizationLevel level)

@@ -53,7 +53,7 @@ public sealed class DeferredTests
         Assert.Equal("other:Dike.Deferred<Grant>?; waiting:System.Collections.Generic.Queue<Dike.Deferred<string>>", probe.Contract.StateShape);
     }
 
-    [Fact]
+    [SlowFact]
     public void Contract_OfAMachineWithTickets_HasACodecForEachDeferredType()
     {
         MachineContract contract = MachineProbe.Of(Consumer.Of(Source).Load(), "Locks").Contract;
@@ -63,7 +63,7 @@ public sealed class DeferredTests
         Assert.Contains("no Deferred<System.Int32>", Assert.Throws<InvalidOperationException>(contract.FindEncoder<int>).Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public void Tickets_LapseOnlyInCommandsThatCanDefer()
     {
         const string Machine = """

@@ -98,7 +98,7 @@ public sealed class EffectTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public void Effect_IsInTheContractWithItsOptions_ButNotInTheDispatchTable()
     {
         EffectHandler charge = Shop.Effects.Single(one => one.Method.Name == "charge");

@@ -8,7 +8,7 @@ public sealed class ForeignBaseTests
 {
     private const string Own = "[StateMachine] public partial class M : B { private int own = 3; [Query] public int Own() => own; }";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("private int n; private string? Name { get; set; }", "n += by; Name += by;", "n + Name")]
     [InlineData("private readonly Dictionary<string, (int A, string? B)[]> all = new(StringComparer.OrdinalIgnoreCase);", "all[by > 1 ? \"a\" : \"A\"] = [(by, null)];", "all.Count + \"\" + all[\"a\"][0].A")]
     [InlineData("private readonly List<int> a = []; private readonly List<int> b = []; internal long? N;", "a.Add(by); b.AddRange(a); N = by;", "b.Sum() + \"\" + N")]
@@ -33,7 +33,7 @@ public sealed class ForeignBaseTests
         Assert.Equal(here.Contract.Text, there.Contract.Text);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("public class Outer<K> { public abstract class B<T> where T : class, new() { private readonly List<(K, T?)> all = []; T Last { get; } = new(); protected int Put(K key) { all.Add((key, new())); return all.Count; } } }",
         "Outer<long>.B<S>", "Put(5)", UndoKind.Export)]
     [InlineData("public abstract class A(int n) { protected int Next() => ++n; } public abstract class B() : A(0);", "B", "Next()", UndoKind.Fields)]
@@ -55,7 +55,7 @@ public sealed class ForeignBaseTests
     public void Apply_ConstructorOfTheBaseClassPutsOneListIntoTwoFields_Fails() => Assert.False(new LoneReplica(MachineProbe.Of(
         Consumer.LoadWithProjectAsEdited(Own, "public abstract class B { readonly List<int> a = [], b; protected B() => b = a; [Command] public void Put() => b.Add(1); }"), "M")).Apply("Put", []).KeepsChanges);
 
-    [Theory]
+    [SlowTheory]
     [InlineData("")]
     [InlineData("[DikeUnique(\"Email\", \"_email\", IgnoreCase = true)]")]
     public void UniqueRule_OfTheBaseClass_IsTheMachines(string repeated)
@@ -71,7 +71,7 @@ public sealed class ForeignBaseTests
         Assert.Equal(["ann@example.org"], probe.Type.ReadUniqueMembers(probe.Create())!);
     }
 
-    [Fact]
+    [SlowFact]
     public void Import_FieldWasAppendedToTheBaseClass_HasItsInitialValue()
     {
         MachineProbe old = MachineProbe.Of(Consumer.LoadWithProject(Own, "public abstract class B;"), "M");

@@ -19,7 +19,7 @@ public sealed class IndexTests
         Assert.Equal(BuiltCode.Of(Consumer.Compile("[StateMachine, Serializable]" + Class)), BuiltCode.Of(Consumer.Compile(attributes + Class)));
     }
 
-    [Fact]
+    [SlowFact]
     public void LookUps_WithAwkwardNames_Compile() => Consumer.Of("""
         enum Inner { A } public class Lookup; public interface IMatches;
         [StateMachine(ExpireAfter = "30m"), StateIndex("class", "_event", "Event", "_1"), StateIndex("Lookup", "Kind")]
@@ -101,7 +101,7 @@ public sealed class IndexTests
         string ValueAt(int place) => Convert.ToHexStringLower(entries.DetailsAt(place).ToValue(new ArrayBufferWriter<byte>()));
     }
 
-    [Fact]
+    [SlowFact]
     public void AppendedMembers_ThatTheBytesLeaveOut_HaveTheirInitialValues()
     {
         MachineProbe old = Build("", "record T(int Z); [StateMachine] partial class M { T Held { get; } = new(1); int Z { get; } = 9; }");

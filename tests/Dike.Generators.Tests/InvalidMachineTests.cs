@@ -104,7 +104,7 @@ public sealed class InvalidMachineTests
         Assert.Contains(consumer.Problems, diagnostic => diagnostic.Id == "CS1061");
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("public partial class M { public List<Old::Shop.Item>? Held; }", true, "Old")]
     [InlineData("public partial class M { [Command] public Old::Shop.Item F(Old::Loose[] all) => new(1); }", true, "Old")]
     [InlineData("public partial class M { [Command] public Old::Shop.Item F(Old::Loose[] all) => new(1); }", false, "Old", "global")]
@@ -117,7 +117,7 @@ public sealed class InvalidMachineTests
     }
 
     /// <summary>Half-typed code is what a generator sees most.</summary>
-    [Fact]
+    [SlowFact]
     public void Generate_EveryPrefixOfAFile_NeverThrows()
     {
         string source = Sources.Book;

@@ -97,7 +97,7 @@ public sealed class JsonFuzzTests
         }
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("{'groups':{'KEY':[MANY0]}}", "0,")]
     [InlineData("{'groups':{'KEY':[MANY'x']}}", "0,")]
     [InlineData("{'pairs':{'KEY':{'parts':[MANY{}]}}}", "{},")]

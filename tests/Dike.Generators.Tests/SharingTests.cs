@@ -104,7 +104,7 @@ public sealed class SharingTests
     }
 
     /// <summary>Only the replica that never stopped still holds the static object when it comes the second time.</summary>
-    [Fact]
+    [SlowFact]
     public void Apply_TwoCommandsStoreOneStaticObject_ComesToWhatARestoredReplicaDoes()
     {
         Twins twins = new("static readonly Order None = new(); readonly List<Order> a = [];", "a.Add(None)", "");

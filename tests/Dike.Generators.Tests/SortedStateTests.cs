@@ -140,7 +140,7 @@ public sealed class SortedStateTests
         Assert.Equal(0, BitConverter.ToInt32(replica.Apply("Count", []).Value.Span));
     }
 
-    [Fact]
+    [SlowFact]
     public void BaseClassOfAnotherProject_IsRestoredAndRolledBack()
     {
         var probe = MachineProbe.Of(

@@ -59,7 +59,7 @@ public sealed class StableOutputTests
     [InlineData("Reply<int> Add", "int Add")]
     public void Contract_ChangeOfNoLine_SameHash(string before, string after) => Assert.Equal(HashOf(Original), HashOf(Edit(before, after)));
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("int n", "long n")]
     [InlineData("int n", "int amount")]
     [InlineData("int beta", "int gamma")]

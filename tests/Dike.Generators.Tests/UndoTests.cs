@@ -278,7 +278,7 @@ public sealed class UndoTests
         Assert.Equal(before, replica.State());
     }
 
-    [Fact]
+    [SlowFact]
     public void Settle_ManySmallStatesGrowLarge_KeepsTheExportsOfFew()
     {
         const int Large = 100_000;

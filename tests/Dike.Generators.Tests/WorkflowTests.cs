@@ -39,7 +39,7 @@ public sealed class WorkflowTests
 
     private static readonly string Original = Build(Order, Targets);
 
-    [Fact]
+    [SlowFact]
     public Task Generate_Workflow_ExactText()
     {
         var consumer = Consumer.Of(Order, Targets);

@@ -15,7 +15,7 @@ public sealed class DamageTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("CURRENT", null)]
     [InlineData("CURRENT", 0.0)]
     [InlineData("MANIFEST-*", null)]
@@ -39,7 +39,7 @@ public sealed class DamageTests : IDisposable
         AssertHolds(_folder.Reopen(), 0, 100);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("CURRENT", 0)]
     [InlineData("FLUSHED", 0)]
     [InlineData("MANIFEST-*", 0)]
@@ -77,7 +77,7 @@ public sealed class DamageTests : IDisposable
         AssertLoss(Record.Exception(() => store.Scan([], [1], int.MaxValue)));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Compaction_FindsDamage_WritesReportItAndIntactRecordsAreRead()
     {
         FlipByte(_folder.Files("*.sst")[0], 0.5);

@@ -6,7 +6,7 @@ namespace Dike.Storage.RocksDb.Tests;
 
 public sealed class NodeDamageTests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("CURRENT")]
     [InlineData("*.sst")]
     [InlineData("*")]

@@ -12,7 +12,7 @@ public sealed class NodeSpaceTests
     private const int Kept = Keys / 10;
     private const int Bytes = 32 << 10;
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(3, "delete")]
     [InlineData(1, "shrink")]
     [InlineData(1, "restart")]
@@ -77,7 +77,7 @@ public sealed class NodeSpaceTests
         await cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Store_ThatWasStoppedBeforeItsCompaction_GivesSpaceBack()
     {
         using var folder = new StoreFolder();

@@ -24,7 +24,7 @@ public sealed class NodeTests
         Assert.NotEmpty(Directory.GetFiles(cluster.Records(0), "*.sst"));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(1)]
     [InlineData(3)]
     public async Task Move_ToTheDiskAndBack_KeepsEveryWrite_AndRemovalAloneIsRefused(int size)

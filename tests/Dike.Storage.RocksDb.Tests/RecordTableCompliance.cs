@@ -44,7 +44,7 @@ public sealed class RecordTableCompliance : IDisposable
         });
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public void IdempotencyRecords_LiveUntilTheyExpire(bool isOnDisk)

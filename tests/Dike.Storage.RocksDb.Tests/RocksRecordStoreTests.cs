@@ -37,7 +37,7 @@ public sealed class RocksRecordStoreTests : RecordStoreCompliance, IDisposable
         }
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(6)]
     public async Task DeleteRange_IdleStore_FreesTheSpace(int flushes)

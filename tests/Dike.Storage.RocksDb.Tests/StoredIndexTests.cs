@@ -51,7 +51,7 @@ public sealed class StoredIndexTests
         await AssertOpensAsync(cluster);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Index_OfThisBuild_OpensWithoutABuild()
     {
         await using var cluster = new NoteCluster(1) { AddMachines = machines => machines.Add<Card>(ring => ring.Partitions = 1) };

@@ -57,7 +57,7 @@ public sealed class DivergenceTests
         }
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(0, 0, null)]
     [InlineData(1, 2, null)]
     [InlineData(2, 2, 3)]
@@ -83,7 +83,7 @@ public sealed class DivergenceTests
         Assert.Contains(Place, (await Assert.ThrowsAsync<DikeTestException>(cluster.VerifyReplicasAsync)).Message, StringComparison.Ordinal);
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]

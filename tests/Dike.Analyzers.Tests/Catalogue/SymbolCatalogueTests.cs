@@ -21,7 +21,7 @@ public sealed class SymbolCatalogueTests
     public static TheoryData<string> Allowed { get; } = [.. CatalogueText.Rows.Values.Where(row => row.Verdict == Verdict.Allowed).Select(row => row.DocumentationId)];
 
     /// <summary>By the rule of its group, and as hard as it says; a hash code of a type argument is as bad as that type's.</summary>
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [MemberData(nameof(Forbidden))]
     public async Task Row_UsedInHandler_IsFlagged(string id)
     {

@@ -26,7 +26,7 @@ public sealed class InquiryTests
     public Task NearMiss_ThroughManyHelpers_IsQuiet(string handler, string link, string last) => Shop.IsQuietAsync(handler + Chain(Long, link, last));
 
     /// <summary>On a stack of 1 MiB, as Windows has it. Each helper would double the work if it were asked twice.</summary>
-    [Fact]
+    [SlowFact]
     public void Value_ThroughAsManyHelpersAsAHandlerMayReach_IsFollowed()
     {
         int depth = Tier.Pick(quick: 100, full: 1_900);

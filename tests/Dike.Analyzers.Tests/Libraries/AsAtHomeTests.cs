@@ -79,7 +79,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     private static readonly Compilation Packed = WithFacts(Project, FactsGenerator.Always);
     private static readonly MetadataReference Package = Compiled(Packed);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("name = stock.Keys.Head();", "DIKE0005 Error")]
     [InlineData("name = Rules.HeadKey(stock);", "DIKE0005 Error")]
     [InlineData("name = Rules.Any(tags);", "DIKE0005 Error")]
@@ -112,7 +112,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     public Task Order_OfALoopThatCallsAHelper_IsJudged(string body, string expected, string? byFacts = null) =>
         ExpectAsync(expected, $"[Command] public void A(CommandContext context) {{ DeterministicRandom random = context.Random; foreach (Bill bill in bills.Values) {{ {body} }} }}", byFacts);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("if (ledger.TryFind(name, out Bill bill)) bill.Settle();", "DIKE0052 Error")]
     [InlineData("bills.Values.Each(bill => bill.Settle());", "DIKE0052 Error")]
     [InlineData("bills.Values.ToList().Each(bill => bill.Due = 0);", "DIKE0052 Error")]
@@ -120,7 +120,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     public Task State_ThatAHelperGivesOut_IsFollowed(string body, string expected) => ExpectAsync(expected, $"[Query] public int A() {{ {body} return 0; }}");
 
     /// <summary>What takes the code of both projects at once. The last column is what comes of the facts of a package.</summary>
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("private readonly Seat seat = new(); [Command] public string A() => seat.Label;", "", "")]
     [InlineData("[Command] public DateTimeOffset A(CommandContext context) => context.Now();", "", "DIKE0030 Warning")]
     [InlineData("sealed class Fixed : IClock { public long Now => 1; } [Command] public bool A() => new Deadline(new Fixed()).IsOver;", "", "DIKE0001 Error")]

@@ -215,7 +215,7 @@ public sealed class LibraryTests
         "[Command] public long A() => Rules.Now();",
         Compiled(Library("public static class Rules { public static long Now() => DateTime.UtcNow.Ticks; }").WithAssemblyName("System.Reactive")));
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false, "DIKE0007 A → Outer.Of; some code of Library uses")]
     [InlineData(true, "DIKE0001 A → Outer.Of → Rules.Stamp → Rules.Now → Environment.TickCount")]
     public Task LibraryBehindALibrary_Counts(bool hasFacts, string expected)

@@ -73,7 +73,7 @@ public sealed class OrderedDictionaryTests
     [InlineData("readonly OrderedDictionary<int, Order> booked = []; [Query] public int A() { [|booked.GetAt(0).Value.Grow()|]; return 1; }")]
     public Task Changed_ByPositionInAQuery_IsFlagged(string members) => Shop.FlagsAsync("DIKE0052", State + members);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("readonly Dictionary<int, int> d = [];", "readonly OrderedDictionary<int, int> d = [];")]
     [InlineData(
         "System.Collections.Generic.Dictionary<string, int> d = new Dictionary<string, int>(StringComparer.Ordinal);",

@@ -57,7 +57,7 @@ public sealed class StoredReadTests
         });
     }
 
-    [Fact]
+    [SlowFact]
     public Task Path_HasCodeOrAHiddenMemberOnTheWay_IsRefused() => MarkedLines.AssertAsync(Verify.WithUsings("""
         public sealed record Home(string Town);
         public sealed record Person(Home? Home) { public Home? Home { get => field ?? new("none"); init; } = Home; }

@@ -52,7 +52,7 @@ public sealed class DIKE0004Tests
         }
         """.Replace("Store(null!)", "{|DIKE0004:Store(null!)|}", StringComparison.Ordinal));
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("""[Command] public void A() { File.Delete("a"); File.Delete("b"); }""", """[Command] public Reply A() { return Reply.Done.Then(reply => File.Delete("a")).Then(reply => File.Delete("b")); }""")]
     [InlineData(
         """[Command] public Reply<int> A() { File.Delete("a"); return Reply.With(1).Then(r => File.Delete("b")).Then(r => File.Delete("c")); }""",

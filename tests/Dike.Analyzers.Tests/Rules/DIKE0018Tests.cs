@@ -38,7 +38,7 @@ public sealed class DIKE0018Tests
     [InlineData("sealed class Pad { public int N; [Transient] public List<int> Spare { get; set; } = []; } readonly Pad pad = new() { Spare = new(64) }; [Command] public void A(int n) { pad.Spare.Clear(); pad.Spare.Add(n); pad.N = pad.Spare[0]; }")]
     public Task Member_OfAnObjectThatARestoreReplaces_IsQuietIfItIsGivenAgain(string members) => Shop.IsQuietAsync(Gate("Gate") + members);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[Transient] private int hits; [Command] public void A() => hits = hits + 1;")]
     [InlineData("[Transient] private int sum; [Command] public int A(int n) { sum = 0; sum = sum + n; return sum; }")]
     [InlineData("[Transient] private int next; void OnRestored() => Rebuild(this); static void Rebuild(Auction all) => all.next = all.count; [Command] public int A() => count = ++next;")]

@@ -54,7 +54,7 @@ public sealed class DIKE0021Tests
         await project.AssertSaysAsync("DIKE0021", "member {Invoice}.Levy gets what was Amount");
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("Cash, Cheque", "DIKE0021")]
     [InlineData("Cash, Cheque, Card", "DIKE0021")]
     [InlineData("Cash, Cheque = 2", "DIKE0022")]
@@ -101,7 +101,7 @@ public sealed class DIKE0021Tests
         Assert.Equal(Line, await project.ReadAsync(UserProject.Unshipped));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DefaultOfWhatWasAppendedChanges_IsReportedAtTheHandler()
     {
         using UserProject project = await UserProject.ShippedAsync(ContractChangesTests.Account);

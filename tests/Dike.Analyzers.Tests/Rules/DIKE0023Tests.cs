@@ -8,7 +8,7 @@ public sealed class DIKE0023Tests
 {
     private const string Source = "[StateMachine] partial class M { const int Fee = 1; long sum; [Command] public long Add(long n) => sum += Net(n); long Net(long n) => n - Fee; int Other() => 7; }";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("n - Fee", "n + Fee", "DIKE0023")]
     [InlineData("Fee = 1", "Fee = 2", "DIKE0023")]
     [InlineData("[StateMachine] partial class M { const int Fee = 1", "[StateMachine(Version = 2)] partial class M { const int Fee = 2", "DIKE0022 DIKE0023")]
@@ -23,7 +23,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(expected, string.Join(' ', (await project.DiagnosticsAsync()).Select(diagnostic => diagnostic.Id).Order()));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("Left -= n", "Left -= 2 * n", "Spend")]
     [InlineData("Left > 0", "Left > 1", "Spend")]
     [InlineData("Fee = 1", "Fee = 2", "Spend")]
@@ -54,7 +54,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("n * Percent", "n * Percent + 1", "Pay")]
     [InlineData("Base = 2", "Base = 3", "Pay")]
     [InlineData("int floor = 1", "int floor = 2", "Pay")]
@@ -114,7 +114,7 @@ public sealed class DIKE0023Tests
         Assert.Equal(commands, await ChangedCommandsAsync(project));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("record Order(int Id)", "record Order(int Id, int Rank = 0)")]
     [InlineData("int count;", "int count, first = Fees.Start();")]
     [InlineData("Open(int id)", "Open(int id, int rank = 0)")]
@@ -239,7 +239,7 @@ public sealed class DIKE0023Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("sum = start", "sum = -start")]
     [InlineData("this(start, 5)", "this(start, 6)")]
     [InlineData("less = 0", "less = 1")]

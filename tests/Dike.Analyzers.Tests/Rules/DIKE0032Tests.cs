@@ -121,7 +121,7 @@ public sealed class DIKE0032Tests
     [InlineData("public sealed class Batch { public SortedSet<(string, int)> All { get; } = new(Comparer<(string, int)>.Create((a, b) => a.Item2 - b.Item2)); } [Query] public int A(Batch batch) => batch.All.Count;")]
     public Task SortedArgument_WithAnOrderOfItsOwn_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(
         """[Command] public bool A(string? s) => s?.ToUpper() == name.ToLower() && name.StartsWith("a") && s?.IndexOf("b", 1) > 0;""",
         """[Command] public bool A(string? s) => s?.ToUpperInvariant() == name.ToLowerInvariant() && name.StartsWith("a", StringComparison.Ordinal) && s?.IndexOf("b", 1, StringComparison.Ordinal) > 0;""")]

@@ -30,7 +30,7 @@ public sealed class DIKE0036Tests
         public void A(CommandContext context) { context.Logger.LogInformation("{Order} {N}", current, count); Sold(context.Logger, ++count); }
         """);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[|Sold(Log, 1)|];")]
     [InlineData("[|Defined(Log, 1, null)|];")]
     [InlineData("[|Outer(Log)|];")]
@@ -48,7 +48,7 @@ public sealed class DIKE0036Tests
     [InlineData("""[Command] public void A(int n) => Debug.Assert(n > 0, $"{n} is too small");""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(
         "[Command] public void A(int n) => Trace.WriteLine(n);",
         "[Command] public Reply A(int n) => Reply.Done.Then(reply => Trace.WriteLine(n));")]

@@ -22,7 +22,7 @@ public sealed class DIKE0051Tests
     [InlineData("[Command] public Reply A(string s) => Reply.Done.Then(reply => Show(s)); private void Show(string s) => Console.WriteLine(s);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(
         "[Command] public Reply<int> A() => Reply.From(reply => count * count + numbers.Count);",
         "[Command] public Reply<int> A() { var countNow = count; var numbersCountNow = numbers.Count; return Reply.From(reply => countNow * countNow + numbersCountNow); }")]

@@ -92,7 +92,7 @@ public sealed class DIKE0053Tests
     [InlineData("sealed record Seen(IReadOnlyList<int> All); List<int> waits = []; [Command] public Reply A() { var seen = new Seen(waits); waits = []; return Reply.Done.Then(_ => Console.WriteLine(seen.All.Count)); }")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(
         "[Command] public Reply<int> A() { Order o = current; return Reply.From(reply => o.Amount); }",
         "[Command] public Reply<int> A() { Order o = current; var oAmountNow = o.Amount; return Reply.From(reply => oAmountNow); }")]

@@ -53,7 +53,7 @@ public sealed class DIKE0061Tests
     }
 
     /// <summary>DIKE0012 can be suppressed, and the generated codec never meets that member.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(true, "DIKE0012 DIKE0061")]
     [InlineData(false, "DIKE0012")]
     public async Task Mark_OfAMachineThatAnotherGeneratorMakesFaulty_IsFlaggedIfNodesWouldRelyOnIt(bool isAddedLater, string expected)

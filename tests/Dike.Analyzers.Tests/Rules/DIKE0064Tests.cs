@@ -37,7 +37,7 @@ public sealed class DIKE0064Tests
     [Fact]
     public void Analyzer_HasNothingButInfos() => Assert.All(new HintAnalyzer().SupportedDiagnostics, rule => Assert.Equal(DiagnosticSeverity.Info, rule.DefaultSeverity));
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("[Command]", "[Command(Proven = true)]")]
     [InlineData("[Command()]", "[Command(Proven = true)]")]
     [InlineData("""[Obsolete("No."), Dike.Command("put" /* old */)]""", """[Obsolete("No."), Dike.Command("put", Proven = true /* old */)]""")]

@@ -27,7 +27,7 @@ public sealed class DIKE0070Tests
     private const string OfState = Helpers + "public class Item { public void Set(int n) { } } [StateMachine] partial class Owner { public int A; " + Place + " }";
     private const string OfClass = Helpers + "public class Item { public void Set(int n) { } } public class Owner { public int A; " + Place + " } [StateMachine] partial class M { public List<Owner> All = []; }";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("public int Z = 1;", "Z = 1", "Z = 2", "from 1 to 2")]
     [InlineData("public int Z;", "int Z;", "int Z = 2;", "from default to 2")]
     [InlineData("public int? Z;", "Z;", "Z = 0;", "from default to 0")]
@@ -47,7 +47,7 @@ public sealed class DIKE0070Tests
         }
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("string? Z;", "string? Z;", "DIKE0022")]
     [InlineData("int Z = 5;", "int Z = 5;", "DIKE0022")]
     [InlineData("int? Z = 0;", "int? Z = 0;", "DIKE0022")]
@@ -85,7 +85,7 @@ public sealed class DIKE0070Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Reader_TakesAnotherConstructorInAnotherProject_IsABreakForNobodyKnowsTheValue()
     {
         using var project = new UserProject("[StateMachine] partial class M { public T? Held; }");
@@ -112,7 +112,7 @@ public sealed class DIKE0070Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("public TimeSpan Z = TimeSpan.FromSeconds(5);", "FromSeconds", "FromMinutes")]
     [InlineData("public TimeSpan Z = TimeSpan.FromSeconds(Defaults.Ten);", "Ten = 10", "Ten = 11")]
     [InlineData("public int Z = 20;", "Z = 20", "Z = Defaults.Size")]
@@ -142,7 +142,7 @@ public sealed class DIKE0070Tests
         await AssertChangeAsync(OfClass, member, before, after, "DIKE0070", "the initial value of member {Owner}.Z has changed");
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("public class Item { /*here*/ public void Set(int n) { } public Item() => Defaults.Prepare(this); }", "public int Z;", "Set(int n) { }", "Set(int n) { Z = n; }")]
     [InlineData("public class Base(int n) { /*here*/ } public class Item() : Base(1) { public void Set(int n) { } }", "public int Z = n;", "Base(1)", "Base(2)")]
     [InlineData("public class Base { protected Base(int n = 1) => Set(n); public virtual void Set(int n) { } } public class Item : Base { /*here*/ }",
@@ -152,7 +152,7 @@ public sealed class DIKE0070Tests
     public Task CodeOfAnotherClass_Changes_IsReported(string types, string member, string before, string after) =>
         AssertChangeAsync(Helpers + types + "[StateMachine] partial class M { [Command] public void Take(Item item) { } }", member, before, after, "DIKE0070", "member {Item}.Z");
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("public int Z = 10;", "Z = 10", "Z = Defaults.Ten")]
     [InlineData("public long Z = 10;", "Z = 10", "Z = 10L")]
     [InlineData("public int Z;", "int Z;", "int Z = 0;")]

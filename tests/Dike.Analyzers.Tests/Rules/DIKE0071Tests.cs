@@ -27,7 +27,7 @@ public sealed class DIKE0071Tests
         Assert.Equal(DiagnosticSeverity.Error, (await project.DiagnosticsAsync())[0].Severity);
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("class T { public Guid A = Guid.NewGuid(); «public TimeSpan Z = TimeSpan.FromSeconds(1);» }")]
     [InlineData("record T(int A) { public Guid B = Ids.Next(); «public Version Z = new(1, 2);» }")]
     [InlineData("class T { public Guid A; «public int Z;» public T() { A = Ids.Next(); «Z = 1;» } }")]
@@ -42,7 +42,7 @@ public sealed class DIKE0071Tests
         Assert.Empty(await project.DiagnosticsAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AppendedMember_IsMadeByALibraryThatCannotBeChecked_IsAWarning()
     {
         using UserProject project = await AppendAsync("record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", Tickets);
@@ -51,7 +51,7 @@ public sealed class DIKE0071Tests
         Assert.Equal(DiagnosticSeverity.Warning, (await project.DiagnosticsAsync())[0].Severity);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AppendedMember_IsMadeByAnotherProject_IsFollowedThereInABuild()
     {
         using UserProject project = await AppendAsync("record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", Tickets);
@@ -61,7 +61,7 @@ public sealed class DIKE0071Tests
         await project.AssertSaysAsync("DIKE0071", "Tickets.Next → Guid.NewGuid, so each replica has another");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AppendedMember_IsMadeByAHelperOfABaseClassInAnotherProject_IsFollowedThere()
     {
         using UserProject project = await AppendAsync("class T : B { «public Guid Z = Next();» }", Base);
@@ -71,7 +71,7 @@ public sealed class DIKE0071Tests
         await project.AssertSaysAsync("DIKE0071", "T.Z → B.Next → Guid.NewGuid");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OnlyAMemberOfABaseClassInAnotherProject_IsMadeByChance_IsQuiet()
     {
         using UserProject project = await AppendAsync("class T : B { «public Guid Z = None();» }", Base);

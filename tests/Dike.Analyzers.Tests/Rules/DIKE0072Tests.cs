@@ -127,7 +127,7 @@ public sealed class DIKE0072Tests
         [StateMachine] public partial class M { private readonly Dictionary<int, List<int>> all = []; {{members}} }
         """);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("(int Month, int Day)", "(int Day, int Month)", "DIKE0021")]
     [InlineData("int Day)", "short Day)", "DIKE0021")]
     [InlineData("Length = 30", "Length = 31", "DIKE0023")]

@@ -6,7 +6,7 @@ namespace Dike.Analyzers.Tests.Rules;
 
 public sealed class DIKE0075Tests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("readonly Dictionary<int, Item> x = new Dictionary<int, Item>();", "StateDictionary<int, Item> x = new StateDictionary<int, Item>()")]
     [InlineData("private List<Item> x = [];", "private readonly StateList<Item> x")]
     [InlineData("Queue<Item> x { get; } = new();", "StateQueue<Item> x")]

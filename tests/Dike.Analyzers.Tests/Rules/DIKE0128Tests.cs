@@ -16,7 +16,7 @@ public sealed class DIKE0128Tests
     [InlineData("""[Query] public decimal A(QueryContext context) => context.GetSetting<decimal>("Price");""")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("""[Command] public void A() => name = Settings["Name"] ?? "";""")]
     [InlineData("static readonly Microsoft.Extensions.Options.IOptions<Item> Options = null!; [Command] public string A() => Options.Value.Name;")]
     [InlineData("static class Prices { public static int Tea { get; set; } } [Command] public void A() => count = Prices.Tea;")]

@@ -36,7 +36,7 @@ public sealed class CertsCommandTests : IDisposable
         string[] As(string name) => ["--tls-cert", _cli.PathOf($"{name}.crt"), "--tls-key", _cli.PathOf($"{name}.key")];
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Certs_FromTheSecret_GiveLesserRoles_AndWriteNoCaKey()
     {
         const string Secret = Token + Token;

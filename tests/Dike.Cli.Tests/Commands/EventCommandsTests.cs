@@ -154,7 +154,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
         Task UntilAsync(string pattern, params string[] verb) => OutboxCommandTests.UntilAsync(ExitCode.Done, pattern, [.. verb, .. node.As("ops")]);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DroppedMachine_WithNothingButEvents_HasData()
     {
         await using var own = new KioskNode();

@@ -7,7 +7,7 @@ namespace Dike.Cli.Tests.Commands;
 /// <summary>Three nodes whose groups do not wait for their syncs: one is gone, one has forgotten what it can, and the third may not know everything.</summary>
 public sealed partial class GoOnCommandTests
 {
-    [Fact]
+    [SlowFact]
     public async Task GoOn_AGroupWaitsForAMissingMember_SaysWhatMayBeLostAndHasItGoOn()
     {
         using var cli = new RecordedCommandLine(_ => null);

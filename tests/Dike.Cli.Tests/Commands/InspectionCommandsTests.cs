@@ -20,7 +20,7 @@ public sealed class InspectionCommandsTests(KioskNode node) : IClassFixture<Kios
         Assert.Matches(message, error);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Keys_AreOneALine_AndSayWhenMoreFollow()
     {
         foreach (string key in new[] { "k3", "k1", "k2\n\e[2J" })

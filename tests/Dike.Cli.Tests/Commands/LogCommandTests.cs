@@ -112,7 +112,7 @@ public sealed class LogCommandTests
         Assert.Contains("Damages found: 1. A node of several starts", cli.Output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("identity.dike", "has a membership but no identity")]
     [InlineData("membership.dike", "has a journal, but a document that says whose it is")]
     [InlineData("journal", "is missing")]

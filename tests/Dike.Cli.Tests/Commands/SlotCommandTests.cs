@@ -26,7 +26,7 @@ public sealed class SlotCommandTests
         Assert.True(document.RootElement.GetProperty("isDone").GetBoolean());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Run_NotPossible_FailsWithTheReason()
     {
         using var cli = new RecordedCommandLine(_ => null);

@@ -55,7 +55,7 @@ public sealed class ExportTests : ImportTest
         await RefusesAsync("totals", "$key,step\nann,1\ntotal,1");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Backup_NeedsNoCluster_AndADamagedOneLeavesNoFile()
     {
         using var cli = new RecordedCommandLine(_ => null);

@@ -107,7 +107,7 @@ public sealed class ImportFuzzTests : ImportTest
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, FixedBytes);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("key,code\na", ",", 20_000, "", "Line 2: .* 20,000 columns")]
     [InlineData("key;counts\na;{", "1,", 100, "1}", "Line 2, column 2 .* 100 values")]
     [InlineData("key;counts\na;[", "1,", 100, "1]", "Line 2, column 2 .* 100 values")]

@@ -92,7 +92,7 @@ public sealed class ImportRerunTests : ImportTest
         await AssertWholeAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LostDirectory_IsRefused_OnceTheRingHasKeys()
     {
         DikeImportOptions first = Visits with { NewJournal = false };
@@ -125,7 +125,7 @@ public sealed class ImportRerunTests : ImportTest
         await AssertWholeAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task FullPartition_IsForeseen_OrStopsWithoutLeavingRowsUnknown()
     {
         await ReplaceClusterAsync(node => node.Limits.MaxIdempotencyBytes = 4096);

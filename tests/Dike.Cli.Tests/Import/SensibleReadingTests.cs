@@ -131,7 +131,7 @@ public sealed class SensibleReadingTests : ImportTest
         Assert.Equal("2025-02-03 1250|2025-01-31 2100.50", await SeenAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ClueAtTheEndOfALongFile_SettlesEveryRow_AndARerunWithTheOptionFindsItsJournal()
     {
         const int Rows = 1500;

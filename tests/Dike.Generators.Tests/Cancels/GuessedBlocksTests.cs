@@ -161,7 +161,7 @@ public sealed partial class GuessedBlocksTests
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LibraryWithOnlyGuesses_IsRefused()
     {
         Assert.False(BlockTable.AreCheckedIn(HelperLibrary.Load(WithOnlyGuesses()).Assembly));

@@ -105,7 +105,7 @@ public sealed class CanonicalTests
         Assert.Contains("comparer", thrown.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Dictionary<int, HashSet<string>>", "Value[1] = new(StringComparer.Ordinal);")]
     [InlineData("List<SortedSet<string>>", "Value.Add(new(StringComparer.Ordinal));")]
     [InlineData("HashSet<string>", "Value = new(StringComparer.Ordinal);")]

@@ -53,7 +53,7 @@ public sealed class ComparerTests
         Assert.Equal(probe.Invoke(probe.Create(), WireNames.TagOf("Plain"), []).Value, probe.Invoke(probe.Create(), WireNames.TagOf("Held"), []).Value);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("SortedSet<string> Held() => new(StringComparer.OrdinalIgnoreCase);")]
     [InlineData("HashSet<Equal> Held() => new(ReferenceEqualityComparer.Instance) { new(1), new(1) };")]
     public void Invoke_ResultWouldBeAnotherWithoutItsComparer_IsRefused(string query)

@@ -19,7 +19,7 @@ public sealed class GetOnlyMemberTests
 
     private const string IgnoreCase = "StringComparer.OrdinalIgnoreCase";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("class T { public List<int> A { get; } = [7]; }", "new()", "t.A.Add(1);", "t.A is [7, 1]")]
     [InlineData("class T { public readonly List<int> A = []; public int B { get; private set; } public void Up() => B++; }", "new()", "t.A.Add(1); t.Up();", "t is { A: [1], B: 1 }")]
     [InlineData("record T(int Id) { public Queue<int> A { get; } = []; public required int B { get; init; } }", "new(1) { B = 2 }", "t.A.Enqueue(3);", "(t.Id, t.B, t.A.Peek()) == (1, 2, 3)")]
@@ -106,7 +106,7 @@ public sealed class GetOnlyMemberTests
         Assert.Equal(bytes, probe.Export(probe.Import(bytes)));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("struct T { public E? A; } readonly record struct E(string? V) { public static implicit operator E(string? v) => new(v); }")]
     [InlineData("struct T { public E? A; } readonly record struct E(string? V) { public static implicit operator E(string? v) => new(v); public static implicit operator E(Uri? v) => default; }")]
     [InlineData("struct T { public ReadOnlyMemory<byte>? A; }")]

@@ -73,7 +73,7 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Add", [2]).KeepsChanges);
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking;", "")]
     [InlineData("readonly Dictionary<int, int> scores = []; readonly SortedSet<int> ranking = [];", "")]
     [InlineData("readonly SortedDictionary<int, int> scores; readonly SortedSet<int> ranking;", "scores = [];")]
@@ -129,7 +129,7 @@ public sealed class KeyTests
         Assert.True(replica.Apply("Check", []).KeepsChanges);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public void Import_AppendedSetThatTheConstructorMakes_HasWhatWasWrittenOrElseWhatThatGives(bool isWritten)

@@ -8,7 +8,7 @@ namespace Dike.Generators.Tests.Codecs;
 /// <summary>Dictionaries with positions: a command may go by them, so each replica must have the same.</summary>
 public sealed class OrderedCollectionTests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("readonly OrderedDictionary<int, int> all = [];", "all")]
     [InlineData("OrderedDictionary<int, int> all = [];", "all")]
     [InlineData("readonly List<OrderedDictionary<int, int>> all = [[]];", "all[0]")]

@@ -80,7 +80,7 @@ public sealed class OrdinaryTypeTests
 
     public static TheoryData<int> Indices => [.. Enumerable.Range(0, Cases.Length)];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Indices))]
     public void Member_IsTheSameLiveRestoredAndRolledBack(int index)
     {

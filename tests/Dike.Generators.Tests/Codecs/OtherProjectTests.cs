@@ -61,7 +61,7 @@ public sealed class OtherProjectTests
         Assert.NotNull(MachineProbe.Of(Consumer.LoadWithProject(MachineOf("new()", "true"), library, hasFacts: hasFacts), "M").Contract.Fault);
 
     /// <summary>With a second constructor one of them would stand for both, and nobody would be told. A member that reads as its type's default has a warning.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData("", "t.IsActive")]
     [InlineData("public T(long n) => IsActive = n > 0;", "!t.IsActive")]
     public void Import_MemberWasAppendedToAClosedTypeOfAProject_IsWhatANewObjectHasOnlyIfAllBeginAlike(string constructor, string holds)
@@ -171,7 +171,7 @@ public sealed class OtherProjectTests
             "public record T(int N) { [Transient] public int A; [field: Transient] public int B { get; set; } [Transient] int E { get; set; } public static int C; public event Action? D; public void Tell() => D?.Invoke(); }"),
         "M"));
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("", false)]
     [InlineData("[Command] public void Put(List<T> all) { }", true)]
     [InlineData("[Command] public void Put(int id, T one) { }", true)]

@@ -113,7 +113,7 @@ public sealed class ReferenceTests
         Assert.Equal(true, Call(probe.Import(probe.Export(machine)), "IsWhole"));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("HashSet<Node> held = []; [Command] public void Add() => held.Add(new());")]
     [InlineData("Dictionary<Node, int> held = []; [Command] public void Add() => held.Add(new(), 1);")]
     [InlineData("HashSet<(int, Node?[])> held = []; [Command] public void Add() => held.Add((1, [null, new()]));")]

@@ -86,7 +86,7 @@ public sealed class RestoreTests
         Assert.StartsWith("True 0 True", (string)Call(restored, "Show")!, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("[Transient] private int n; private void OnRestored() => n = 7; public int Show() => n;")]
     [InlineData("int IHolder<int>.N { get; set; } = 7; public int Show() => ((IHolder<int>)this).N;", " : IHolder<int>")]
     [InlineData("public Fixed Held = new(); public int Show() => Held.T;")]

@@ -83,7 +83,7 @@ public sealed class ShapeTests(ShapeMachines machines) : IClassFixture<ShapeMach
         Assert.All(Enumerable.Range(0, arguments.Length), length => Assert.Equal(Fit.No, FitOf(arguments[..length])));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
     public void Apply_HandlerFailsBehindEachStatement_StateIsUnchangedOnAllReplicas(int number, ShapeCase shape)
     {
@@ -105,7 +105,7 @@ public sealed class ShapeTests(ShapeMachines machines) : IClassFixture<ShapeMach
     }
 
     /// <summary>Any byte changed to the worst values: refused or read as another value, but never another exception, and never more memory than the bytes justify.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Cases), DisableDiscoveryEnumeration = true)]
     public void Import_AnyByteDamaged_RefusedOrReadCheaply(int number, ShapeCase shape)
     {

@@ -41,7 +41,7 @@ public sealed class ForecastTests
     }
 
     /// <summary>The cases have the values that a conversion refuses, so each refusal needs a line about a conversion.</summary>
-    [Fact]
+    [SlowFact]
     public void EveryRefusedMigration_IsForecast()
     {
         KeyValuePair<string, MigrationCase>[] cases =

@@ -63,7 +63,7 @@ public sealed partial class RecompiledLibraryTests
     private Assembly _app = null!;
     private Action<DikeNodeOptions> _configure = _ => { };
 
-    [Fact]
+    [SlowFact]
     public void Node_WorkflowWithoutTheCommandsOfItsSignals_IsRefused() => Assert.Matches(
         "Review lacks the commands of its workflow's signals.*Recompile Library with this Dike", RefusalOf(Without(SignalCommands())));
 
@@ -71,7 +71,7 @@ public sealed partial class RecompiledLibraryTests
     public void Node_WorkflowWithGuessedBlocks_IsRefused() => Assert.Matches(
         "Review lacks the list of its workflow's catch and finally blocks.*Recompile Library with this Dike", RefusalOf(Without(CheckedBlocks())));
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Upgrade_NamesEachSetting_ThenKeepsTheStateAndContinuesTheWorkflow(bool isKilled)

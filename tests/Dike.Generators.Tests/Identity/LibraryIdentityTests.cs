@@ -36,7 +36,7 @@ public sealed class LibraryIdentityTests : IDisposable
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("77", "78", "command Pay")]
     [InlineData("40", "41", "command Pay")]
     [InlineData("text", "next", "command Pay")]

@@ -10,7 +10,7 @@ namespace Dike.Generators.Tests.Identity;
 /// <summary>A row has the body of the command <c>Pay</c>, more members, and code outside the machine. An edit is written «before|after».</summary>
 public sealed partial class SourceIdentityTests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("_n++;«| /* why */\r\n  // more\r\n»", "", "")]
     [InlineData("", "«|[Command] public void Reset() => _n = Zero(); int Zero() => 0;»", "")]
     [InlineData("", "", "«|partial class M { [Query] public int Read() => _n; }»")]
@@ -44,7 +44,7 @@ public sealed partial class SourceIdentityTests
     public void An_edit_of_a_sorted_order_changes_a_part(string body, string members, string outside) =>
         Assert.NotEqual("", ChangedBy(Source(body, members, outside)));
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("_n += «1|2»;", "", "")]
     [InlineData("_n = A();", "int A() => B; int B => «1|2»;", "")]
     [InlineData("_n = A(x);", "int A(long v) => 1; «|int A(int v) => 2;»", "")]

@@ -34,7 +34,7 @@ public sealed class VersionGuardTests : IDisposable
     [InlineData("[Command] public void Pay(CommandContext c) => _n += «1¦c.Version»; partial void OnRestored() => _n += «0¦1»;", "machine")]
     public void A_changed_part_must_read_the_version(string members, string unguarded) => Assert.Equal(unguarded, Unguarded(members));
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("c.Version >= 2", "command Pay")]
     [InlineData("c.Version > 1", "command Pay")]
     [InlineData("2 > c.Version", "command Pay")]
@@ -50,7 +50,7 @@ public sealed class VersionGuardTests : IDisposable
     public void A_second_raise_needs_a_guard_of_its_own(string test, string unguarded) =>
         Assert.Equal(unguarded, Unguarded($"[Command] public void Pay(CommandContext c) => _n += ({test}) ? «2¦3» : 1;", older: 2));
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("record Order(int Id«¦, int Tip = 0»);", "«¦if (c.Version >= 2) _order = _order with { Tip = 1 };»", "")]
     [InlineData("record Order(int Id«¦, int Tip = 0»);", "_order = new Order(2«¦, c.Version >= 2 ? 1 : 0»);", "")]
     [InlineData("record Order(int Id)«;¦ { public int Tip { get; set; } }»", "«¦if (c.Version >= 2) _order.Tip++;»", "")]

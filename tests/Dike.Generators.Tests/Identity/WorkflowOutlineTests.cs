@@ -305,7 +305,7 @@ public sealed class WorkflowOutlineTests : IDisposable
         Assert.Equal(CodeStamp.Of(debug.Outline, []).Marks, CodeStamp.Of(release.Outline, []).Marks);
     }
 
-    [Fact]
+    [SlowFact]
     public void Tool_ReadsTheOptionsAfterAnEnum() =>
         Assert.Equal(["abcd"], Edited("[Workflow]", "[Workflow(Reuse = DikeWorkflowReuse.AfterEnd, Continues = \"abcd\")]").Continued);
 

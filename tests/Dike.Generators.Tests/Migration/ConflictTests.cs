@@ -148,7 +148,7 @@ public sealed class ConflictTests
 
     public static TheoryData<string> CaseNames => [.. Cases.Keys];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(CaseNames))]
     public void Refusal_NamesAWayOut_ThatWorks(string name)
     {

@@ -10,7 +10,7 @@ public sealed class EqualKeysTests
     private const string Ordinal = "System.StringComparer.Ordinal";
     private const string IgnoreCase = "System.StringComparer.OrdinalIgnoreCase";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("Dictionary")]
     [InlineData("SortedDictionary")]
     [InlineData("SortedList")]

@@ -82,7 +82,7 @@ public sealed class HistoryTests
     public void DataOfAnEarlierRelease_ConvertsAsItDid_ButNotTwice(string from, string to, string outcome) =>
         AssertOutcome(outcome, Of(from), Of(to), Of(from).Released());
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Ms", "Outlived", "Keep FromSeconds, or also delete [RenamedFrom(\"s\")]")]
     [InlineData("Ms", "Tidied", null)]
     [InlineData("Ms", "Reused", "Give it another name")]

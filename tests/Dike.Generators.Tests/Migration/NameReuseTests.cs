@@ -53,7 +53,7 @@ public sealed class NameReuseTests
         Assert.Matches(refusal ?? "^$", outcomes[^1].Refusal ?? "");
     }
 
-    [Fact]
+    [SlowFact]
     public void ContractFilesShowAnAddition_NothingIsSaid()
     {
         var found = new NameReuse(Recorded.Type.Schema, Build(Last, Lines + "M state total | 2 | Int64 = default\n").Type.Schema);

@@ -52,7 +52,7 @@ public sealed class RecordedMigrationTests
         AssertOutcome("RenamedFrom", renamed, Unrecorded);
     }
 
-    [Fact]
+    [SlowFact]
     public void FirstRecordingAfterARename_SwapsNothing()
     {
         MachineProbe renamed = Build(Renamed, Build(Renamed).Contract.Text);
@@ -60,7 +60,7 @@ public sealed class RecordedMigrationTests
         AssertOutcome("RenamedFrom", Unrecorded, renamed, Lines);
     }
 
-    [Fact]
+    [SlowFact]
     public void MembersThatTheFileLacks_SwapNothing()
     {
         string empty = Build("").Contract.Text;

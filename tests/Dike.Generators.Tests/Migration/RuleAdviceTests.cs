@@ -24,7 +24,7 @@ public sealed class RuleAdviceTests
             MigrationCases.Converts, old, Consumers.MachineProbe.Of(Consumers.Consumer.Of(Builds.Source(Constant, "\"_fee\"")).Load(), "M"));
     }
 
-    [Fact]
+    [SlowFact]
     public void Collection_BecomesASet_WithoutItsDuplicates() => Builds.AssertOutcome(
         MigrationCases.Converts,
         Builds.Build("""

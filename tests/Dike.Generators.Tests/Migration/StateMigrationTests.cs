@@ -30,7 +30,7 @@ public sealed class StateMigrationTests
         Assert.Null(StateMigration.From(StateMigration.SchemaOf(next.Type), next.Type));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Names))]
     public void DataOfAnEarlierRelease_OpensAsItDid_WithAWarningForAGuess(string name)
     {
@@ -88,7 +88,7 @@ public sealed class StateMigrationTests
         Assert.Null(StateMigration.From(StateMigration.SchemaOf(with.Type), type));
     }
 
-    [Fact]
+    [SlowFact]
     public void DamagedBytesOrSchemas_AreConvertedOrRefused()
     {
         var random = new Random(1);
@@ -154,7 +154,7 @@ public sealed class StateMigrationTests
             MachineProbe.Of(Consumer.LoadWithProject(Source("I? i; void Fill() => i = new(1);"), "public record I" + type), "M");
     }
 
-    [Fact]
+    [SlowFact]
     public void SixMegabytes_AllocateNothingPerValue()
     {
         const string Rest = """Dictionary<int, I> d = []; void Fill() { for (int i = 0; i < 200_000; i++) d[i] = new(i, "seventeen letters"); }""";

@@ -29,7 +29,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
 
     public static TheoryData<string> Spoiling { get; } = [.. Tier.Sample(ProofCases.Spoiling)];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Proven))]
     public void Command_ThatPeopleWrite_IsProvenAndComesToTheSame(string body)
     {
@@ -48,7 +48,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         }
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Spoiling))]
     public void Command_ThatSpoilsTheState_IsNotProven(string body)
     {
@@ -180,7 +180,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         Assert.Equal((false, true), (IsProven(probe, "Add"), IsProven(probe, "wipe")));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("Last = rows[0];", false)]
     [InlineData("_ = rows.Count;", true)]
     public void Command_OfAMachineThatInheritsOnRestored_IsProvenOnlyIfThatIs(string restoring, bool isProven)

@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Deploys;
 
 public sealed class AddedCommandTests
 {
-    [Fact]
+    [SlowFact]
     public Task Addition_NeedsNoHandover_UntilItIsUsed() => RunAsync(3, async run =>
     {
         await AddAsync(run, "first", run.Nodes[0], run.Nodes[1]);

@@ -78,7 +78,7 @@ public sealed class CallDeployTests
         Assert.Equal(Outcome.NotApplied, (await Assert.ThrowsAsync<ContractMismatchException>(() => run.PayAsync(10))).Outcome);
     });
 
-    [Fact]
+    [SlowFact]
     public Task TimerOfAMissingCommand_NamesTheWaysOut_AndBothWork() => RunAsync(3, async run =>
     {
         await run.RollAsync<TickingWallet>(run.Nodes);
@@ -103,7 +103,7 @@ public sealed class CallDeployTests
         Assert.InRange(run.Log.Count(line => line.Contains("has deleted 1 pending calls", StringComparison.Ordinal)), 2, 3);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Retry_AcrossTheRenameOfItsCommand_IsNeverToldToTakeANewKey() => RunAsync(3, async run =>
     {
         var once = new DikeCallOptions { IdempotencyKey = "once" };

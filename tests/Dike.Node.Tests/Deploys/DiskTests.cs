@@ -49,7 +49,7 @@ public sealed class DiskTests
         await VerifyAsync(run);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Migration_ConvertsColdKeys_AndARefusedOneChangesNothing() => RunAsync(3, async run =>
     {
         VirtualNode[] nodes = await FillAsync(run);
@@ -91,7 +91,7 @@ public sealed class DiskTests
         await run.Cluster.UntilAsync("the trial", () => ReplicaOn(node).Deploy.Takeover.Trial.Verdict is not null);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Replica_ThatLagsBeyondTheHistory_FetchesEverything() => RunAsync(3, async run =>
     {
         VirtualNode away = (await FillAsync(run))[0];
@@ -145,7 +145,7 @@ public sealed class DiskTests
         }
     });
 
-    [Fact]
+    [SlowFact]
     public Task NodeInMemory_CatchesUpFromNodesOnDisk_AndRestartsFromThatSnapshot() => RunAsync(3, async run =>
     {
         VirtualNode away = run.Nodes[0];

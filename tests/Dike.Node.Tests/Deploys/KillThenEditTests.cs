@@ -94,7 +94,7 @@ public sealed class KillThenEditTests
         Assert.Equal(0, run.Switches);
     });
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(1)]
     [InlineData(3)]
     public Task OneRefusedPartition_KeepsAllOthersForThePreviousBuild(int nodes) => RunAsync(nodes, async run =>

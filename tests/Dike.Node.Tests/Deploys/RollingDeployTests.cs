@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Deploys;
 
 public sealed class RollingDeployTests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(5)]
     [InlineData(3)]
     public Task UnderLoad_NoCallFails_AndTheFeeChangesOnceEachWay(int nodes) => RunAsync(nodes, async run =>

@@ -32,7 +32,7 @@ public sealed class RolloutFaultTests
         Assert.DoesNotContain(run.Log, line => line.Contains("different results", StringComparison.Ordinal));
     });
 
-    [Fact]
+    [SlowFact]
     public Task SecondNode_DoesNotCountAsCaughtUp_WhileTheFirstIsCutOff() => RunAsync(3, async run =>
     {
         await run.RollAsync(Edited, run.Nodes[0]);

@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Deploys;
 /// <summary>Unread signals during upgrades and deploys. An early signal waits for 20 seconds.</summary>
 public sealed class SignalDeployTests
 {
-    [Fact]
+    [SlowFact]
     public Task SignalFromBeforeLevel7_ReachesItsWorkflow_HoweverOldItIs() => AtLevelAsync(6, async run =>
     {
         await run.Client.Piggy("a").SignalAsync(new Penny(30));

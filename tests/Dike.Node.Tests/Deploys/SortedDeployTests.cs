@@ -4,7 +4,7 @@ namespace Dike.Node.Tests.Deploys;
 
 public sealed class SortedDeployTests
 {
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     public Task ComparerThatMakesStoredKeysCollide_IsRefused_AndNoEntryIsLost(int nodes) => RunAsync(nodes, async run =>
@@ -22,7 +22,7 @@ public sealed class SortedDeployTests
         Assert.Equal(11 + 12, await run.SpentAsync());
     });
 
-    [SampledTheory(AllFrom = Tiers.Standard)]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     public Task Refusal_NamesMemberAndKeys_AndItsAdviceDeploys(int nodes) => RunAsync(nodes, async run =>

@@ -12,7 +12,7 @@ public sealed class WorkflowDeployTests
 {
     private static string Fixture => Path.Combine(AppContext.BaseDirectory, "Deploys", "history1.dikebak");
 
-    [Fact]
+    [SlowFact]
     public Task Edit_IsRefusedByTheFirstNode_UntilTheInstanceHasEnded() => WithTripAsync(3, async run =>
     {
         string code = (await run.Client.Trip("old").StatusAsync()).Code[..8];
@@ -27,7 +27,7 @@ public sealed class WorkflowDeployTests
         Assert.Equal(50, await run.Client.Trip("old").WaitForGoAsync());
     });
 
-    [Fact]
+    [SlowFact]
     public Task RetiredMethod_EndsItsInstances_AndARollbackIsCheckedToo() => WithTripAsync(3, async run =>
     {
         await run.RollAsync(Build<RetiringTrip>, run.Nodes);
@@ -38,7 +38,7 @@ public sealed class WorkflowDeployTests
         Assert.Equal((50, 55), (await BoardAsync(run.Client, "old"), await BoardAsync(run.Client, "new")));
     });
 
-    [Fact]
+    [SlowFact]
     public Task Continues_TakesOnlyInstancesWhoseStepsMatch() => WithTripAsync(3, async run =>
     {
         Assert.Contains("step 1 was effect Pay, and the code now has delay", await RefusalAsync<DelayedTrip>(run), StringComparison.Ordinal);
@@ -73,7 +73,7 @@ public sealed class WorkflowDeployTests
         Assert.Equal(110, await run.Client.Trip("old").WaitForGoAsync());
     });
 
-    [Fact]
+    [SlowFact]
     public Task FailedInstance_ThatHasPaid_HoldsUpABuildThatCouldNotRetryIt() => WithTripAsync(3, async run =>
     {
         await Assert.ThrowsAsync<WorkflowFailedException>(() => BoardAsync(run.Client, "old", guests: 0));

@@ -26,7 +26,7 @@ public sealed class WorkflowEditTests
         Assert.Equal((100, 300), (await FinishAsync(run, "before"), await FinishAsync(run, "after")));
     });
 
-    [Fact]
+    [SlowFact]
     public Task Patch_IsTakenOnlyBeforeItsPlace_AndAfterAStartOver() => WithToursAsync(async run =>
     {
         await StartAsync(run, "again");
@@ -104,7 +104,7 @@ public sealed class WorkflowEditTests
         Assert.Equal(WorkflowPhase.Running, (await run.Client.Sale("sale").StatusAsync()).Phase);
     });
 
-    [Fact]
+    [SlowFact]
     public Task ArgumentWithANewMember_GetsAdviceThatWorks() => WithSaleAsync(async run =>
     {
         string code = (await run.Client.Sale("sale").StatusAsync()).Code[..8];
@@ -139,7 +139,7 @@ public sealed class WorkflowEditTests
         },
         configure: (_, node) => node.LogAt(6));
 
-    [Fact]
+    [SlowFact]
     public Task FailedRefund_HoldsUpAnEditThatCouldNotFinishIt() => WithSaleAsync(async run =>
     {
         await run.Client.Sale("sale").SignalAsync(new Boarding(1));

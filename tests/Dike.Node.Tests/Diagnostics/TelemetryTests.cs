@@ -140,7 +140,7 @@ public sealed class TelemetryTests
         long Sum(string name, string node) => Collect(meters, metrics, name).Where(one => Has(one, "dike.node", node)).Sum(one => one.GetSumLong());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MovesGauge_RisesWhileARingGrows()
     {
         List<Metric> metrics = [];

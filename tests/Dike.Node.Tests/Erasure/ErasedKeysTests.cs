@@ -36,7 +36,7 @@ public sealed class ErasedKeysTests
         Assert.Equal(model.Where(entry => entry.Value > 19_000), table.Sorted());
     }
 
-    [Fact]
+    [SlowFact]
     public void Expire_DropsExactlyTheOldKeys_InWhateverOrderTheyCame()
     {
         const long Hour = TimeSpan.TicksPerHour;

@@ -129,7 +129,7 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Admin.PurgeAsync();
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("other")]
     [InlineData(nameof(Guest))]
     [InlineData(null)]
@@ -208,7 +208,7 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Admin.PurgeAsync();
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Purge_RingDeletedAfterTheErasure_ClearsItsTransactions_AndSparesItsSuccessors(bool force)

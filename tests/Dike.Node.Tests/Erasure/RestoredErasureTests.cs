@@ -9,7 +9,7 @@ public sealed class RestoredErasureTests : ErasureCluster<Lodger>
 {
     private static readonly DikeCallOptions Once = new() { IdempotencyKey = "once" };
 
-    [Theory]
+    [SlowTheory]
     [InlineData(2)]
     [InlineData(4)]
     public async Task EraseAndPurge_FindTheStoredResultsOfTheBackup(int partitions)

@@ -57,7 +57,7 @@ public sealed class FirstUndoTests
 {
     private static readonly long Start = TimeSpan.FromDays(1).Ticks;
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(nameof(OwnTrail))]
     [InlineData(nameof(SharedTrail))]
     [InlineData(nameof(ProvenTrail))]

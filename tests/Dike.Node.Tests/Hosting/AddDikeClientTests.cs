@@ -10,7 +10,7 @@ public sealed class AddDikeClientTests
 {
     private const string Secret = "hidden+0123456789/abcdef0123456789abcdef012=";
 
-    [Fact]
+    [SlowFact]
     public async Task Clients_StartBeforeTheirClusters_AndShareIdempotencyKeys()
     {
         await using TestCluster orders = Cluster(), billing = Cluster();

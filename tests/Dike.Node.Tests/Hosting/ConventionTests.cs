@@ -30,7 +30,7 @@ public sealed class ConventionTests : IDisposable
         Assert.Equal(111, host.Services.GetServices<IHostedService>().OfType<Worker>().Single().Sum);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AddDike_TwiceAndWithConfigure_MakesOneNodeOfAll()
     {
         HostApplicationBuilder builder = Builder();
@@ -63,7 +63,7 @@ public sealed class ConventionTests : IDisposable
         Assert.Equal(seeds, host.Services.GetRequiredService<IOptions<DikeNodeOptions>>().Value.Cluster.Seeds);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Host_DisposedWithoutAStop_FreesTheDataDirectory()
     {
         for (int start = 1; start <= 2; start++)

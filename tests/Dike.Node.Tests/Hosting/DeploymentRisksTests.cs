@@ -53,7 +53,7 @@ public sealed class DeploymentRisksTests
         Assert.Matches($"^Dike:{setting} is false: remove the setting.*{wayOut}", OptionsCheck.Invalid(Read($"{setting}=false")));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RelativeDirectory_GetsANewNodeOnlyInDevelopment_AndThenOpensEverywhere()
     {
         // Below the working directory, because no relative path leads to another drive.

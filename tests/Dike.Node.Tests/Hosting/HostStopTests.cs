@@ -31,7 +31,7 @@ public sealed class HostStopTests
         await host.StopAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StoppingCallbackBlocks_NodeStopsMeanwhile()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);

@@ -59,7 +59,7 @@ public sealed class HostingTests
         Assert.Contains("under version 1 of Purse; this build applies versions 2 to 2", log.Single(2413).Text, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AddDike_BuildThatDoesNotFitItsData_StartsOnlyWithTheSettingThatItsRefusalNames()
     {
         await using TestCluster old = await TestCluster.StartAsync(1, static (_, options) =>

@@ -57,7 +57,7 @@ public sealed class OldProtocolTests
         Assert.DoesNotContain("Dike:Cluster:Seeds", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Member_WhosePeerIsOfAnOldRelease_LogsTheRemedy()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3);

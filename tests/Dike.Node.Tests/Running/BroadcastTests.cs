@@ -8,7 +8,7 @@ public sealed class BroadcastTests
 {
     private static readonly DikeCallOptions Impatient = new() { Timeout = TimeSpan.FromSeconds(4) };
 
-    [Fact]
+    [SlowFact]
     public async Task Partitions_MoreKeysThanAPage_EachComesOnceWithItsValue()
     {
         await using TestCluster cluster = await StartAsync(1, "Tally", partitions: 2, replicas: 1);
@@ -85,7 +85,7 @@ public sealed class BroadcastTests
         Assert.Equal(TestCluster.NameOf(away), Assert.Single(await cluster.Client.TallyReplicas("k", Impatient).ReadAsync(), replica => !replica.IsCompared).Node);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OneWay_AppliedOnceOrCountedAsLost()
     {
         await using TestCluster cluster = await StartAsync(1, "Tally", partitions: 1, replicas: 1);

@@ -79,7 +79,7 @@ public sealed class CultureTests
         Assert.Equal("1,5 1,5 1,5", await cluster.Client.PriceOffer("old").WaitForRunAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task NewCode_BelowTheLevel_RefusesAPeerOfAnotherCulture()
     {
         await using TestCluster cluster =

@@ -2,7 +2,7 @@ namespace Dike.Node.Tests.Running;
 
 public sealed class DeclaredRingTests
 {
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(1, 2, null, 2, 1)]
     [InlineData(1, null, 3, 16, 1)]
     [InlineData(3, 2, null, 2, 3)]
@@ -44,7 +44,7 @@ public sealed class DeclaredRingTests
         Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(1, 3)]
     [InlineData(3, 5)]
     [InlineData(3, 1)]

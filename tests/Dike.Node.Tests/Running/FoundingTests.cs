@@ -14,7 +14,7 @@ public sealed class FoundingTests
         { 0, 1, 2 }, { 0, 2, 1 }, { 1, 0, 2 }, { 1, 2, 0 }, { 2, 0, 1 }, { 2, 1, 0 },
     };
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [MemberData(nameof(Orders))]
     public async Task StartAsync_OneAfterTheOtherInAnyOrder_OneCluster(int first, int second, int third)
     {

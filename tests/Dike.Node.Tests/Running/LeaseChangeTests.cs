@@ -5,7 +5,7 @@ public sealed class LeaseChangeTests
 {
     private const int Waits = 2105;
 
-    [Fact]
+    [SlowFact]
     public async Task StartAsync_ShorterLease_OutlivesTheOldOneOnce()
     {
         using var directory = new TemporaryDirectory();

@@ -5,7 +5,7 @@ public sealed class MixedCallTests
 {
     private static readonly OldGoods Tea = new("tea", 2);
 
-    [Fact]
+    [SlowFact]
     public async Task OldClient_ReadsEveryKindOfResult()
     {
         await using TestCluster cluster = await StartAsync<NewStore>();

@@ -11,7 +11,7 @@ public sealed class NodeLogTests
 {
     private const string Key = "a-key-of-more-than-sixteen-characters";
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData("Divide", false)]
     [InlineData("Divide", true)]
     [InlineData("Share", false)]

@@ -103,7 +103,7 @@ public sealed class OperatorMistakeTests
         await UntilAsync(CaughtUpHealthCheck.Judge, node, expected, "[Gg]roup 1");
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RolledBackBuild_ThatLacksALoggedCommand_IsNotReady()
     {
         bool isRolledBack = false;

@@ -26,7 +26,7 @@ public sealed class OwnStoreTests
         Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Start_AnotherStoreOverAJournal_IsRefusedAndTheJournalGoesOn()
     {
         Action<DikeNodeOptions> memory = _choose;

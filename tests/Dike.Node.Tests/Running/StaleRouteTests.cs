@@ -19,7 +19,7 @@ public sealed class StaleRouteTests
         Assert.Equal((100, 0), (await cluster.Client.Tally("k", Orders).ReadAsync(), await cluster.Client.Tally("k", Invoices).ReadAsync()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Command_AnotherRingHasItsGroup_IsNotFound()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(1);

@@ -84,7 +84,7 @@ public sealed class AccessRulesTests : IDisposable
         Assert.Equal(2, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(TestAuthority.ClientToken)]
     [InlineData(TestAuthority.AdminToken)]
     public async Task InternalCalls_FromClientOrAdmin_AreDenied(string token)
@@ -110,7 +110,7 @@ public sealed class AccessRulesTests : IDisposable
         }
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AdminActions_NeedTheRoleAndAreLoggedWithTheCallerButNoSecret()
     {
         await using TestCluster cluster = await _ca.StartAsync(1);
@@ -131,7 +131,7 @@ public sealed class AccessRulesTests : IDisposable
         Assert.DoesNotContain("0123456789", string.Concat(lines) + RawCaller.ClientHello(TestAuthority.AdminToken), StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task SplitOrders_NeedTheAdminRole_AndAreLogged()
     {
         await using TestCluster cluster = await _ca.StartAsync(1);
@@ -207,7 +207,7 @@ public sealed class AccessRulesTests : IDisposable
         Assert.Contains(cluster.Logs[0].Lines, line => line is { EventId: 2712, Level: LogLevel.Debug });
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HostRule_Changes_EndsAWatchAtItsNextPoll()
     {
         string allowed = "k";
@@ -223,7 +223,7 @@ public sealed class AccessRulesTests : IDisposable
         await Assert.ThrowsAsync<DikeAccessDeniedException>(() => values.MoveNextAsync().AsTask());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task HostRule_FirstPartNamesAnotherMachine_SeesTheCalledOne()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Access.Authorize = request => request.Machine != "Tally");

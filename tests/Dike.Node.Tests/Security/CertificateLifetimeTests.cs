@@ -20,7 +20,7 @@ public sealed class CertificateLifetimeTests : IDisposable
         _log.Dispose();
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1, 90, "CN=expiring")]
     [InlineData(60, 1, "CN=issuer")]
     public async Task Node_WithOneDayLeft_WarnsAndHasAGauge(int ownDays, int issuerDays, string named)

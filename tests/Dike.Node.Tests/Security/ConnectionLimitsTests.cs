@@ -17,7 +17,7 @@ public sealed class ConnectionLimitsTests : IDisposable
         _ca.Dispose();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MaxConnections_RefusesClientsUntilOneLeaves_ButNoAdminOrNode()
     {
         await using TestCluster cluster = await _ca.StartAsync(1, options => options.Limits.MaxConnections = 1);
@@ -50,7 +50,7 @@ public sealed class ConnectionLimitsTests : IDisposable
         await LoggedAsync(cluster, "MaxPendingHandshakes");
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(new byte[0])]
     [InlineData(new byte[] { 22, 3, 1, 2, 0, 1 })]
     public async Task HandshakeTimeout_ClosesAStalledConnection(byte[] sent)

@@ -21,7 +21,7 @@ public sealed class DecoderPropertyTests
     public static TheoryData<string> PeerMessages =>
         [.. Enum.GetNames<MessageKind>(), "HashReport", "OfferSnapshot", "SnapshotBlockAsked", "SnapshotBlocks", "SnapshotGone"];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(FrameKinds))]
     [InlineData("Hello", "1")]
     [InlineData("FoundingAnswer", "Roster")]
@@ -39,7 +39,7 @@ public sealed class DecoderPropertyTests
         });
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(PeerMessages))]
     public void PeerMessage_Mutated_IsReadOrRefused(string name)
     {
@@ -47,7 +47,7 @@ public sealed class DecoderPropertyTests
         Check([.. envelope, .. GoldenFile.Read($"Wire/{name}.hex")], body => PeerEnvelope.ReadAll(body));
     }
 
-    [Fact]
+    [SlowFact]
     public void TransactionMessage_MutatedAsEachKind_IsReadOrRefused()
     {
         var part = new TransactionPart(new("ring", "machine", "key"), [new(1, "key", new byte[8])]);

@@ -85,7 +85,7 @@ public sealed class SecretTests
         await RefusalAsync<DikeAccessDeniedException>(cluster, files.WithToken(null));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Node_WithASecretAndItsOwnIssuer_ServesTheCallersOfBoth()
     {
         using var ca = new TestAuthority();

@@ -80,7 +80,7 @@ public sealed class TlsTests : IDisposable
         await Assert.ThrowsAsync<DikeAccessDeniedException>(() => plain.Tally("k0").ReadAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Client_WithBadCredentials_BothEndsNameTheCause()
     {
         await using TestCluster cluster = await _ca.StartAsync(1);
@@ -155,7 +155,7 @@ public sealed class TlsTests : IDisposable
         Assert.Contains("is for the name 'node-9'", refused.Reason, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Peers_OfDifferentCas_LogTheCause()
     {
         await using TestCluster cluster = TestCluster.Make(

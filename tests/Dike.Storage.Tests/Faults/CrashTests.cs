@@ -35,7 +35,7 @@ public sealed class CrashTests
         Assert.InRange(operations, 60, 500);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Crash_WriteTornIntoAnySectors_KeepsWhatWasReported()
     {
         int seeds = Tier.Pick(quick: 30, full: 300);

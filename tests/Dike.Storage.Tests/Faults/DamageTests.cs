@@ -13,7 +13,7 @@ public sealed class DamageTests
     private static readonly List<LogRecord> Records = LogWrites.Script(9);
     private static readonly string Path1 = JournalOnFaultyDisk.SegmentPath(1);
 
-    [Fact]
+    [SlowFact]
     public async Task Recover_BitFlippedAnywhere_NeverGivesAWrongRecord()
     {
         FaultyFileSystem disk = await WriteAsync(cleanStop: false);

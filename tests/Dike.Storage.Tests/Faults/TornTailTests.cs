@@ -10,7 +10,7 @@ public sealed class TornTailTests
     private static readonly LogRecord Last = LogWrites.Accept(3, 6, LogWrites.Payload(9000, 6));
     private static readonly WriteAheadLogOptions Options = JournalOnFaultyDisk.Options with { SegmentBytes = 16 * BlockFormat.BlockBytes };
 
-    [Fact]
+    [SlowFact]
     public async Task Recover_LastBatchTornAtEveryByte_CutsItWhole()
     {
         (FaultyFileSystem disk, byte[] without, byte[] with) = await WriteAsync();

@@ -47,7 +47,7 @@ public sealed class LeftDraftsTests
         Complete(store, draft);
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0.0, false)]
     [InlineData(0.5, true)]
     [InlineData(1.0, true)]

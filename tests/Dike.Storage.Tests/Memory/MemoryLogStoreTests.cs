@@ -9,7 +9,7 @@ public sealed class MemoryLogStoreTests
 
     public static TheoryData<string> Cases => [.. LogStoreCompliance.Cases.Select(one => one.Name)];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Cases))]
     public Task Memory_Case_KeepsThePromise(string name) => LogStoreCompliance.Cases.Single(one => one.Name == name).RunAsync(Open);
 

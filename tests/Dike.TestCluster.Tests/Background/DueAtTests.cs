@@ -52,7 +52,7 @@ public sealed class DueAtTests : BackgroundCluster<DayEnd>
     }
 
     /// <summary>A backup keeps only the time of the failure.</summary>
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task RetriedDeadLetter_KeepsIt(bool isRestored)
@@ -79,7 +79,7 @@ public sealed class DueAtTests : BackgroundCluster<DayEnd>
         await Cluster.VerifyReplicasAsync();
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(3, 28)]
     [InlineData(10, 31)]
     public async Task ScheduleInDublin_RunsThroughAChangeOfTheClocks(int month, int day)

@@ -158,7 +158,7 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
         Assert.Contains("method:Bill", refusal.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task BelowTheFeatureLevel_NothingIsKept_AndAScheduleIsNotApplied()
     {
         await StartAsync(configure: node => node.LogAt(5));

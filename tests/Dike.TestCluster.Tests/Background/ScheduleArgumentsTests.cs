@@ -14,7 +14,7 @@ public sealed class ScheduleArgumentsTests : BackgroundCluster<Tariff>
         CommandContext.ForTest().Every(new Tariff(), TimeSpan.FromHours(1)).Clear();
     }
 
-    [SampledTheory(AllFrom = Tiers.Standard)]
+    [SlowTheory]
     [InlineData(false, false, 2, "2 2")]
     [InlineData(true, true, 2, "1 2 1")]
     [InlineData(true, false, 2, "2 2")]

@@ -56,7 +56,7 @@ public sealed class BackupFileTests
         Assert.InRange(refused, seeds / 10, seeds - 1);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task RandomChanges_ThatPassVerification_HaltNoReplica()
     {
         int failedOnNode = 0;

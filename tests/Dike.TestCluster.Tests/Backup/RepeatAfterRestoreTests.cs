@@ -6,7 +6,7 @@ namespace Dike.TestCluster.Tests.Backup;
 /// <summary>Each letter is a ring. The target creates its rings before the restore, as nodes do with declared ones.</summary>
 public sealed class RepeatAfterRestoreTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("ba", "")]
     [InlineData("ba", "ab")]
     [InlineData("ab", "b")]
@@ -33,7 +33,7 @@ public sealed class RepeatAfterRestoreTests
             Task.WhenAll(Enumerable.Range(0, 8).Select(number => StampAsync(cluster, created, $"k{number}", $"once{number}")));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("a", "a")]
     [InlineData("ab", "ab")]
     [InlineData("abc", "cab")]

@@ -14,7 +14,7 @@ public sealed class EffectSimulationTests
         Assert.Equal(found.Message, again.Message);
     }
 
-    [Fact]
+    [SlowFact]
     public Task IdempotentService_Passes_EvenWithAShortGiveUp() => ChargeAsync(1, Tier.Pick(2, 40), Way.Express, 20, () => new HashSet<Guid>());
 
     [Theory]
@@ -40,7 +40,7 @@ public sealed class EffectSimulationTests
         Assert.Contains(records[0], line => line.EndsWith("True", StringComparison.Ordinal));
     }
 
-    [Fact]
+    [SlowFact]
     public Task RunUntilIdle_InAWorkload_SkipsHoursOfRetries() => DikeSimulation.RunAsync(
         new DikeTestClusterOptions { Nodes = Tier.Pick(1, 3) }.AddStateMachine<Purchase>(),
         Tier.Pick(1, 5),

@@ -17,7 +17,7 @@ public sealed class EffectTests : PurchaseCluster
         Assert.Distinct(Calls.Select(call => call.Service));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Timeout_EndsTheAttempt_AndALateValueIsDropped(bool ignoresToken)
@@ -49,7 +49,7 @@ public sealed class EffectTests : PurchaseCluster
         Assert.Equal(Calls[0].At.AddHours(3), await Order.EndedAtAsync(), TimeSpan.FromMilliseconds(200));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task AbandonedAttempts_AreBounded_UntilTheyEnd()
     {
         var gate = new TaskCompletionSource<string>();

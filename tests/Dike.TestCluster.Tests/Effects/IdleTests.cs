@@ -15,7 +15,7 @@ public sealed class IdleTests : PurchaseCluster
         Assert.Equal("ok", await ResultsWhenIdleAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("idle")]
     [InlineData("advance")]
     [InlineData("caller")]

@@ -14,7 +14,7 @@ public sealed class EventBackupTests : IDisposable
 
     public void Dispose() => _books.Dispose();
 
-    [Fact]
+    [SlowFact]
     public async Task Restore_KeepsEventsAndPositions_HoldsConsumers_AndRefusesCursors()
     {
         using var before = new Books();

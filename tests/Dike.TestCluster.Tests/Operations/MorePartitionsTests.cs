@@ -59,7 +59,7 @@ public sealed class MorePartitionsTests
         Assert.All(await Task.WhenAll(Keys.Select(key => target.Client.DepotOfCrates(key).StockAsync())), stock => Assert.Equal(30, stock));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MessagesFromAnotherRing_ArriveOnce()
     {
         await using DikeTestCluster source = await new Supplier().StartAsync(), target = await new Supplier().StartAsync();
@@ -112,7 +112,7 @@ public sealed class MorePartitionsTests
         Assert.Equal(Keys[..10], await target.Client.ResidentPartitions().ByCity("Oslo").KeysAsync().Order().ToListAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Note", 6, "Choose a multiple of 4")]
     [InlineData("Note", 2, "Choose a multiple of 4")]
     [InlineData("Note", 0, "Choose a multiple of 4")]

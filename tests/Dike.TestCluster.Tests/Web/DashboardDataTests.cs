@@ -7,7 +7,7 @@ namespace Dike.TestCluster.Tests.Web;
 
 public sealed class DashboardDataTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("Development", null, true, true)]
     [InlineData("Development", "false", true, false)]
     [InlineData("Production", null, true, false)]

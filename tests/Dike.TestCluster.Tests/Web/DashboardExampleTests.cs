@@ -39,7 +39,7 @@ public sealed class DashboardExampleTests
         Assert.All([page, data], response => Assert.Equal((status, redirect), ((int)response.StatusCode, response.Headers.Location?.AbsolutePath)));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("ops", 403)]
     [InlineData("on-call", 403)]
     [InlineData("ops on-call", 200)]

@@ -100,7 +100,7 @@ public sealed class MapDikeTests
         Assert.Equal(0, await app.Cluster.Client.PursePartitions().CountAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Bodies_AreBounded_AndMustBeJson()
     {
         await using PurseApp app = await PurseApp.StartAsync(

@@ -15,7 +15,7 @@ public sealed class ProblemPipelineTests
 {
     public static MatrixTheoryData<string, bool, bool> Pipelines { get; } = new(["Production", "Development"], [true, false], [true, false]);
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [MemberData(nameof(Pipelines))]
     public async Task EveryPath_GivesOneBody_CustomizedOnce(string environment, bool usesHandler, bool isMvcFirst)
     {

@@ -79,7 +79,7 @@ public sealed class StreamResultTests
         Assert.Equal(await TextsAsync(app.Cluster.Client.RoomEvents("a")), await TextsAsync(app.Cluster.Client.RoomEvents()));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Deletion_IsInABackup_AndReachesNoConsumer()
     {
         await using PurseApp app = await StartRoomsAsync(options => options.AddConsumer<Room, Listener>("listener"));
@@ -107,7 +107,7 @@ public sealed class StreamResultTests
         Assert.Matches("bye", await NextAsync(stream));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task OwnRoute_MergesSources_KeepsAlive_AndEndsWithTheSignIn()
     {
         var time = new FakeTimeProvider();

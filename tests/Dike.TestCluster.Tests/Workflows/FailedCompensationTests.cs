@@ -18,7 +18,7 @@ public sealed class FailedCompensationTests : WorkflowCluster
         Assert.Equal((WorkflowPhase.Cancelled, 3), ((await Purchase.StatusAsync()).Phase, await LeftAsync()));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(Drill.TwoSagas, WorkflowPhase.Cancelled, 2)]
     [InlineData(Drill.Loser, WorkflowPhase.Completed, 1)]
     public async Task OfAHelper_FailsTheInstance_AndARetryFinishesIt(Drill drill, WorkflowPhase end, int sagas)

@@ -4,7 +4,7 @@ namespace Dike.TestCluster.Tests.Workflows;
 
 public sealed class WorkflowCancelTests : WorkflowCluster
 {
-    [Fact]
+    [SlowFact]
     public async Task AtAWait_Compensates_AndASecondCancelChangesNothing()
     {
         Outside.Down.Add("sorry");
@@ -66,7 +66,7 @@ public sealed class WorkflowCancelTests : WorkflowCluster
         Assert.Empty(await OutboxAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task DuringAFinally_SkipsNoCompensation()
     {
         Outside.Broken.Add("charge ann");

@@ -12,7 +12,7 @@ namespace Dike.Testing.Tests.Asks;
 
 public sealed class AskTests
 {
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(3, "<3>", "3")]
     [InlineData(0, "Rejected none: Take söme.", "")]
     [InlineData(-1, "Failed : Shelf.Take was not applied. It threw System.ArgumentOutOfRangeException.", "")]
@@ -52,7 +52,7 @@ public sealed class AskTests
         Assert.Matches("Buyer.Buy cannot take a reply", error.Message);
     });
 
-    [Fact]
+    [SlowFact]
     public Task Timeout_ComesOnceForEachTypeOfValue_AndTheRequestStillRuns() => RunAsync(3, async run =>
     {
         foreach (Errand errand in (Errand[])[Errand.Label, Errand.Pair, Errand.Maybe, Errand.Pack, Errand.Relay])

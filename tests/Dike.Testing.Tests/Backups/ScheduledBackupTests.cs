@@ -58,7 +58,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
         Assert.DoesNotContain(nodes.SelectMany(node => node.Warnings), text => text.Contains(folder, StringComparison.Ordinal));
     }
 
-    [SampledTheory(AllFrom = Tiers.Standard)]
+    [SlowTheory]
     [InlineData("list", false)]
     [InlineData("put", false)]
     [InlineData("damage", false)]
@@ -116,7 +116,7 @@ public sealed class ScheduledBackupTests : IAsyncDisposable
         await UntilAsync(() => _store.Uploads.IsEmpty);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData("list")]
     [InlineData("put")]
     public async Task HangingStore_IsReported_AndGivenUp(string step)

@@ -12,7 +12,7 @@ namespace Dike.Testing.Tests.Indexes;
 /// <summary>Every script starts with the wallet "key", which has spent 1001.</summary>
 public sealed class IndexDeployTests
 {
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public Task Index_RemovedAndAddedAgain_HasTheWritesInBetween(bool isOnDisk) => RunAsync(3, async run =>
@@ -61,7 +61,7 @@ public sealed class IndexDeployTests
         Assert.Matches("enum values", await FailureAsync<ContractMismatchException>(run.Client.BillPartitions().ByStage(Stage.Paid)));
     });
 
-    [Fact]
+    [SlowFact]
     public Task OnDisk_RestartsAndACodeDeploy_NeedNoBuild() => RunAsync(3, async run =>
     {
         await FillAsync(run, 20, isOnDisk: true);

@@ -94,7 +94,7 @@ public sealed class IndexLimitTests
         Assert.Empty((await cluster.Client.Admin.Cluster.CheckAsync()).SelectMany(check => check.IndexProblems));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public Task ReplicasOfDifferentBuilds_FollowTheLeadersIndexes(bool leaderHasIndex) => DeployScript.RunAsync(3, async run =>
@@ -152,7 +152,7 @@ public sealed class IndexLimitTests
         Assert.Equal(1, await cluster.Client.ArticlePartitions().ByTag().CountAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Burst_IsHeldBack_UntilTheGuardHasSeenIt()
     {
         var heap = new FakeHeap { LiveMiB = 69 };

@@ -9,7 +9,7 @@ public sealed class IndexLoopTests : SplitCluster
 {
     private string[] _wares = [];
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(100, 1, false, false)]
     [InlineData(100, 4, true, true)]
     [InlineData(1_200, 3, false, true)]

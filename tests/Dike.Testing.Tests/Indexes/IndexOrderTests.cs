@@ -48,7 +48,7 @@ public sealed class IndexOrderTests : IAsyncLifetime
         Assert.Matches("kind Local", Assert.Throws<ArgumentException>(() => All.Time(new DateTime(1, DateTimeKind.Local))).Message);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task StringsAndIds_SortOrdinally()
     {
         var random = new Random(1);

@@ -47,7 +47,7 @@ public sealed class ListPageTests
         Assert.Throws<ArgumentNullException>(() => posts.ByAuthor((List<string>)null!));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task WrongPages_AreRefused_AndOtherSequencesKeepTheirOrder()
     {
         await using DikeTestCluster cluster = await StartAsync(2, ["c", "a", "b", "d"]);

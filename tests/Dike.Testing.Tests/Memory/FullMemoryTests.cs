@@ -136,7 +136,7 @@ public sealed class FullMemoryTests : IAsyncDisposable
         Assert.Equal((300, 0), (await Client.Page("old").AppendAsync(Large), Leader.Node.Heap!.LastFull.Number));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task Messages_WaitForMemory_UnlessTheyAreWhatFillsIt()
     {
         await StartAsync(node => node.StateMachines.Add<Till>().Add<Safe>());

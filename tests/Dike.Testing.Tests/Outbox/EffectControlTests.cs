@@ -120,7 +120,7 @@ public sealed class EffectControlTests
         Assert.Equal(2, office.Calls.Count);
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("none")]
     [InlineData("kill")]
     [InlineData("snapshot")]

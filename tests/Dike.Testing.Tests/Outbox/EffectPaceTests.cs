@@ -60,7 +60,7 @@ public sealed class EffectPaceTests
         Assert.InRange((office.Calls[^1].At - office.Calls[0].At) / seconds, 0.97, 1.03);
     });
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, false)]
     [InlineData(4, false)]
     [InlineData(1, true)]

@@ -22,7 +22,7 @@ public sealed class HandoverTests
         await run.Cluster.UntilAsync("leadership's return", () => office.Leader == leader);
     });
 
-    [Fact]
+    [SlowFact]
     public Task StopOfAllNodes_RepeatsNothing() => RepeatsNothingAsync(3, async (run, _) =>
     {
         await run.StopAllAsync();

@@ -135,7 +135,7 @@ public sealed class MessageTests
         Assert.Equal("coins 1;knock;2 coins;", await ContentAsync(run, "later"));
     });
 
-    [Fact]
+    [SlowFact]
     public Task PendingEffect_RunsInTheBuildThatFixesIt() => DeployScript.RunAsync(3, async run =>
     {
         await run.RollAsync<ReportingWallet>(run.Nodes);

@@ -34,7 +34,7 @@ public sealed class SkipRetryTests
         await AssertServesAsync(cluster, client);
     });
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     public Task Repeats_ThatAreLoggedAlready_AreSkippedToo(int nodes) => RunAsync(nodes, async (cluster, client) =>
@@ -73,7 +73,7 @@ public sealed class SkipRetryTests
         Assert.True(HasCrashed(cluster.Nodes[0]));
     });
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
     public Task TimerOrMessage_DoesNotRunAgain(bool isTimer) => RunAsync(3, async (cluster, client) =>

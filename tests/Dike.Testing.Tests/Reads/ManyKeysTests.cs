@@ -39,7 +39,7 @@ public sealed class ManyKeysTests
         },
         _ => Task.CompletedTask);
 
-    [Theory]
+    [SlowTheory]
     [InlineData(64 << 10)]
     [InlineData(4 << 20)]
     public async Task LargeValuesAndLongKeys_Arrive_AndOneBeyondAFrameFailsAlone(int frame)

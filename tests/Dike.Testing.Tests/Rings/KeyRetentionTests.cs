@@ -66,7 +66,7 @@ public sealed class KeyRetentionTests
         Assert.Equal(1, await cluster.Client.Bell("a", Keyed("k", TimeSpan.FromDays(1))).StrikeAsync());
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(null, "ring 'Bell' will be full in 2 hours, at 1 more keys a second")]
     [InlineData(30, null)]
     public async Task Status_ForecastsAFullTable_UnlessTheKeysExpireInTime(int? minutes, string? expected)

@@ -6,7 +6,7 @@ namespace Dike.Testing.Tests.Simulation;
 /// <summary>That the workload really has callers whom a timer answers, also under another leader than the one that was there when it was set.</summary>
 public sealed class ScheduledCommandTests
 {
-    [Fact]
+    [SlowFact]
     public void Run_LeadersThatChange_TimersAnswerUnderTheNextLeader()
     {
         List<long> epochs = [];

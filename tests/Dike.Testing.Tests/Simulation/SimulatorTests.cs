@@ -80,7 +80,7 @@ public sealed class SimulatorTests
         Assert.Equal("LeadershipTransfer never fired", result.Invalid);
     }
 
-    [SampledTheory]
+    [SampledTheory(IsSlow = true)]
     [InlineData(nameof(FaultKind.LeaderIsolation), 6)]
     [InlineData(nameof(FaultKind.CompetingCandidates), 2)]
     [InlineData(nameof(FaultKind.AimedReplay), 2)]
@@ -166,7 +166,7 @@ public sealed class SimulatorTests
         Assert.NotNull(result.Failure);
     }
 
-    [Fact]
+    [SlowFact]
     public void Run_SessionExpiry_TheClientCallsAgainAndIsToldThatItsSessionIsGone()
     {
         List<string> lines = [];
@@ -206,7 +206,7 @@ public sealed class SimulatorTests
     /// A crash waits for its point, and near the end of the faults there may be none any more. It must not wait until the healed cluster is asked to show that it works: the
     /// first command would open the way for it.
     /// </summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(nameof(FaultKind.LostWrites))]
     [InlineData(nameof(FaultKind.TornWrite))]
     [InlineData("")]

@@ -29,7 +29,7 @@ public sealed class TransactionWorkloadTests
         Assert.Equal(result.TraceHash, Simulator.Run(Plan).TraceHash);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(true, "took effect 2 times")]
     [InlineData(false, "is not atomic")]
     public void Run_ParticipantsAreAlwaysToldTheSameDecision_Fails(bool isCommitted, string finding)

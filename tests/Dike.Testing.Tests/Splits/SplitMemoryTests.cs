@@ -13,7 +13,7 @@ public sealed class SplitMemoryTests : SplitCluster
     private static readonly ulong[] Tags = [.. Enumerable.Range(0, 50_000).Select(number => KeyTag.Of(nameof(Stall), $"gone {number}"))];
 
     /// <summary>The records are put there directly, because commands would take seconds to make so many.</summary>
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("erased keys")]
     [InlineData("notes")]
     [InlineData("places")]

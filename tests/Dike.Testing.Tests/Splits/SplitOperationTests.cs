@@ -179,7 +179,7 @@ public sealed class SplitOperationTests : SplitCluster
         Assert.Equal(2, await Client.Headcount("b").AddAsync());
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(null)]
     [InlineData("once")]
     public async Task TicketOfAnotherKey_IsNotAnswered_InAnyLayout(string? idempotencyKey)
@@ -246,7 +246,7 @@ public sealed class SplitOperationTests : SplitCluster
     [SlowFact]
     public Task RemovedNode_NoLongerHoldsTheLevelBack() => Workloads.GrowthWorkload.Draw(600324).RunAsync();
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task FullDisk_CancelsTheSplit_WhichWorksOnceThereIsSpace(bool isOnDisk)

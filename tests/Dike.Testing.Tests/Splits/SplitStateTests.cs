@@ -18,7 +18,7 @@ public sealed class SplitStateTests : SplitCluster
 
     private static readonly DikeCallOptions Once = new() { IdempotencyKey = "once" };
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task States_SurviveTwoSplitsAndACrash(bool isOnDisk)
@@ -37,7 +37,7 @@ public sealed class SplitStateTests : SplitCluster
         await Cluster.VerifyReplicasAsync();
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task PartitionsWithoutKeys_Serve(bool isOnDisk)
@@ -150,7 +150,7 @@ public sealed class SplitStateTests : SplitCluster
         Assert.All(Cluster.Nodes, node => Assert.Empty(DiskSearch.Find(node.Node, "secret")));
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Backup_TakenAfterASplit_Restores(bool isOnDisk)

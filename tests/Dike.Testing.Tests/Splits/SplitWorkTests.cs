@@ -40,7 +40,7 @@ public sealed class SplitWorkTests : SplitCluster
         await AssertStocksAsync(3);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Keys_ExpireAtTheirTime(bool isOnDisk)

@@ -34,7 +34,7 @@ public sealed class SeedsTests
     }
 
     /// <summary>n1 dies as it writes a promise, and its next start finds the damage of a misdirected write.</summary>
-    [Fact]
+    [SlowFact]
     public void Run_JournalIsSalvagedWithABatchThatWasNotReportedAsSynced_IsClean()
     {
         FaultPlan plan = PlanText.Parse(

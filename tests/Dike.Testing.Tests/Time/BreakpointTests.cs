@@ -18,7 +18,7 @@ public sealed class BreakpointTests
         Handler,
     }
 
-    [SampledTheory(AllFrom = Tiers.Standard)]
+    [SlowTheory]
     [InlineData(1, Stop.Leader)]
     [InlineData(1, Stop.Handler)]
     [InlineData(3, Stop.Leader)]
@@ -54,7 +54,7 @@ public sealed class BreakpointTests
         await run.Cluster.VerifyReplicasAsync();
     });
 
-    [Theory]
+    [SlowTheory]
     [InlineData(1)]
     [InlineData(3)]
     public Task EffectOfFiveMinutes_RunsOnce_AndItsCallerOnAnyNodeGetsTheResult(int nodes) => RunAsync(nodes, async (run, session) =>

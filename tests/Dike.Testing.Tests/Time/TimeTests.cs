@@ -22,7 +22,7 @@ public sealed class TimeTests
     public Task Workload_Passes() => new TimeWorkload(3).RunAsync();
 
     /// <summary>In this seed a single node crashes, and starts with a clock that is behind its log but not behind its snapshots.</summary>
-    [Fact]
+    [SlowFact]
     public Task StartWithAClockSetBack_RunsNoMessageBeforeItWasSent() => new TimeWorkload(130).RunAsync();
 
     /// <summary>Each node is killed as the leader and as a follower, and so the one with the median clock too.</summary>

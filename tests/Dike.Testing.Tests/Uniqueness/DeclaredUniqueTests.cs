@@ -218,7 +218,7 @@ public sealed class DeclaredUniqueTests
         Assert.Equal(Enumerable.Range(1, 40), await Task.WhenAll(calls));
     }
 
-    [Fact]
+    [SlowFact]
     public async Task MessagesTimersAndWorkflows_ObeyTheRule()
     {
         await using DikeTestCluster cluster = await StartAsync(partitions: 4, nodes: 3);

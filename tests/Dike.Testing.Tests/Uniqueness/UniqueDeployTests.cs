@@ -35,7 +35,7 @@ public sealed class UniqueDeployTests
         Assert.False(HasWarning(run));
     });
 
-    [Fact]
+    [SlowFact]
     public Task RuleThatWasRemoved_ClaimsAgain_AndSoDoesAMigrationMethod() => DeployScript.RunAsync(3, async run =>
     {
         IDikeClient dike = run.Client;

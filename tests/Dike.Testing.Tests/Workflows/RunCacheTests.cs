@@ -29,7 +29,7 @@ public sealed class RunCacheTests : IAsyncLifetime
         await cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LongInstance_IsKeptUntilItEnds_AndAShortOneIsNot()
     {
         await StartAsync("short", ticks: 3);

@@ -5,7 +5,7 @@ namespace Dike.Node.Tests.Groups.Packed;
 
 public sealed class PackedMapTests
 {
-    [SampledTheory(AllFrom = Tiers.Standard)]
+    [SlowTheory]
     [InlineData(1, 12)]
     [InlineData(2, 300)]
     [InlineData(3, 5_000)]

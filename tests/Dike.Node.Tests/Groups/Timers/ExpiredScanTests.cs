@@ -76,7 +76,7 @@ public sealed class ExpiredScanTests
         Assert.Equal((2, 1, false), (BitConverter.ToInt64(values.Span()), values.Int64(), values.Bool()));
     }
 
-    [Fact]
+    [SlowFact]
     public void TooManyExpiredKeys_MakeTheClientRepeatACount_AndEndAPageWithoutAKey()
     {
         Fill(KeyExpiry.MostPerScan + 1);

@@ -64,7 +64,7 @@ public sealed class UpdateSenderTests : BasketCluster
         Assert.Equal([3], await Basket.UpdateAsync(new AddItem(3)));
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(1, (int)Handling.Now, "^1$", 1)]
     [InlineData(101, (int)Handling.Now, "^full, may have happened: False", 0)]
     [InlineData(1, (int)Handling.AfterStep, "^failed, may have happened: False.*[Dd]efer", 0)]

@@ -94,7 +94,7 @@ public sealed class WorkflowStartTests : IAsyncLifetime
         Assert.DoesNotContain((await _cluster.Client.Admin.GetOutboxAsync()).Entries, entry => entry.IsDeadLetter);
     }
 
-    [Fact]
+    [SlowFact]
     public async Task ParentsThatShareAHelper_ReuseOneChildKey()
     {
         foreach ((string key, string expected) in new[] { ("one", "2one"), ("two", "4two"), ("one", "6one") })

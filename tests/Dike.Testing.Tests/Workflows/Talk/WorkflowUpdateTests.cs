@@ -22,7 +22,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
         Assert.Equal(["update AddItem"], (await Basket.StatusAsync()).WaitsFor);
     }
 
-    [Theory]
+    [SlowTheory]
     [InlineData(101, "full")]
     [InlineData(0, "invalid")]
     public async Task RefusedUpdate_LeavesNoTrace_AndDoesNotExtendTheWait(int count, string code)
@@ -136,7 +136,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
         Assert.Equal([4], await ItemsAsync());
     }
 
-    [Theory]
+    [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData("cancel")]
     [InlineData("forget")]
     [InlineData("restart")]
@@ -180,7 +180,7 @@ public sealed class WorkflowUpdateTests : BasketCluster
         Assert.Equal([1, 2], await ItemsAsync());
     }
 
-    [Fact]
+    [SlowFact]
     public async Task LongInstance_AnswersAlike_FromASuspendedRun()
     {
         await Basket.StartFillAsync();
