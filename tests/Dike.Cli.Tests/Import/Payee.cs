@@ -20,6 +20,9 @@ public sealed partial class Payee
     public void Meet(DateTimeOffset time) => _seen += FormattableString.Invariant($"{time:yyyy-MM-dd HH:mm zzz}");
 
     [Command]
+    public void Note(string text) => _seen += text;
+
+    [Command]
     public void Flag(bool flag) => _seen += flag ? "yes" : "no";
 
     [Command]

@@ -86,6 +86,30 @@ public sealed class SensibleReadingTests : ImportTest
     [InlineData("Pay: key,amount,Amount (EUR) / ann,15,14", "column 3 .* resembles 'amount'")]
     [InlineData("Pay: key,amount,amuont / ann,15,14", "column 3 .* resembles 'amount'")]
     [InlineData("Tip: key,Remarks / ann,15", "column 2 .* may be meant for 'money'")]
+    [InlineData("Tip: key,money / c1,10.33 / c2,20.17 / c3,5.12 / All customers,35.63", "Line 5: .* sum")]
+    [InlineData("Tip: key,money / ann,10.33 / bob,20.17 / cy,5.12 / Overall,36", "Line 5: .* sum")]
+    [InlineData("Tip: key,money / ann,10.33 / bob,20.17 / cy,5.12 / company,35.61", "Line 5: .* sum")]
+    [InlineData("Tip: key,money / ann,10.33 / bob,20.17 / North,30.51 / cy,5.12", "Line 4: .* sum")]
+    [InlineData("Tip: key,money / Overall,30.51 / ann,10.33 / bob,20.17", "Line 2: .* sum of the rows below")]
+    [InlineData("Tip: [{'key':'ann','money':10.33},{'key':'bob','money':20.17},{'key':'Total','money':30.51}]", "object 3: .* sum")]
+    [InlineData(
+        "Pay: key,amount / 1001,15 / 1002,20 / Page,1 / key,amount / 1003,7 / Page,2",
+        "(?s)2 faults.*Line 4: .* page number.*Line 7: .* page")]
+    [InlineData("Pay: key,amount / Smith,15 / Page,1 / key,amount / Jones,7 / Page,2", "(?s)2 faults.*Line 3: .* page number.*Line 6: .* page")]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / cy,7 / Rows,3 / Page,1", "(?s)Line 5: .* number of rows.*Line 6: .* page number")]
+    [InlineData("Note: key,text / 1001,Ann / 1002,Bob / Page,1 of 2", "Line 4: .* page number")]
+    [InlineData("Note: key,text / 1001,Ann / 1002,Bob / Acme Ltd,Page 1 of 2", "Line 4: .* page number")]
+    [InlineData("Note: key,text / 1001,Ann / 1002,Bob / 01/03/2025 14:02,1/2", "Line 4: .* page number")]
+    [InlineData("Note: key,text / Ann Lee,a / Bob Ray,b / Acme Ltd,Page 1", "Line 4: .* page number")]
+    [InlineData("Note: key,text / ann,a / 1/2, / bob,b / 2/2,", "(?s)Line 3: .* page number.*Line 5: .* page number")]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / TRAILER,3", "Line 5: .* number of rows")]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / T,3", "Line 5: .* number of rows")]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / Overall,99", "Line 5: .* unlike")]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / cy,7 / EOF,0", "Line 5: .* unlike")]
+    [InlineData("Pay: key,amount / 0,5 / 1,5 / 2,5 / 3,5 / 4,5 / 5,5 / 6,5 / 7,5 / 8,5 / 9,5 / Acme,1", "Line 12: .* unlike")]
+    [InlineData("Note: key,text / 1001,Ann / 1002,Bob / Acme Ltd,Internal / key,text / 1003,Cy", "Line 4: .* unlike")]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / Bob Lee,2O", "Line 5, column 2")]
+    [InlineData("Note: | key | text | / |---|---| / ann | a |", "Line 3, column 1: it has no header")]
     public async Task TwoReadings_NameTheCause(string file, string pattern)
     {
         (string text, DikeImportOptions options) = Parse(file);
@@ -93,6 +117,50 @@ public sealed class SensibleReadingTests : ImportTest
         await RefusesAsync(pattern, text, options);
 
         Assert.Equal("", await SeenAsync());
+    }
+
+    [Theory]
+    [InlineData("Pay: | key | amount | / |---|--:| / | ann | 15 | / | bob | 20 |", "15|20", "^Skipped line 2, which is a rule[^\n]*$")]
+    [InlineData("Note: | key | text | / | :-- | --- | / | ann | a b  | / | bob | c    |", "a b|c", "^Skipped line 2, which is a rule[^\n]*$")]
+    [InlineData(
+        "Pay: +--+--+ / | key | amount | / +--+--+ / | ann |  15 | / +--+--+ / 1 row in set (0.00 sec)",
+        "15",
+        "^(Skipped line [1356],.*\n?){4}$")]
+    [InlineData(
+        "Tip: +--+--+ / |key |money| / +==+==+ / |ann |  1.5| / +--+--+ / |bob |    2| / +--+--+",
+        "1.5|2",
+        "^(Skipped line [1357],.*\n?){4}$")]
+    [InlineData(
+        "Pay: key,amount / ann,15 / Page,1 of 2 / key,amount / bob,20 / Acme Ltd,Page 2 of 2",
+        "15|20",
+        "(?s)line 3.*page number.*line 6.*page number")]
+    [InlineData("Bill: key,day,money / ann,2025-01-31,3.5 / Rows,1", "2025-01-31 3.5", "line 3.* number of rows")]
+    public Task RulesAndClearFooters_AreSkipped_AndNamed(string file, string values, string said) =>
+        OneReading_IsImported_AndNamed(file, values, said);
+
+    [Theory]
+    [InlineData("Pay: key,amount / Smith,15 / Jones,20 / Page,1", 3)]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / cy,7 / Page,30", 4)]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / cy,7 / dee,3", 4)]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / cy,7 / Dee Lee,3", 4)]
+    [InlineData("Pay: key,amount / ann,15 / bob,20 / cy,7 / Dee Lee,43", 4)]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / A-17,3", 4)]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / guest,9", 4)]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / 1004,42", 4)]
+    [InlineData("Pay: key,amount / 1001,15 / 1002,20 / 1003,7 / 'TRAILER',3", 4)]
+    [InlineData("Pay: key,amount / 1001,15 / guest,20 / A-17,7 / Acme Ltd,3", 4)]
+    [InlineData("Tip: key,money / c1,10.33 / c2,20.17 / c3,5.12 / c4,35.63", 4)]
+    [InlineData("Tip: key,money / ann,9.99 / bob,9.99 / cy,19.99", 3)]
+    [InlineData("Note: key,text / intro,Page 1 / Last words,Page 9", 2)]
+    [InlineData("Note: key,text / bolt,M8 / Pipe,1/2", 2)]
+    [InlineData("Note: key,text / start,a / end,b", 2)]
+    public async Task RowWithOneSignOfAFooter_IsData(string file, int rows)
+    {
+        (string text, DikeImportOptions options) = Parse(file);
+
+        DikeImportResult result = await ImportAsync(text, options);
+
+        Assert.Equal((rows, 0), (result.Applied, result.SkippedLines));
     }
 
     [Theory]

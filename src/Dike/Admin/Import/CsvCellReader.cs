@@ -25,7 +25,7 @@ internal sealed class CsvCellReader
         IsFromDatabase = format is DikeImportFormat.Postgres or DikeImportFormat.PostgresText;
         QuotesAll = !IsFromDatabase && header.Cells[columns.Key].Contains('"', StringComparison.Ordinal);
         string[] own = [.. header.Cells.Where((_, index) => !columns.IsAdded(index))];
-        _isPadded = !IsFromDatabase && own.Length > 1 && own.Skip(1).All(cell => cell.StartsWith(' '));
+        _isPadded = !IsFromDatabase && (header.IsFramed || (own.Length > 1 && own.Skip(1).All(cell => cell.StartsWith(' '))));
         _mayHaveEscapes = format == DikeImportFormat.Detect && !_isProtected && (header.Syntax.Separator == '\t' || nullText == PostgresText.Null);
         _isNullUnknown = nullText is null && !IsFromDatabase && !_isProtected;
         _null = format switch
@@ -41,6 +41,9 @@ internal sealed class CsvCellReader
 
     /// <summary>Whether the header is in quotes, so that quotes say nothing about a cell.</summary>
     public bool QuotesAll { get; }
+
+    /// <summary>Whether it is a table for people to read, with bars and padding between its cells.</summary>
+    public bool IsDrawn => _isPadded && _header.Syntax.Separator == '|';
 
     /// <exception cref="FormatException">The cell is damaged, or has two meanings.</exception>
     public Cell Read(string raw, int column)

@@ -33,6 +33,9 @@ internal sealed class CsvHeader
     /// <summary>Whether a leading apostrophe only protects a cell from spreadsheets.</summary>
     public bool IsProtected => IsRejects || Names.Contains(ColumnMatcher.ExportedKey);
 
+    /// <summary>Whether a bar begins and ends it, as in the tables of Markdown and MySQL.</summary>
+    public bool IsFramed => Syntax.Separator == '|' && Names is ["", _, .., ""];
+
     public static string NameOf(string cell) => cell.Trim().Trim('"').Trim();
 
     /// <summary>The first line and separator that fit the command best.</summary>
@@ -57,7 +60,8 @@ internal sealed class CsvHeader
     /// <param name="columns">This header's.</param>
     /// <param name="isValid">Whether cells would be a valid row.</param>
     public bool IsTitle(string line, bool isSetApart, ColumnMatcher matcher, ColumnMap columns, Func<string[], bool> isValid) =>
-        line is ['s', 'e', 'p', '=', _] || IsOneCell(line, isSetApart, matcher, columns) || IsPreamble(line, isSetApart, matcher, isValid);
+        line is ['s', 'e', 'p', '=', _] || (IsFramed && RowLabels.Rule().IsMatch(line.Trim()))
+        || IsOneCell(line, isSetApart, matcher, columns) || IsPreamble(line, isSetApart, matcher, isValid);
 
     /// <summary>A line of several cells needs two of three signs: it is set apart, it reads like a title, and it is no valid row.</summary>
     private bool IsPreamble(string line, bool isSetApart, ColumnMatcher matcher, Func<string[], bool> isValid)

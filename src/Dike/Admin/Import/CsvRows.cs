@@ -155,19 +155,23 @@ internal sealed class CsvRows : IRowSource
     }
 
     /// <summary>Names a column without a header, such as the index of a data frame, unless its value may have slipped out of another cell.</summary>
-    private bool LeavesOut(int column)
+    private bool LeavesOut(int column, bool isNamed)
     {
         if (column < _columns.Names.Length && _columns.IgnoresUnnamed)
         {
             return true;
         }
 
-        if (column >= _leastCells || !_columns.IsComplete)
+        if (column >= _leastCells || !_columns.IsComplete || (column == 0 && _header.IsFramed))
         {
             return false;
         }
 
-        _skipped.AddColumn($"column {column + 1} without a header");
+        if (isNamed)
+        {
+            _skipped.AddColumn($"column {column + 1} without a header");
+        }
+
         return true;
     }
 
@@ -179,7 +183,7 @@ internal sealed class CsvRows : IRowSource
         for (int index = 0; index < raw.Length; index++)
         {
             string name = index < names.Length ? names[index] : "";
-            if (name.Length == 0 && !CsvSyntax.IsBlank(raw[index]) && !LeavesOut(index))
+            if (name.Length == 0 && !CsvSyntax.IsBlank(raw[index]) && !LeavesOut(index, isNamed: faults != _ignored))
             {
                 faults.Add(line, $"column {index + 1}", $"it has no header. Name it, or put a value with '{Separator}' in quotes.");
                 continue;

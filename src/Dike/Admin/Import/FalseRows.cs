@@ -30,12 +30,30 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
     /// <summary>Whether the user has said that every valid row is data.</summary>
     public required bool TakesAllRows { get; init; }
 
+    private FooterFinder Footers => field ??= new FooterFinder(_totals);
+
     /// <summary>The lines that are data. It reads a few lines ahead, because a footer is known by its place.</summary>
     public IEnumerable<CsvLine> Sift(IEnumerable<CsvLine> lines)
     {
         Queue<CsvLine> ahead = [];
         foreach (CsvLine line in lines)
         {
+            if (!IsRejectedRow(line.Cells) && IsHeader(line.Cells))
+            {
+                Footers.ExpectPageBreak();
+                foreach (CsvLine last in EndPage(ahead))
+                {
+                    yield return last;
+                }
+
+                if (DecideHeader(line))
+                {
+                    yield return line;
+                }
+
+                continue;
+            }
+
             // A long line is a row. It does not wait, so that memory holds only one of them.
             ahead.Enqueue(line);
             int waiting = LengthOf(line) > LongestFooter ? 0 : MostFooterLines;
@@ -48,9 +66,7 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
             }
         }
 
-        CsvLine[] rest = [.. ahead];
-        int lastRow = Array.FindLastIndex(rest, line => !MayBeFooter(line.Cells));
-        foreach (CsvLine line in rest.Where((line, index) => IsData(line, isAtEnd: index >= lastRow)))
+        foreach (CsvLine line in EndPage(ahead))
         {
             yield return line;
         }
@@ -67,28 +83,54 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
 
     private static int FilledOf(string[] raw) => raw.Count(static cell => !CsvSyntax.IsBlank(cell));
 
+    /// <summary>Empties the queue at a repeated header or at the end of the file, and returns its data.</summary>
+    private IEnumerable<CsvLine> EndPage(Queue<CsvLine> ahead)
+    {
+        CsvLine[] rest = [.. ahead];
+        ahead.Clear();
+        int lastRow = Array.FindLastIndex(rest, line => !MayBeFooter(line.Cells));
+        foreach (CsvLine line in rest.Where((line, index) => IsData(line, isAtEnd: index >= lastRow)))
+        {
+            yield return line;
+        }
+
+        _isInFooter = false;
+        Footers.BeginPage();
+    }
+
+    private bool IsRejectedRow(string[] raw) =>
+        columns.Origin >= 0 && columns.Origin < raw.Length && Bare(raw[columns.Origin]).StartsWith("line ", StringComparison.Ordinal);
+
+    private bool DecideHeader(CsvLine line)
+    {
+        IEnumerable<string> names = line.Cells.Select(CsvHeader.NameOf).Select(name => name.TrimStart('\ufeff'));
+        bool isSame = !cells.IsFromDatabase && names.SequenceEqual(header.Names);
+        return Decide(line, new("the header again", MayBeSkipped: isSame, "it repeats the header, or is that of another file."));
+    }
+
+    /// <summary>A drawn table has a rule below its header, and can have others that span its columns.</summary>
+    private bool IsDrawnRule(CsvLine line) => cells.IsDrawn && (line.Number == header.Line + 1 || line.Cells.Length == 1)
+        && RowLabels.Rule().IsMatch(string.Concat(line.Cells.Select(cell => cell.Trim())));
+
     private bool IsData(CsvLine line, bool isAtEnd)
     {
         string[] raw = line.Cells;
-        if (columns.Origin >= 0 && columns.Origin < raw.Length && Bare(raw[columns.Origin]).StartsWith("line ", StringComparison.Ordinal))
+        if (IsRejectedRow(raw) || cells.IsFromDatabase)
         {
             return true;
         }
 
-        if (IsHeader(raw))
+        if (IsDrawnRule(line))
         {
-            bool isSame = !cells.IsFromDatabase && raw.Select(CsvHeader.NameOf).Select(name => name.TrimStart('\ufeff')).SequenceEqual(header.Names);
-            return Decide(line, new("the header again", MayBeSkipped: isSame, "it repeats the header, or is that of another file."));
-        }
-
-        if (cells.IsFromDatabase)
-        {
-            return true;
+            Skipped.Add(line.Number, "which is a rule of the table", string.Join(header.Syntax.Separator, raw));
+            return false;
         }
 
         string label = LabelOf(raw);
         double[] numbers = _totals.NumbersOf(raw);
-        if ((FindLabel(line, label, isAtEnd) ?? FindSum(raw, label, numbers, isAtEnd) ?? FindNote(line, label, isAtEnd)) is { } suspicion)
+        Suspicion? found = FindLabel(line, label, isAtEnd) ?? FindSum(raw, label, numbers, isAtEnd) ?? FindNote(line, label, isAtEnd)
+            ?? (header.IsProtected ? null : Footers.Find(label, raw, isAtEnd));
+        if (found is { } suspicion)
         {
             _totals.EndGroup();
             _isInFooter = isAtEnd;
@@ -96,6 +138,7 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
         }
 
         _totals.Add(line.Number, label, numbers);
+        Footers.AddRow(raw);
         _hasValues = _hasValues || FilledOf(raw) > 1;
         return true;
     }
@@ -195,7 +238,8 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
     }
 
     private bool MayBeFooter(string[] raw) => !HasKey(raw) || (header.Cells.Length > 1 && FilledOf(raw) == 1) || HasFooterLabel(raw)
-        || RowLabels.Note().IsMatch(LabelOf(raw)) || RowLabels.Rule().IsMatch(LabelOf(raw));
+        || RowLabels.Note().IsMatch(LabelOf(raw)) || RowLabels.Rule().IsMatch(LabelOf(raw))
+        || (!header.IsProtected && FooterFinder.HasSign(LabelOf(raw), raw));
 
     private bool HasFooterLabel(string[] raw) => IsFooter(LabelOf(raw)) || IsFooter(Label(raw[0]));
 
@@ -233,9 +277,4 @@ internal sealed class FalseRows(CsvHeader header, ColumnMap columns, CsvCellRead
         int key = Array.FindIndex(raw, cell => Bare(cell).Equals(keyName, StringComparison.OrdinalIgnoreCase));
         return key >= 0 && raw.Where((_, index) => index != key).Any(cell => matcher.IsKnown(columns.Owner, Bare(cell).ToString()));
     }
-
-    /// <param name="Kind">What the line looks like.</param>
-    /// <param name="MayBeSkipped">Whether that is so clear that the line is no broken row of data.</param>
-    /// <param name="Problem">Its fault even if it is invalid. Null if it then has those of its cells.</param>
-    private readonly record struct Suspicion(string Kind, bool MayBeSkipped, string? Problem = null);
 }

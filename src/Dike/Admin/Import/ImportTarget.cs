@@ -61,7 +61,10 @@ internal sealed class ImportTarget
             ?? throw Missing($"The node has no machine for a ring '{options.Ring}'. The rings", table.Rings.Select(one => one.Name));
         ContractLine[] commands = [.. schema.Sheet.Methods.Where(line => line.Kind == LineKind.Command && BuildComparison.IsCallable(schema, line))];
         ContractLine command = Names.Find(commands, one => one.Name, options.Command)
-            ?? throw Missing($"{schema.Sheet.Machine} has no command '{options.Command}'. Its commands", commands.Select(one => one.Name));
+            ?? Names.Find(commands, one => one.Name + "Async", options.Command)
+            ?? throw Missing(
+                $"{schema.Sheet.Machine} has no command '{options.Command}'. {WorkflowAdvice(commands, options.Command)}Its commands",
+                commands.Select(one => one.Name));
         return new ImportTarget(tools, ring?.Name ?? options.Ring, schema, command);
 
         static DikeConfigurationException Missing(string what, IEnumerable<string> names) =>
@@ -70,4 +73,23 @@ internal sealed class ImportTarget
 
     public async Task<bool> IsEmptyAsync(CancellationToken cancellationToken) =>
         _channel.Machine.Scope == StateScope.Key && await _channel.Ring.CountAsync(cancellationToken).ConfigureAwait(false) == 0;
+
+    /// <summary>A typed client has other names for a workflow's commands, such as <c>StartPlace</c>, and the contract does not record them.</summary>
+    private static string WorkflowAdvice(ContractLine[] commands, string name)
+    {
+        string[] prefixes =
+        [
+            GeneratedCommands.Start, GeneratedCommands.SignalPrefix, GeneratedCommands.UpdatePrefix,
+            GeneratedCommands.Cancel, GeneratedCommands.Retry,
+        ];
+        string[] meant =
+        [
+            .. from prefix in prefixes
+               where name.StartsWith(prefix[GeneratedCommands.WorkflowPrefix.Length..], StringComparison.OrdinalIgnoreCase)
+               from command in commands
+               where command.Name.StartsWith(prefix, StringComparison.Ordinal)
+               select command.Name,
+        ];
+        return meant.Length == 0 ? "" : $"If you mean that method of its workflow, give {string.Join(" or ", meant)}. ";
+    }
 }

@@ -11,6 +11,7 @@ internal sealed class JsonTotals(ColumnMatcher matcher)
     private readonly Dictionary<int, double> _sums = [];
     private ColumnMap? _map;
     private int[] _numeric = [];
+    private long _rows;
 
     /// <summary>Adds a row, and says whether it has the totals of the earlier ones.</summary>
     public bool Add(SourceRow row)
@@ -27,10 +28,11 @@ internal sealed class JsonTotals(ColumnMatcher matcher)
             int member = Array.IndexOf(row.Columns.OfMembers, column);
             double sum = _sums.GetValueOrDefault(member);
             double value = NumberText.ValueOf(TextOf(row.Cells[column].Json)) ?? 0;
-            hasSum |= value != 0 && ColumnSums.AreEqual(value, sum);
+            hasSum |= value != 0 && ColumnSums.IsTotal(value, sum, _rows, ColumnSums.LabelledDrift);
             _sums[member] = sum + value;
         }
 
+        _rows++;
         return hasSum && row.Columns.Origin < 0 && TextOf(row.Cells[row.Columns.Key].Json) is { Length: <= RowLabels.Longest } key
             && (RowLabels.IsFooter(key) || RowLabels.Whole().IsMatch(key));
     }

@@ -8,6 +8,8 @@ internal static partial class RowLabels
     /// <summary>No longer cell is looked at.</summary>
     public const int Longest = 300;
 
+    private const string PageWords = "(page|seite|p[aá]gina|side|sida|strona)";
+    private const string OfWords = "(of|von|sur|de|di|van|af|av|z|/)";
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
 
     /// <summary>Whether a last row with this key is refused, even in an export.</summary>
@@ -18,8 +20,30 @@ internal static partial class RowLabels
     public static partial Regex Total();
 
     /// <inheritdoc cref="Total"/>
-    [GeneratedRegex(@"\b(page|seite|p[aá]gina|side|sida|strona) [0-9]+ ?(of|von|sur|de|di|van|af|av|z|/) ?[0-9]+\b", AnyCase)]
+    [GeneratedRegex(@"\b" + PageWords + ":? [0-9]+ ?" + OfWords + @" ?[0-9]+\b", AnyCase)]
     public static partial Regex Page();
+
+    [GeneratedRegex("^" + PageWords + "[.:]?$", AnyCase)]
+    public static partial Regex PageWord();
+
+    /// <summary>A whole cell such as <c>Page 1</c> or <c>Page 1 of 2</c>.</summary>
+    [GeneratedRegex("^" + PageWords + ":? [0-9]+( ?" + OfWords + " ?[0-9]+)?$", AnyCase)]
+    public static partial Regex PageNumber();
+
+    /// <summary>A whole cell such as <c>1/2</c> or <c>1 of 2</c>.</summary>
+    [GeneratedRegex("^[1-9][0-9]{0,2} ?" + OfWords + " ?[1-9][0-9]{0,2}$", AnyCase)]
+    public static partial Regex BarePageNumber();
+
+    /// <summary>A word with which reports and batch files begin their last line. It could also be a key.</summary>
+    [GeneratedRegex(
+        "^(rows|records|lines|entries|zeilen|datensätze|lignes|(row|record|line)[ _]?count|trailer|trl|footer|eof|ende?|checksum"
+            + "|printed|exported|generated)$",
+        AnyCase)]
+    public static partial Regex Trailer();
+
+    /// <summary>A label that could name a number of rows. It counts only together with that number.</summary>
+    [GeneratedRegex(@"\b(rows?|records?|lines|items|entries|customers|accounts|transactions|count|number of|anzahl)\b", AnyCase)]
+    public static partial Regex Count();
 
     /// <summary>A label of totals that could also be a name, such as that of a company.</summary>
     [GeneratedRegex(@"^(totals? [\p{L} .&]+|(?!grand |sub)[\p{L} .&]+ total)$", AnyCase)]

@@ -15,6 +15,7 @@ internal sealed class TotalsFinder(int[] numeric)
     private readonly HashSet<string> _keys = [];
     private readonly long[] _shapes = new long[(int)Shape.All + 1];
     private (long Line, string Key, double[] Numbers)? _first;
+    private long _ids;
 
     /// <summary>The kinds of characters in a key.</summary>
     [Flags]
@@ -31,14 +32,22 @@ internal sealed class TotalsFinder(int[] numeric)
 
     public long Rows { get; private set; }
 
+    /// <summary>Whether there are several rows, and each has a key such as <c>1001</c> or <c>c17</c>.</summary>
+    public bool HasOnlyIds => Rows > 1 && _ids == Rows;
+
     /// <summary>The line of the first row if it has the totals of the later ones, as after a sort.</summary>
     public long? TotalsOnTop => _first is (long line, string { Length: > 0 } key, double[] numbers)
-        && (IsWhole(key) || (!IsId(key) && _shapes[(int)ShapeOf(key)] == 1)) && _afterFirst.Matches(numbers, leastAddends: 2) > 0
+        && (IsWhole(key) || (!IsId(key) && _shapes[(int)ShapeOf(key)] == 1)) && _afterFirst.Matches(numbers, leastAddends: 2, DriftOf(key)) > 0
             ? line
             : null;
 
+    public static bool IsId(string key) => (ShapeOf(key) & (Shape.Digit | Shape.Space)) == Shape.Digit;
+
+    /// <summary>Whether no earlier key has looked like this one.</summary>
+    public bool IsUnusual(string key) => Rows > 0 && _shapes[(int)ShapeOf(key)] == 0;
+
     /// <summary>Whether a key has words, and no earlier key has looked like it.</summary>
-    public bool IsUnusualPhrase(string key) => Rows > 0 && ShapeOf(key) is var shape && shape.HasFlag(Shape.Space) && _shapes[(int)shape] == 0;
+    public bool IsUnusualPhrase(string key) => key.Contains(' ', StringComparison.Ordinal) && IsUnusual(key);
 
     /// <summary>Whether a line has no digit, although it has something in a column of numbers.</summary>
     public bool HasOnlyUnits(string[] cells) => !Array.Exists(cells, cell => cell.Any(char.IsDigit))
@@ -60,6 +69,7 @@ internal sealed class TotalsFinder(int[] numeric)
         _all.Add(numbers);
         _group.Add(numbers);
         _shapes[(int)ShapeOf(key)]++;
+        _ids += IsId(key) ? 1 : 0;
         if (_keys.Count < RememberedKeys)
         {
             _keys.Add(key);
@@ -72,12 +82,12 @@ internal sealed class TotalsFinder(int[] numeric)
     /// <summary>Whether a row has the sums of the rows above it, and a label in place of a key.</summary>
     public bool IsLabelledSum(string label, string[] cells, double[] numbers)
     {
-        if (Matches(numbers, leastAddends: 1) == 0 || _keys.Contains(label))
+        if (Matches(numbers, leastAddends: 1, ColumnSums.LabelledDrift) == 0 || _keys.Contains(label))
         {
             return false;
         }
 
-        if (Matches(numbers, leastAddends: 2) == 0)
+        if (Matches(numbers, leastAddends: 2, DriftOf(label)) == 0)
         {
             return IsWhole(label);
         }
@@ -90,7 +100,9 @@ internal sealed class TotalsFinder(int[] numeric)
     /// <summary>Whether a last row has a new key, and a sum in each of its other <paramref name="values"/>.</summary>
     public bool IsOnlySums(string key, double[] numbers, int values)
     {
-        if (values == 0 || _all.Matches(numbers, leastAddends: 2) < values || _keys.Contains(key) || IsId(key))
+        // Two prices often come within a cent of a third, as 9.99, 9.99 and 19.99 do.
+        double drift = Rows > 2 ? ColumnSums.Drift : 0;
+        if (values == 0 || _all.Matches(numbers, leastAddends: 2, drift) < values || _keys.Contains(key) || IsId(key))
         {
             return false;
         }
@@ -105,7 +117,7 @@ internal sealed class TotalsFinder(int[] numeric)
 
     private static bool IsText(string cell) => cell.Length > RowLabels.Longest || NumberText.Of(cell) is (null, null);
 
-    private static bool IsId(string key) => (ShapeOf(key) & (Shape.Digit | Shape.Space)) == Shape.Digit;
+    private static double DriftOf(string label) => IsWhole(label) ? ColumnSums.LabelledDrift : ColumnSums.Drift;
 
     private static Shape ShapeOf(string key)
     {
@@ -124,5 +136,6 @@ internal sealed class TotalsFinder(int[] numeric)
         return shape;
     }
 
-    private int Matches(double[] numbers, int leastAddends) => Math.Max(_all.Matches(numbers, leastAddends), _group.Matches(numbers, leastAddends));
+    private int Matches(double[] numbers, int leastAddends, double drift) =>
+        Math.Max(_all.Matches(numbers, leastAddends, drift), _group.Matches(numbers, leastAddends, drift));
 }
