@@ -16,12 +16,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 {
     private const string OncePerKey = "This key has a workflow already. Each key runs one.";
 
-    private readonly bool _hasCheckedBlocks = BlockTable.AreCheckedIn(typeof(T).Assembly);
-
     internal WorkflowCatalog Catalog { get; } = catalog.NamedBy(static () => T.Contract.Name);
-
-    /// <summary>A node refuses a machine that lacks them.</summary>
-    internal bool HasBlockTables { get; } = BlockTable.AreListedIn(typeof(T).Assembly);
 
     internal WorkflowCalls<T> Calls => calls;
 
@@ -113,7 +108,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
         return WorkflowLifetime<T>.LeaveNoKey(this, instance, machine, context);
     }
 
-    /// <summary>Takes the outcome of a command or a child workflow. Code that 0.4 has generated passes that of an effect too.</summary>
+    /// <summary>Takes the outcome of a command or a child workflow.</summary>
     public Reply Receive(T machine, CommandContext context, Guid id, string? code, string? error, object? value) =>
         Receive(machine, context, new CallOutcome(id, code, error, value, HadNoEffect: false));
 
@@ -282,7 +277,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
 
     /// <summary>The batch's secret stands for level 7, because a command that an undo runs again knows only its batch.</summary>
     /// <remarks>A unit test has neither a secret nor a ring.</remarks>
-    internal bool HasScopes(CommandContext context) => HasBlockTables && (context.Secret is not null || context.Ring is null);
+    internal bool HasScopes(CommandContext context) => context.Secret is not null || context.Ring is null;
 
     private Reply Receive(T machine, CommandContext context, CallOutcome outcome)
     {

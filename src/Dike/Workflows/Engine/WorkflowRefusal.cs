@@ -82,9 +82,8 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         _code.Replay(method, machine, key, _code.Read(machine), comparesArguments: true).Uncompared;
 
     /// <summary>A step without a digest, for which the method might give other values unnoticed.</summary>
-    /// <remarks>A machine that 0.4 has compiled has no outline, and no way to accept that. It keeps the rule of 0.4.</remarks>
     private StoredStep? FindUnchecked(WorkflowMethod<T> method) =>
-        _history.Rules == WorkflowRules.Initial && method is { Outline: not null, AcceptsUncomparedArguments: false } ? FindUncompared(method) : null;
+        _history.Rules == WorkflowRules.Initial && !method.AcceptsUncomparedArguments ? FindUncompared(method) : null;
 
     /// <param name="first">The method that would run the instance, or null.</param>
     private string ExplainRunning(WorkflowMethod<T>? first)

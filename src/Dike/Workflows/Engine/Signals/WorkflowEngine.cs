@@ -17,9 +17,6 @@ public sealed partial class WorkflowEngine<T>
     /// <summary>Names the command that brings a signal, by the name of the signal's step.</summary>
     public Dictionary<string, Action<Schedule<T>, object>> Signals { get; } = [];
 
-    /// <summary>The highest feature level for which the machine's generated code has all that the engine needs; null for any.</summary>
-    internal int? MaxLevel => (Signals.Count == 0 && HasSignals) || !_hasCheckedBlocks ? FeatureLevels.KeptSignals - 1 : null;
-
     internal bool HasSignals => Catalog.Steps.Keys.Any(name => StoredStep.KindOf(name) == StepKind.Signal);
 
     /// <summary>Stores a signal, also before the start.</summary>
