@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Dike.Cli.Status;
 using Dike.Node.Network;
 using Dike.Node.Shards.Scaling;
-using Dike.Wire;
 
 namespace Dike.Cli.Dev;
 

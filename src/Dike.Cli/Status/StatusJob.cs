@@ -3,7 +3,6 @@ using System.Text.Json;
 using Dike.Cli.Log;
 using Dike.Cli.Simulation;
 using Dike.Client;
-using Dike.Wire;
 
 namespace Dike.Cli.Status;
 

@@ -6,7 +6,6 @@ using Dike.Node.Security;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Wire;
 
 namespace Dike.Node.Runtime;
 

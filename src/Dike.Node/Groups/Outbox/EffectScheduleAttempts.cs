@@ -1,7 +1,6 @@
 using Dike.Inspection;
 using Dike.Node.Replicated;
 using Dike.Paxos;
-using Dike.Wire;
 
 namespace Dike.Node.Groups;
 

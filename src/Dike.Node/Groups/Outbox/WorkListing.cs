@@ -3,7 +3,6 @@ using System.Globalization;
 using Dike.Inspection;
 using Dike.Node.Replicated;
 using Dike.Outboxes;
-using Dike.Wire;
 
 namespace Dike.Node.Groups;
 

@@ -42,7 +42,7 @@ internal sealed class OutboxHead
         return head;
     }
 
-    /// <inheritdoc cref="OutboxItem.Write"/>
+    /// <inheritdoc cref="OutboxCodec.Write"/>
     public void Write(WireWriter writer, bool isWhole = true)
     {
         writer.UInt64(Id);

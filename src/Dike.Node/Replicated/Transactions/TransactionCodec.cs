@@ -50,7 +50,7 @@ internal static class TransactionCodec
         .Concat(Items(ItemKind.DecidedBelow, table.Tombstones.DecidedBelow, static (writer, id) => id.Write(writer)))
         .Concat(Items(ItemKind.Finished, table.Tombstones.Finished, static (writer, id) => id.Write(writer)));
 
-    /// <summary>How much of an item is hashed. Drafts are hashed once they commit; see <see cref="OutboxItem.Write"/>.</summary>
+    /// <summary>How much of an item is hashed. Drafts are hashed once they commit; see <see cref="OutboxCodec.Write"/>.</summary>
     public static int HashedLength(ReadOnlySpan<byte> item) => item is [(byte)ItemKind.Drafts, ..] ? 1 : item.Length;
 
     /// <summary>Adds what an item says to a table.</summary>

@@ -2,7 +2,6 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Wire;
 
 namespace Dike.Node.Shards;
 

@@ -4,7 +4,6 @@ using Dike.Node.Identity;
 using Dike.Node.Liveness;
 using Dike.Paxos;
 using Dike.Storage;
-using Dike.Wire;
 
 namespace Dike.Node.Shards;
 

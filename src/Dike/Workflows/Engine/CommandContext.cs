@@ -23,6 +23,13 @@ public sealed partial class CommandContext
     /// <summary>Null unless the replica keeps suspended runs for this command.</summary>
     internal RunHandover? Handover { get; init; }
 
+    /// <summary>The batch's secret stands for level 7, because a command that an undo runs again knows only its batch.</summary>
+    /// <remarks>A unit test has neither a secret nor a ring.</remarks>
+    internal bool HasScopes => Secret is not null || Ring is null;
+
+    /// <summary>False while the command must do with unread signals what release 0.5 does.</summary>
+    internal bool KeepsSignals => Level >= Wire.FeatureLevels.KeptSignals && HasScopes;
+
     /// <summary>Whether it only serves <see cref="Capture"/>. Its effects need no ids, because the engine gives them those of their steps.</summary>
     private bool IsScratch { get; init; }
 

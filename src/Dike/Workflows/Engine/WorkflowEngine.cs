@@ -116,7 +116,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
     public Reply ReceiveEffect(T machine, CommandContext context, Guid id, string? storedError, object? value)
     {
         var result = new EffectResult(id, storedError);
-        var outcome = new CallOutcome(id, result.Code, result.Error, value, HasScopes(context) && !result.MayHaveHappened);
+        var outcome = new CallOutcome(id, result.Code, result.Error, value, context.HasScopes && !result.MayHaveHappened);
         return Receive(machine, context, outcome);
     }
 
@@ -275,10 +275,6 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
     /// <summary>Why this build would strand the instance, or null.</summary>
     public string? FindRefusal(T machine, string key) => new WorkflowRefusal<T>(this, machine, key).Find();
 
-    /// <summary>The batch's secret stands for level 7, because a command that an undo runs again knows only its batch.</summary>
-    /// <remarks>A unit test has neither a secret nor a ring.</remarks>
-    internal bool HasScopes(CommandContext context) => context.Secret is not null || context.Ring is null;
-
     private Reply Receive(T machine, CommandContext context, CallOutcome outcome)
     {
         if (context.Refusals?.Lost is { } lost && outcome.Error is null)
@@ -346,14 +342,14 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
     }
 
     private WorkflowRecovery<T> RecoveryOf(T machine, CommandContext context) =>
-        new(this, machine, context.Key, HasScopes(context)) { MayRaiseLimit = HasScopes(context) && context.Level >= FeatureLevels.HeardRefusals };
+        new(this, machine, context.Key, context.HasScopes) { MayRaiseLimit = context.HasScopes && context.Level >= FeatureLevels.HeardRefusals };
 
     private WorkflowInstance<T> Open(T machine, CommandContext context) => new(this, machine, context, Code.Read(machine));
 
     /// <summary>For a command that brings an event. It continues the run that the last command has left, if this replica has that.</summary>
     private WorkflowInstance<T> OpenSuspended(T machine, CommandContext context)
     {
-        if (HasScopes(context) && context.Refusals is null && context.Handover?.Take(Catalog.HistoryOf(machine)) is { } run)
+        if (context.HasScopes && context.Refusals is null && context.Handover?.Take(Catalog.HistoryOf(machine)) is { } run)
         {
             return new(this, machine, context, run.Replay.History) { Suspended = run };
         }

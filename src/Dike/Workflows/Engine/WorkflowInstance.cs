@@ -25,7 +25,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     public SuspendedRun? Suspended { get; set; }
 
     /// <summary>False while the command must do what release 0.4 does.</summary>
-    public bool HasScopes => engine.HasScopes(context);
+    public bool HasScopes => context.HasScopes;
 
     public UpdateCallers Updates => field ??= new(engine.Catalog, machine, context, history);
 
@@ -268,7 +268,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         else
         {
             history.Seed = history.Secret.DrawSecret(0, 0, ordinal: 1).Value;
-            history.Rules = engine.KeepsSignals(context) ? WorkflowRules.YieldingLosers : WorkflowRules.Scopes;
+            history.Rules = context.KeepsSignals ? WorkflowRules.YieldingLosers : WorkflowRules.Scopes;
         }
     }
 
@@ -439,7 +439,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         engine.Catalog.State?.End(machine);
         Actions.LetGo();
         history.Phase = phase;
-        if (engine.KeepsSignals(context))
+        if (context.KeepsSignals)
         {
             // Terminate must stop a workflow that hangs, however many signals would start it again.
             bool mayStart = engine.MayStart(phase) && history.Cancel != WorkflowCancelMode.Terminate;

@@ -13,7 +13,7 @@ internal static class WorkflowLifetime<T>
     /// <exception cref="InvalidOperationException">The same command has started a step, whose outcome would find no instance.</exception>
     public static void FollowForget(WorkflowEngine<T> engine, T machine, CommandContext context)
     {
-        if (!engine.HasScopes(context) || engine.Code.Read(machine) is not { HasEnded: false } history)
+        if (!context.HasScopes || engine.Code.Read(machine) is not { HasEnded: false } history)
         {
             return;
         }
@@ -25,7 +25,7 @@ internal static class WorkflowLifetime<T>
         }
 
         new UpdateCallers(engine.Catalog, machine, context, history).EndRound(WorkflowPhase.Completed);
-        if (engine.KeepsSignals(context) && !context.IsErased)
+        if (context.KeepsSignals && !context.IsErased)
         {
             new UnreadSignals<T>(engine, machine, context).FollowForget(history);
         }
@@ -83,7 +83,7 @@ internal static class WorkflowLifetime<T>
     /// <summary>Whether the class's own commands have left nothing on a key without an instance. A key that one of them must create stays.</summary>
     private static bool IsUnused(WorkflowEngine<T> engine, T machine, CommandContext context)
     {
-        if (!engine.KeepsSignals(context) || !T.Contract.Creators.IsEmpty || context.HasPendingWork?.Invoke(context.Key) != false)
+        if (!context.KeepsSignals || !T.Contract.Creators.IsEmpty || context.HasPendingWork?.Invoke(context.Key) != false)
         {
             return false;
         }

@@ -25,7 +25,7 @@ internal sealed class EarlySignals<T>(WorkflowEngine<T> engine, T machine, Comma
             return;
         }
 
-        if (engine.KeepsSignals(context))
+        if (context.KeepsSignals)
         {
             new UnreadSignals<T>(engine, machine, context).MoveToDeadLetters(expired, Expired);
         }
@@ -42,7 +42,7 @@ internal sealed class EarlySignals<T>(WorkflowEngine<T> engine, T machine, Comma
     /// <summary>The instance gets all signals that still wait. Those from before level 7 have no timer, and wait for any length of time.</summary>
     public void FollowStart()
     {
-        if (engine.KeepsSignals(context))
+        if (context.KeepsSignals)
         {
             CancelTimer();
         }

@@ -1,5 +1,3 @@
-using Dike.Wire;
-
 namespace Dike.Workflows;
 
 // The command of a signal, and what a node must know about the signals that wait.
@@ -26,9 +24,6 @@ public sealed partial class WorkflowEngine<T>
     internal bool HasOverdueSignal(T machine, long time) =>
         HistoryCodec.ReadHead(Catalog.HistoryOf(machine).AsSpan()).Phase == WorkflowPhase.NotStarted
         && Code.Read(machine).Events is [var first, ..] && first.Time <= time - KeepEarlySignalsFor.Ticks;
-
-    /// <summary>False while the command must do with unread signals what release 0.5 does.</summary>
-    internal bool KeepsSignals(CommandContext context) => context.Level >= FeatureLevels.KeptSignals && HasScopes(context);
 
     /// <summary>With an input, the signal starts the next instance if this one does not read it.</summary>
     private Reply Signal(T machine, CommandContext context, string name, object signal, object?[]? input)
@@ -62,7 +57,7 @@ public sealed partial class WorkflowEngine<T>
         }
 
         // An empty key cannot tell a signal that is early from one for an instance that KeepFor has deleted.
-        if (history.Phase == WorkflowPhase.NotStarted && KeepFor is not null && _keepEarlySignalsFor is null && KeepsSignals(context))
+        if (history.Phase == WorkflowPhase.NotStarted && KeepFor is not null && _keepEarlySignalsFor is null && context.KeepsSignals)
         {
             return Reply.Reject(
                 "not-started",

@@ -8,7 +8,7 @@ public sealed partial class WorkflowEngine<T>
     {
         if (!MayStart(HistoryCodec.ReadStatus(Catalog.HistoryOf(machine)).Phase))
         {
-            return Signal(machine, context, name, signal, Catalog.Instances is not null && KeepsSignals(context) ? input : null);
+            return Signal(machine, context, name, signal, Catalog.Instances is not null && context.KeepsSignals ? input : null);
         }
 
         WorkflowInstance<T> instance = Open(machine, context);
