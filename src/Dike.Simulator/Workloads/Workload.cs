@@ -87,7 +87,7 @@ internal abstract class Workload
     }
 
     /// <summary>Repeats what may be repeated until it ends with a result or a lasting error.</summary>
-    protected static async Task<T> RetryAsync<T>(SimulationContext run, Func<int, Task<T>> attempt)
+    public static async Task<T> RetryAsync<T>(SimulationContext run, Func<int, Task<T>> attempt)
     {
         TimeSpan deadline = run.Cluster.Loop.Elapsed + TimeSpan.FromMinutes(3);
         for (int number = 1; ; number++)

@@ -16,19 +16,23 @@ internal sealed class PedlarFair
     {
         int number = _pedlars++;
         IPedlar pedlar = run.Client.Pedlar(KeyOf(number));
+
+        // The cluster must become idle before the audit, which it cannot while a request waits for its ring.
+        await InsistAsync(run, () => pedlar.StartPayAsync(RingOf(number)), "already-started").ConfigureAwait(true);
+        await Task.Delay(TimeSpan.FromMilliseconds(run.Random.Next(400)), run.Time).ConfigureAwait(true);
+        await InsistAsync(run, () => pedlar.CancelAsync(), "ended").ConfigureAwait(true);
+        if (number != MostPedlars / 2)
+        {
+            return;
+        }
+
         try
         {
-            await pedlar.StartPayAsync(RingOf(number)).ConfigureAwait(true);
-            await Task.Delay(TimeSpan.FromMilliseconds(run.Random.Next(400)), run.Time).ConfigureAwait(true);
-            await pedlar.CancelAsync().ConfigureAwait(true);
-            if (number == MostPedlars / 2)
-            {
-                await run.Client.Admin.CreateRingAsync(nameof(Purser), 1, 3, LateRing).ConfigureAwait(true);
-            }
+            await run.Client.Admin.CreateRingAsync(nameof(Purser), 1, 3, LateRing).ConfigureAwait(true);
         }
-        catch (DikeException error) when (error is not CommandFailedException)
+        catch (DikeException error)
         {
-            run.Cluster.Note($"pedlar {number}: {error.Message}");
+            run.Cluster.Note($"ring {LateRing}: {error.Message}");
         }
     }
 
@@ -37,12 +41,7 @@ internal sealed class PedlarFair
         for (int number = 0; number < _pedlars; number++)
         {
             IPedlar pedlar = run.Client.Pedlar(KeyOf(number));
-            WorkflowStatus status = await EndAsync(run, pedlar).ConfigureAwait(true);
-            if (status.Phase == WorkflowPhase.NotStarted)
-            {
-                continue;
-            }
-
+            WorkflowStatus status = await pedlar.StatusAsync().ConfigureAwait(true);
             run.Require(status.Phase == WorkflowPhase.Completed, $"Pedlar {number} has not completed: {status}");
             Takings? takings = (await pedlar.ResultAsync().ConfigureAwait(true)).Value;
             bool hasRing = run.Cluster.Rings.Any(ring => ring.Name == RingOf(number));
@@ -55,27 +54,16 @@ internal sealed class PedlarFair
 
     private static string RingOf(int number) => number % 3 == 0 ? MissingRing : LateRing;
 
-    private static async Task<WorkflowStatus> EndAsync(SimulationContext run, IPedlar pedlar)
+    private static Task<bool> InsistAsync(SimulationContext run, Func<Task> call, string harmlessCode) => Workload.RetryAsync(run, async _ =>
     {
-        for (int look = 0; ; look++)
+        try
         {
-            WorkflowStatus status = await pedlar.StatusAsync().ConfigureAwait(true);
-            if (status.Phase != WorkflowPhase.Running)
-            {
-                return status;
-            }
-
-            run.Require(look < 60, $"A cancel does not end a pedlar: {status}");
-            try
-            {
-                await (status.IsCancelRequested ? Task.CompletedTask : pedlar.CancelAsync()).ConfigureAwait(true);
-            }
-            catch (CommandRejectedException error) when (error.RejectionCode == "ended")
-            {
-                continue;
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(500), run.Time).ConfigureAwait(true);
+            await call().ConfigureAwait(true);
+            return true;
         }
-    }
+        catch (CommandRejectedException error) when (error.RejectionCode == harmlessCode)
+        {
+            return false;
+        }
+    });
 }
