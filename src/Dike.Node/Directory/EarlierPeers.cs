@@ -29,6 +29,18 @@ internal sealed class EarlierPeers
         }
     }
 
+    /// <summary>The peer that allows the lowest level, if any is held below the floor.</summary>
+    public (string Node, int Level)? LowestHeld
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _held.Count == 0 ? null : _held.Select(peer => (peer.Key, peer.Value)).MinBy(peer => peer.Value);
+            }
+        }
+    }
+
     /// <summary>Whether a build with this level in its handshake can be held below the floor.</summary>
     public static bool Includes(int buildLevel) => buildLevel <= FeatureLevels.Floor;
 

@@ -41,7 +41,9 @@ internal sealed class FeatureGate(int? maxLevel = null)
     /// <summary>Whether the cluster's data is known to be from below a level. A node that has just joined has to ask its peers first.</summary>
     public bool IsBelow(int level) => (_reached < level && _isKnown) || LoggedLevel < level;
 
-    public FeatureLevelStatus Status => new(Active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
+    public FeatureLevelStatus Status => _reached < FeatureLevels.Floor && Earlier.LowestHeld is var (node, level)
+        ? new(level, FeatureLevels.Newest, $"Node '{node}' holds it there. Set its Dike:Cluster:MaxFeatureLevel to {FeatureLevels.Floor}.")
+        : new(Active, FeatureLevels.Newest, Refuse(FeatureLevels.Newest));
 
     /// <summary>What the directory's leader may raise the level to. An absent node counts as the floor, below which none is let in.</summary>
     public MemberVersions Support =>

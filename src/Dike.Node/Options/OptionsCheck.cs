@@ -96,7 +96,8 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
             options.Cluster.MaxFeatureLevel is null or >= FeatureLevels.Floor,
             "Dike:Cluster:MaxFeatureLevel",
             $"is {options.Cluster.MaxFeatureLevel}, and no cluster runs below feature level {FeatureLevels.Floor}: remove the setting. "
-            + "If this cluster is below that level, stop all nodes, copy their data directories as the way back, and start all with this build");
+            + "If this cluster is below that level, first restart its nodes of 0.5 one by one with the setting at 7. "
+            + "Or stop all nodes, copy their data directories as the way back, and start all with this build");
     }
 
     private void Times()

@@ -87,6 +87,7 @@ public sealed class SensibleReadingTests : ImportTest
     [InlineData("Pay: key,amount,amuont / ann,15,14", "column 3 .* resembles 'amount'")]
     [InlineData("Tip: key,Remarks / ann,15", "column 2 .* may be meant for 'money'")]
     [InlineData("Tip: key,money / c1,10.33 / c2,20.17 / c3,5.12 / All customers,35.63", "Line 5: .* sum")]
+    [InlineData("Tip: key,money / ann,10.40 / bob,20.40 / cy,30.40 / Acme Ltd,61", "Line 5: .* sum")]
     [InlineData("Tip: key,money / ann,10.33 / bob,20.17 / cy,5.12 / Overall,36", "Line 5: .* sum")]
     [InlineData("Tip: key,money / ann,10.33 / bob,20.17 / cy,5.12 / company,35.61", "Line 5: .* sum")]
     [InlineData("Tip: key,money / ann,10.33 / bob,20.17 / North,30.51 / cy,5.12", "Line 4: .* sum")]

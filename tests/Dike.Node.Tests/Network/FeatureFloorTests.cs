@@ -33,6 +33,18 @@ public sealed class FeatureFloorTests
     }
 
     [Fact]
+    public void Status_ShowsTheLevelOfAHeldPeer_UntilTheFloorIsLogged()
+    {
+        Peers.Admits("b", 1, Offer(6));
+        Assert.Equal(6, _gate.Status.Active);
+        Assert.StartsWith("Node 'b' holds it there.", _gate.Status.PendingReason, StringComparison.Ordinal);
+
+        _gate.AtLeast(FeatureLevels.Floor);
+
+        Assert.Equal(FeatureLevels.Floor, _gate.Status.Active);
+    }
+
+    [Fact]
     public void HeldPeer_ThatIsUpgraded_IsNoLongerNamed()
     {
         Peers.Admits("b", 1, Offer(3));

@@ -6,6 +6,7 @@ namespace Dike.TestCluster.Tests.Workflows;
 public enum Grab
 {
     InPlace,
+    ThroughAnEarlierRead,
     BesideAnotherHelper,
     BeforeAnOptionalStep,
 }
@@ -25,6 +26,7 @@ public sealed partial class Cloakroom
     [Workflow]
     private static async WorkflowTask Rent(Grab grab, WorkflowContext<Cloakroom> flow)
     {
+        LockerTag tag = flow.State;
         await flow.Ask<Cashbox>(flow.Key).Add(100);
         bool isDone = false;
         try
@@ -32,6 +34,10 @@ public sealed partial class Cloakroom
             if (grab == Grab.InPlace)
             {
                 flow.State.Number = "7";
+            }
+            else if (grab == Grab.ThroughAnEarlierRead)
+            {
+                tag.Number = "7";
             }
             else if (grab == Grab.BesideAnotherHelper)
             {
@@ -83,6 +89,7 @@ public sealed class RefusedStateTests
 {
     [Theory]
     [InlineData(Grab.InPlace, WorkflowPhase.Failed, 0)]
+    [InlineData(Grab.ThroughAnEarlierRead, WorkflowPhase.Failed, 100)]
     [InlineData(Grab.BesideAnotherHelper, WorkflowPhase.Failed, 0)]
     [InlineData(Grab.BeforeAnOptionalStep, WorkflowPhase.Completed, 100)]
     public async Task Refusal_ReachesTheMethodThatSetTheState_AndTheStatus(Grab grab, WorkflowPhase phase, int paid)
@@ -99,6 +106,7 @@ public sealed class RefusedStateTests
         WorkflowStatus status = await cluster.Client.Cloakroom("bob").StatusAsync();
         Assert.Equal((phase, paid), (status.Phase, await cluster.Client.Cashbox("bob").CentsAsync()));
         Assert.Contains("unique-taken", status.Error, StringComparison.Ordinal);
+        Assert.Equal(grab == Grab.ThroughAnEarlierRead, status.Error!.Contains("compensation is open", StringComparison.Ordinal));
         Assert.Empty((await cluster.Client.Cloakroom("bob").StateAsync()).Number);
         Assert.Equal("7", (await cluster.Client.Cloakroom("ann").StateAsync()).Number);
     }

@@ -70,7 +70,7 @@ internal sealed class ColumnSums(int columns)
             return true;
         }
 
-        if (difference > drift * Math.Abs(total))
+        if (difference > LabelledDrift * Math.Abs(total))
         {
             return false;
         }
@@ -81,8 +81,13 @@ internal sealed class ColumnSums(int columns)
             decimals++;
         }
 
+        if (AreEqual(total, Math.Round(sum, decimals, MidpointRounding.AwayFromZero)))
+        {
+            return true;
+        }
+
         // Each rounding, also that of the total, moves its number by less than half of the last place.
-        return Math.Round(difference * Math.Pow(10, decimals)) < (addends + 1) / 2.0;
+        return difference <= drift * Math.Abs(total) && Math.Round(difference * Math.Pow(10, decimals)) < (addends + 1) / 2.0;
     }
 
     public static bool AreEqual(double one, double other) => Math.Abs(one - other) <= Precision * Math.Abs(one);

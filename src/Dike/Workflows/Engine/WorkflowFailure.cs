@@ -39,10 +39,11 @@ internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Cau
             return new(bug, [], OpenWork.Compensation);
         }
 
-        // The method has returned in the belief that its state holds.
+        // The method has returned in the belief that its state holds, so it has taken back none of its calls.
         if (replay is { HasReturned: true, Root.Failure: null, History.Cancel: null, Refusals.Unheard: { } unheard })
         {
-            return new(unheard.ToException(), [], OpenWork.None);
+            bool hasActed = replay.History.Steps.Exists(step => step.MayHaveHappened);
+            return new(unheard.ToException(), [], hasActed ? OpenWork.Compensation : OpenWork.None);
         }
 
         if (!replay.HasFailed)
