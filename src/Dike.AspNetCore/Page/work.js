@@ -16,13 +16,10 @@ function attemptOf(attempt) {
     const { attempts, maxAttempts, isRunning, nextAt, giveUpAt, heartbeat } = attempt;
     const fact = (label, value) => value ? element("span", "", element("span", "muted", `${label} `), value) : [];
     const count = maxAttempts > 0 ? `${formatCount(attempts)} of ${formatCount(maxAttempts)}` : formatCount(attempts);
-
-    // Only limited attempts are logged. A new leader counts the others from 1.
-    const scope = maxAttempts > 0 ? "" : " under this leader";
     return element(
         "p",
         "attempt",
-        fact((isRunning ? "Running attempt" : "Attempts") + scope, count),
+        fact(isRunning ? "Running attempt" : "Attempts", count),
         fact("Next retry", nextAt && dateOf(nextAt)),
         fact("Gives up", giveUpAt ? dateOf(giveUpAt) : maxAttempts === 0 && "never"),
         fact("Heartbeat", codeOf(heartbeat)));
@@ -49,7 +46,8 @@ function subjectOf({ kind, method, ring, key, peerRing, peerKey }) {
 
 function workOf(row, subject = subjectOf(row.entry)) {
     const { kind, attempts, lastError, isDeadLetter } = row.entry;
-    const tries = attempts > 0 && !row.attempt ? `, attempts ${formatCount(attempts)}${isDeadLetter ? "" : " under this leader"}` : "";
+    const scope = isDeadLetter || kind === "Effect" ? "" : " under this leader";
+    const tries = attempts > 0 && !row.attempt ? `, attempts ${formatCount(attempts)}${scope}` : "";
 
     // That is the longest pause of a lane.
     const next = attempts > 0 && !isDeadLetter && kind === "Message" ? ", next retry within 2 s" : "";

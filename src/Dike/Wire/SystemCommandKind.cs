@@ -67,4 +67,7 @@ internal enum SystemCommandKind : byte
 
     /// <summary>Only in logs: results, of which the first runs in this slot. Needs <see cref="FeatureLevels.PromptResults"/>.</summary>
     LocalResults = 50,
+
+    /// <summary>Needs <see cref="FeatureLevels.SavedAttempts"/>.</summary>
+    SaveAttempts = 51,
 }

@@ -37,6 +37,36 @@ public sealed class EffectControlTests
         Assert.Equal(("System.IO.IOException: down", true), (result.Error, result.MayHaveHappened));
     });
 
+    [Theory]
+    [InlineData("kill")]
+    [InlineData("snapshot")]
+    public Task AttemptsWithoutALimit_CountAcrossLeaders(string fault) => RunAsync(3, Exporters, async (run, office) =>
+    {
+        List<int> numbers = [];
+        office.Serve = effect =>
+        {
+            numbers.Add(effect.Attempt);
+            return numbers.Count < 5 ? Down(effect) : Task.CompletedTask;
+        };
+        await run.Client.Exporter("key").StartBeatingAsync();
+        await run.Cluster.UntilAsync("the attempts", () => numbers.Count >= 3);
+        await run.WaitAsync(0.5);
+
+        await BreakAsync(run, fault);
+
+        Assert.True((await ResultAsync(run, office)).Succeeded);
+        Assert.Equal([1, 2, 3, 4, 5], numbers);
+    });
+
+    [Fact]
+    public void SavedAttempts_KeepTheirBytes()
+    {
+        var entry = new SaveAttempts(1, Guid.AllBitsSet, 2);
+
+        Assert.Equal("33" + "0100000000000000" + new string('F', 32) + "02000000", Convert.ToHexString(entry.Encode().Span));
+        Assert.Equal(entry, SystemCommand.Decode(entry.Encode().Span));
+    }
+
     [Fact]
     public Task LastAttempt_ThatACrashCutsOff_IsNotRepeated_AndMayHaveHappened() => RunAsync(3, Exporters, async (run, office) =>
     {

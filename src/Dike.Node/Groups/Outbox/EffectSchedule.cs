@@ -88,6 +88,7 @@ internal sealed partial class EffectSchedule(Applier applier, Leadership leaders
         }
 
         Fail(run, $"{attempt.Policy.Name}: {outcome.Error}");
+        SaveCount(attempt);
         run.GiveUpAtMs = outcome.GiveUpAtMs == long.MaxValue ? null : outcome.GiveUpAtMs ?? run.GiveUpAtMs;
 
         // An attempt that the node could not start is never the last, and must not be repeated without a pause.

@@ -1,10 +1,11 @@
 using Dike.Inspection;
 using Dike.Node.Replicated;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
-// What a leader logs about attempts, so that its successors know it: their count, if it is limited, and their heartbeats.
+// What a leader logs about attempts, so that its successors know it: their count and their heartbeats.
 internal sealed partial class EffectSchedule
 {
     /// <summary>How often the heartbeats of running attempts are saved.</summary>
@@ -97,6 +98,15 @@ internal sealed partial class EffectSchedule
         }
 
         return true;
+    }
+
+    /// <summary>A limited attempt was counted before it began.</summary>
+    private void SaveCount(EffectAttempt failed)
+    {
+        if (failed.MaxAttempts == 0 && applier.Tables.Level >= FeatureLevels.SavedAttempts)
+        {
+            Unlogged.Add(new SaveAttempts(failed.Effect.Sequence, failed.Id, failed.Number));
+        }
     }
 
     private void CollectHeartbeats(in Moment now)

@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -9,6 +10,7 @@ internal abstract record AttemptCommand(SystemCommandKind Kind, long Sequence, G
     {
         SystemCommandKind.CountAttempt => new CountAttempt(reader.Int64(), reader.Guid(), reader.Int32(), reader.UInt64()),
         SystemCommandKind.SaveHeartbeat => new SaveHeartbeat(reader.Int64(), reader.Guid(), EffectControl.ReadHeartbeat(ref reader)),
+        SystemCommandKind.SaveAttempts => new SaveAttempts(reader.Int64(), reader.Guid(), reader.Int32()),
         _ => null,
     };
 
@@ -55,6 +57,31 @@ internal sealed record CountAttempt(long Sequence, Guid EffectId, int Number, ul
         base.Write(writer);
         writer.Int32(Number);
         writer.UInt64(Nonce);
+    }
+}
+
+/// <summary>Stores the count of an effect without a limit after a failed attempt. The next attempt does not wait for it.</summary>
+internal sealed record SaveAttempts(long Sequence, Guid EffectId, int Attempts) : AttemptCommand(SystemCommandKind.SaveAttempts, Sequence, EffectId)
+{
+    public override bool Apply(in SystemContext context)
+    {
+        Invariant.Require(Attempts > 0, $"effect {Sequence} has failed {Attempts} times");
+        OutboxTable table = context.Applier.Outbox;
+        OutboxItem? effect = FindEffect(table);
+        EffectControl control = effect?.Control ?? EffectControl.None;
+        if (effect is null || Attempts <= control.Attempts)
+        {
+            return false;
+        }
+
+        table.Effects.Replace(effect with { Control = control with { Attempts = Attempts } });
+        return true;
+    }
+
+    protected override void Write(WireWriter writer)
+    {
+        base.Write(writer);
+        writer.Int32(Attempts);
     }
 }
 

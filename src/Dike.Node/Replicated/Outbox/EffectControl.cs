@@ -4,7 +4,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>What an effect stores about its attempts. Most have none. Needs <see cref="FeatureLevels.EffectControl"/>.</summary>
 /// <param name="Options">Those of its call.</param>
-/// <param name="Attempts">How many attempts leaders have counted. They count only those of an effect with <c>MaxAttempts</c>.</param>
+/// <param name="Attempts">How many attempts have begun. Without <c>MaxAttempts</c>, how many have failed.</param>
 /// <param name="Heartbeat">The last one that a leader has saved.</param>
 internal sealed record EffectControl(DikeEffectOptions Options, int Attempts = 0, DikeHeartbeat Heartbeat = default)
 {

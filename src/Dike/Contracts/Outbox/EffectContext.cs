@@ -23,7 +23,7 @@ public sealed class EffectContext
     /// <summary>The key of the command that started the effect.</summary>
     public string Key { get; }
 
-    /// <summary>From 1. Without <c>MaxAttempts</c>, a new leader counts from 1 again, so 1 does not prove that no attempt came before.</summary>
+    /// <summary>From 1. Without <c>MaxAttempts</c>, a new leader can repeat a number, so 1 does not prove that no attempt came before.</summary>
     public int Attempt { get; }
 
     /// <summary>A logger of the state machine's category.</summary>
