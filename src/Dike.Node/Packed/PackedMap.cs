@@ -26,7 +26,7 @@ internal sealed class PackedMap : IOrderedMap
     private int _epoch;
     private long _keyBytes;
 
-    // Where the last search ended. Most records are written just after they were read, or in key order.
+    // Where the last search ended. Most records are written just after they were looked for, or in key order.
     private int _page;
     private int _index;
 
@@ -217,11 +217,13 @@ internal sealed class PackedMap : IOrderedMap
             PackedPage page = Writable(growth);
             if (isFound)
             {
-                page.Remove(_index);
+                page.Resize(_index, growth);
             }
-
-            page.Insert(_index, key, valueBytes);
-            _heads[_page] = HeadOf(page.FirstKey);
+            else
+            {
+                page.Insert(_index, key, valueBytes);
+                _heads[_page] = _index == 0 ? HeadOf(key) : _heads[_page];
+            }
         }
 
         Count += isFound ? 0 : 1;
@@ -341,28 +343,25 @@ internal sealed class PackedMap : IOrderedMap
             return false;
         }
 
-        if (_page < _pages.Count && (IsAt(key, _index) || IsAt(key, ++_index)))
+        if (_page >= _pages.Count || _pages[_page].SearchNear(key, _index) is not { } found)
         {
-            return true;
+            _page = FindPage(key);
+            found = _pages[_page].Search(key);
         }
 
-        _page = FindPage(key);
-        int found = _pages[_page].Search(key);
         _index = found < 0 ? ~found : found;
         return found >= 0;
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private bool IsAt(ReadOnlySpan<byte> key, int index) => index < _pages[_page].Count && _pages[_page].KeyAt(index).SequenceEqual(key);
-
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private int FindPage(ReadOnlySpan<byte> key)
     {
-        (int low, int high, UInt128 head) = (0, _pages.Count - 1, HeadOf(key));
+        ReadOnlySpan<UInt128> heads = CollectionsMarshal.AsSpan(_heads);
+        (int low, int high, UInt128 head) = (0, heads.Length - 1, HeadOf(key));
         while (low < high)
         {
             int middle = (low + high + 1) >>> 1;
-            bool isBefore = head == _heads[middle] ? key.SequenceCompareTo(_pages[middle].FirstKey) < 0 : head < _heads[middle];
+            bool isBefore = head == heads[middle] ? key.SequenceCompareTo(_pages[middle].FirstKey) < 0 : head < heads[middle];
             (low, high) = isBefore ? (low, middle - 1) : (middle, high);
         }
 

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Dike.Paxos;
@@ -75,6 +76,36 @@ internal readonly struct PackedPage
         return ~low;
     }
 
+    /// <summary>The same, if the keys around an index settle it. Otherwise null: the key may even belong to another page.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public int? SearchNear(ReadOnlySpan<byte> key, int index)
+    {
+        if (index >= Count)
+        {
+            return null;
+        }
+
+        int order = Math.Sign(key.SequenceCompareTo(KeyAt(index)));
+        if (order == 0)
+        {
+            return index;
+        }
+
+        int neighbor = index + order;
+        if (neighbor < 0 || neighbor == Count)
+        {
+            return null;
+        }
+
+        int neighborOrder = Math.Sign(key.SequenceCompareTo(KeyAt(neighbor)));
+        if (neighborOrder == 0)
+        {
+            return neighbor;
+        }
+
+        return neighborOrder == order ? null : ~Math.Max(index, neighbor);
+    }
+
     /// <summary>A new page with the records from one index up to another, and some free bytes.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public PackedPage Copy(int from, int until, int freeBytes, int epoch)
@@ -83,12 +114,7 @@ internal readonly struct PackedPage
         int end = HeaderBytes + records.Length;
         var copy = new PackedPage(end + ((until - from) * sizeof(ushort)) + freeBytes, epoch) { Count = until - from, End = end };
         records.CopyTo(copy._bytes.AsSpan(HeaderBytes));
-        int shift = StartOf(from) - HeaderBytes;
-        for (int index = from; index < until; index++)
-        {
-            copy.Offset(index - from) = (ushort)(Offset(index) - shift);
-        }
-
+        CopyOffsets(Offsets(from, until), copy.Offsets(0, until - from), HeaderBytes - StartOf(from));
         return copy;
     }
 
@@ -100,11 +126,8 @@ internal readonly struct PackedPage
         int size = Size + length + sizeof(ushort);
         Invariant.Require(size <= Capacity && (Count == 0 || size <= MaxBytes), $"{size} bytes in a page of {Capacity}");
         MoveTail(start, length);
-        for (int later = Count++; later > index; later--)
-        {
-            Offset(later) = (ushort)(Offset(later - 1) + length);
-        }
-
+        CopyOffsets(Offsets(index, Count), Offsets(index + 1, Count + 1), length);
+        Count++;
         Offset(index) = (ushort)start;
         MemoryMarshal.Write(_bytes.AsSpan(start), checked((ushort)key.Length));
         key.CopyTo(_bytes.AsSpan(start + sizeof(ushort)));
@@ -115,12 +138,39 @@ internal readonly struct PackedPage
     {
         int length = StartOf(index + 1) - Offset(index);
         MoveTail(StartOf(index + 1), -length);
-        int count = --Count;
-        for (int later = index; later < count; later++)
+        CopyOffsets(Offsets(index + 1, Count), Offsets(index, Count - 1), -length);
+        Count--;
+    }
+
+    /// <summary>Changes the length of a value, which is then yet to be written.</summary>
+    public void Resize(int index, int growth)
+    {
+        Invariant.Require(Size + growth <= Math.Min(Capacity, MaxBytes), $"{Size + growth} bytes in a page of {Capacity}");
+        MoveTail(StartOf(index + 1), growth);
+        CopyOffsets(Offsets(index + 1, Count), Offsets(index + 1, Count), growth);
+    }
+
+    /// <summary>Adds a distance to each offset. The two spans may overlap.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void CopyOffsets(ReadOnlySpan<ushort> source, Span<ushort> target, int distance)
+    {
+        source.CopyTo(target);
+        Span<Vector<ushort>> vectors = MemoryMarshal.Cast<ushort, Vector<ushort>>(target);
+        foreach (ref Vector<ushort> vector in vectors)
         {
-            Offset(later) = (ushort)(Offset(later + 1) - length);
+            vector += new Vector<ushort>((ushort)distance);
+        }
+
+        foreach (ref ushort offset in target[(vectors.Length * Vector<ushort>.Count)..])
+        {
+            offset += (ushort)distance;
         }
     }
+
+    /// <summary>Those of the records from one index up to another, the last first.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private Span<ushort> Offsets(int from, int until) =>
+        MemoryMarshal.Cast<byte, ushort>(_bytes.AsSpan(_bytes.Length - (until * sizeof(ushort)), (until - from) * sizeof(ushort)));
 
     private void MoveTail(int start, int distance)
     {

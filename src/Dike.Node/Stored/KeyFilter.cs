@@ -4,15 +4,19 @@ using Dike.Node.Packed;
 namespace Dike.Node.Stored;
 
 /// <summary>
-/// A Bloom filter of the keys that this process has written to a layer, with a part for each batch. Most lookups miss the upper layers, and
-/// the store takes microseconds to say so. Immutable.
+/// A Bloom filter of the keys that this process has written to a layer. Most lookups miss the upper layers, and the store takes
+/// microseconds to say so. It only gains keys, so a reader of an earlier version misses none.
 /// </summary>
-internal sealed class KeyFilter(ulong[][] parts)
+/// <param name="parts">Each has room for twice the keys of those before it, so a lookup reads few.</param>
+/// <param name="room">How many more keys the last part takes.</param>
+internal sealed class KeyFilter(ulong[][] parts, int room)
 {
     private const int KeysPerWord = 4;
-    private const int MostParts = 32;
 
-    public static KeyFilter Empty { get; } = new([]);
+    /// <summary>A filter may take the memory of so many write buffers.</summary>
+    private const int MostBatches = 4;
+
+    public static KeyFilter Empty { get; } = new([], 0);
 
     public bool MayHave(ReadOnlySpan<byte> key)
     {
@@ -29,16 +33,23 @@ internal sealed class KeyFilter(ulong[][] parts)
     }
 
     /// <summary>Null once the layer is too large for a filter in memory.</summary>
-    public KeyFilter? With(PackedMap batch)
+    public KeyFilter? With(PackedMap batch, int batchBytes)
     {
-        ulong[] part = new ulong[1 + (batch.Count / KeysPerWord)];
+        if (batch.Count > room)
+        {
+            int words = parts.Sum(part => part.Length);
+            int added = Math.Min(Math.Max(2 * words, 1 + (batch.Count / KeysPerWord)), (MostBatches * batchBytes / sizeof(ulong)) - words);
+            int addedRoom = added * KeysPerWord;
+            return addedRoom < batch.Count ? null : new KeyFilter([.. parts, new ulong[added]], addedRoom).With(batch, batchBytes);
+        }
+
         foreach (PackedRecord record in batch.From([]))
         {
             (uint word, ulong bits) = Probe(record.Key.Span);
-            part[word % (uint)part.Length] |= bits;
+            parts[^1][word % (uint)parts[^1].Length] |= bits;
         }
 
-        return parts.Length < MostParts ? new KeyFilter([.. parts, part]) : null;
+        return new KeyFilter(parts, room - batch.Count);
     }
 
     /// <summary>Five bits of one word. A shift uses the low six bits of its count.</summary>

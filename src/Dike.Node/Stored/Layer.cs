@@ -96,7 +96,7 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
         {
             _refusedBytes = buffer.Bytes;
             keys.Write(Place.Id, buffer.From([]), deletesEmpty: Place.Parent is null);
-            Place = Place with { Bytes = Place.Bytes + buffer.Bytes, Filter = Place.Filter?.With(buffer) };
+            Place = Place with { Bytes = Place.Bytes + buffer.Bytes, Filter = Place.Filter?.With(buffer, keys.Disk.BatchBytes) };
             (Buffer, _refusedBytes) = (new(), 0);
         }
     }
@@ -106,7 +106,7 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
     {
         var batch = new PackedMap();
         batch.Put(record.Key.Span, valueBytes: 0);
-        Place = Place with { Filter = Place.Filter?.With(batch) };
+        Place = Place with { Filter = Place.Filter?.With(batch, keys.Disk.BatchBytes) };
         try
         {
             keys.Write(Place.Id, [record], deletesEmpty: false);

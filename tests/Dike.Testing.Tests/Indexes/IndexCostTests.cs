@@ -56,6 +56,25 @@ public sealed class IndexCostTests
         }
     });
 
+    [Theory]
+    [InlineData(20, true)]
+    [InlineData(100, true)]
+    [InlineData(150, false)]
+    public Task KeysOfAPage_StayLive_IfItIsShort(int limit, bool staysLive) => DeployScript.RunAsync(1, async run =>
+    {
+        await run.RollAsync(machines => machines.Add<Wallet>().Add<Invoice>(ring => ring.Partitions = 1), run.Nodes);
+        await Task.WhenAll(Enumerable.Range(0, 150).Select(key => run.Client.Invoice($"{key}").SetAsync(new("acme", Stage.Open, default, null))));
+        await run.Cluster.SnapshotAndRestoreAsync(run.Nodes);
+        var states = run.Nodes[0].Replicas.Single(replica => replica.Description.Ring == nameof(Invoice)).Applier.States;
+        await run.Client.InvoicePartitions().ByStage("acme").UnlessAsync(Stage.Paid).ToKeyPageAsync(limit);
+        long imported = states.ImportedBytes;
+
+        await run.Client.InvoicePartitions().ByStage("acme").UnlessAsync(Stage.Paid).ToKeyPageAsync(limit);
+
+        Assert.True(imported > 0);
+        Assert.Equal(staysLive, states.ImportedBytes == imported);
+    });
+
     private static async Task<long> AllocatedAsync(Func<Task> work)
     {
         int thread = Environment.CurrentManagedThreadId;

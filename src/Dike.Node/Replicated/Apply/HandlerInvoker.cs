@@ -162,7 +162,7 @@ internal sealed class HandlerInvoker
         BeginQuery(call.Method, key, applied, utcTicks);
         try
         {
-            object? machine = isExpired ? null : _states.Find(key, caches: call.Scan is null or { Keys: not null });
+            object? machine = isExpired ? null : _states.Find(key, caches: Scans.KeepsLive(call.Scan));
             return Query(machine, call.Method, call.Arguments.Span, applied);
         }
         catch (Exception exception) when (HandlerFailure.IsOfTheProcess(exception))

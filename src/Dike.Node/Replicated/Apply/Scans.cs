@@ -15,6 +15,12 @@ internal static class Scans
     public const int PageBytes = 32 << 10;
     public const int ImportBytes = 1 << 20;
 
+    /// <summary>Callers come back to the keys of a short page. Longer pages are of passes that would displace the busy keys.</summary>
+    private const int MostLivePageKeys = 100;
+
+    /// <summary>Whether the keys that a query reads count as used, and may stay live.</summary>
+    public static bool KeepsLive(Scan? scan) => scan is null or { Keys: not null } or { Index: not null, Limit: <= MostLivePageKeys + 1 };
+
     public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
     {
         var output = new ArrayBufferWriter<byte>();
