@@ -21,6 +21,8 @@ internal static class RecoveryRows
     private static readonly Side Timeout =
         new("Election timeout", _ => Task.FromResult(new DikeNodeOptions().ElectionTimeout.TotalSeconds));
 
+    private static readonly Side RealStart = new(Side.Client, RestartAsync);
+
     public static Row[] All { get; } =
     [
         Late(Restore, new(Side.Client, rig => rig.RestoreAsync(async nodes =>
@@ -35,11 +37,11 @@ internal static class RecoveryRows
             await using DikeTestCluster cluster = await DikeTestCluster.StartFromBackupAsync(rig.BackupPath, Rig.TestOptions);
             await rig.CheckAsync(cluster.Client, Calls.Count);
         })), PgRestore),
-        Late("start", new(Side.Client, RestartAsync), new("Empty cluster", rig => Task.FromResult(rig.EmptyStartSeconds))),
+        Late("start", RealStart, new("Empty cluster", rig => Task.FromResult(rig.EmptyStartSeconds))),
+        Late("start", new(Side.Test, RestartTestClusterAsync), RealStart),
         Late("failover", new(Side.Client, FailOverAsync), Timeout) with { IsPerKey = false },
 
-        // These leave the node processes alone.
-        new("start", new(Side.Test, RestartTestClusterAsync), new("Empty test cluster", StartTestClusterAsync)) { IsPerKey = true },
+        // It leaves the node processes alone.
         new("failover", new(Side.Test, FailOverTestClusterAsync), Timeout),
     ];
 
@@ -63,21 +65,17 @@ internal static class RecoveryRows
         return seconds;
     }
 
-    private static Task<double> StartTestClusterAsync(Rig rig) => Rig.TimeAsync(async () =>
-    {
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(Rig.TestOptions);
-        Rig.Require(await cluster.Client.ItemPartitions().ByRank().CountAsync(rig.Token), 0, "keys in a new cluster");
-    });
-
     private static async Task<double> RestartTestClusterAsync(Rig rig)
     {
         DikeTestCluster cluster = await rig.TestClusterAsync();
         await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
-        return await Rig.TimeAsync(async () =>
+        double seconds = await Rig.TimeAsync(async () =>
         {
             await Task.WhenAll(cluster.Nodes.Select(node => node.RestartAsync()));
             await rig.CheckAsync(cluster.Client, Calls.Count);
         });
+        await rig.EndTestClusterAsync();
+        return seconds;
     }
 
     private static async Task<double> FailOverTestClusterAsync(Rig rig)
