@@ -17,6 +17,8 @@ env:
 jobs:
   build:
     runs-on: ubuntu-latest
+    # The native tools need the glibc that they were linked with.
+    container: buildpack-deps:bookworm
     timeout-minutes: 60
     permissions:
       contents: read
@@ -35,6 +37,7 @@ jobs:
           DikeDocsUrl: ${{ steps.pages.outputs.base_url }}
         run: |
           .ci/release "$GITHUB_REF_NAME" artifacts/packages
+          .ci/tools artifacts/packages
           .ci/site artifacts/site
       - uses: actions/upload-artifact@v6
         with:

@@ -12,6 +12,7 @@ namespace Dike.Cli.Export;
 internal sealed class ExportJob(Terminal terminal, string ring, string? path, ICsvFormat? csv, CancellationToken cancellationToken)
 {
     private const int FileBufferChars = 32 << 10;
+    private const int ChunkBytes = 64 << 10;
 
     /// <summary>For the values of a query.</summary>
     public WaivedChecks Waived { get; init; } = WaivedChecks.None;
@@ -43,15 +44,45 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, IC
         ContractLine query = machine.Find(name, mustBeQuery: true);
         byte[] arguments = new CallArguments(machine.Schema, terminal.Error) { Waived = Waived }.Encode(query, new CallWords(values, allowsNames));
         Layout layout = new LayoutReader(machine.Schema, machine.Schema).Result(query);
-        return await WriteAsync(async rows =>
+        IAsyncEnumerable<(string Key, byte[] Value)> results = machine.Open("*").Ring
+            .ReadKeysAsync(PublishedMachine.ContractOf(query), arguments, CallJob.WriteRaw, CallJob.ReadRaw, cancellationToken);
+        return await WriteAsync(rows => WriteResultsAsync(results, layout, rows));
+    }
+
+    /// <summary>Writes each chunk on another thread, so that the node reads the next one meanwhile.</summary>
+    private static async Task WriteResultsAsync(IAsyncEnumerable<(string Key, byte[] Value)> results, Layout layout, RowWriter rows)
+    {
+        rows.Begin([layout]);
+        Task writing = Task.CompletedTask;
+        List<(string Key, byte[] Value)> chunk = [];
+        long bytes = 0;
+        try
         {
-            rows.Begin([layout]);
-            await foreach ((string key, byte[] value) in machine.Open("*").Ring
-                .ReadKeysAsync(PublishedMachine.ContractOf(query), arguments, CallJob.WriteRaw, CallJob.ReadRaw, cancellationToken))
+            await foreach ((string key, byte[] value) in results)
             {
-                rows.Write(key, layout, value);
+                chunk.Add((key, value));
+                bytes += key.Length + value.Length;
+                if (bytes >= ChunkBytes)
+                {
+                    await PassOnAsync();
+                }
             }
-        });
+
+            await PassOnAsync();
+        }
+        finally
+        {
+            await writing;
+        }
+
+        async Task PassOnAsync()
+        {
+            await writing;
+            List<(string Key, byte[] Value)> full = chunk;
+            writing = Task.Run(() => full.ForEach(result => rows.Write(result.Key, layout, result.Value)));
+            chunk = [];
+            bytes = 0;
+        }
     }
 
     private async Task<int> WriteAsync(Func<RowWriter, Task> fill)

@@ -30,8 +30,11 @@ internal static class SqlProcess
     public static string? Find()
     {
         string name = OperatingSystem.IsWindows() ? "dike-sql.exe" : "dike-sql";
-        string?[] folders =
-            [Path.GetDirectoryName(Environment.ProcessPath), .. Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? []];
+
+        // A native tool is installed as a link. Only the name by which it was started tells the folder of that link.
+        string? started = Path.GetDirectoryName(Environment.GetCommandLineArgs()[0]) is { Length: > 0 } typed ? Path.GetFullPath(typed) : null;
+        string[] paths = Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? [];
+        string?[] folders = [Path.GetDirectoryName(Environment.ProcessPath), started, .. paths];
         return folders.Where(Path.IsPathRooted).Select(folder => Path.Join(folder, name)).FirstOrDefault(File.Exists);
     }
 

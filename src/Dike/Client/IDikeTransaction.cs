@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Diagnostics.CodeAnalysis;
 
 namespace Dike;
 
@@ -16,6 +17,7 @@ public interface IDikeTransaction
     /// <returns>The typed client.</returns>
     /// <exception cref="ArgumentException"><paramref name="key"/> is not a legal key.</exception>
     [EditorBrowsable(EditorBrowsableState.Advanced)]
+    [UnconditionalSuppressMessage("Trimming", "IL2091", Justification = "Only the constructor of a contract reads the methods of its client.")]
     TClient Get<TClient>(ClientContract<TClient> contract, string key, string? ring = null)
         where TClient : class;
 }

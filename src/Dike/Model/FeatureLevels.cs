@@ -140,6 +140,9 @@ internal static class FeatureLevels
     /// <summary>A node answers a look-up that has filters, and finds the owner of a unique value in one call. Only that node needs it.</summary>
     public const int CombinedLookUps = 8;
 
+    /// <summary>A leader logs how often an effect without a limit of attempts has failed.</summary>
+    public const int SavedAttempts = 8;
+
     /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
     public const int Floor = Splits;
 
