@@ -19,6 +19,8 @@ internal sealed class ChildProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
+    public TimeSpan ProcessorTime => _process.HasExited ? TimeSpan.Zero : _process.TotalProcessorTime;
+
     /// <summary>Starts it.</summary>
     /// <param name="name">How messages call it.</param>
     /// <param name="arguments">The verb and its arguments.</param>

@@ -89,6 +89,7 @@ internal sealed class FeatureRun(Row[] rows, PostgresPeer postgres, string? tool
     {
         try
         {
+            await rig.SettleAsync();
             return await side.TimeAsync(rig).WaitAsync(Patience + TimeSpan.FromSeconds(rig.Seconds), token);
         }
         catch (Exception error) when (!token.IsCancellationRequested)

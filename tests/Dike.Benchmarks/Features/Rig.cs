@@ -55,10 +55,18 @@ internal sealed class Rig(PostgresPeer postgres, bool isOnDisk, string? tools, C
     public async Task<WebCluster> NodesAsync()
     {
         WebCluster nodes = _nodes is null || _keys > Input.Keys ? await EmptyNodesAsync() : _nodes;
-        await FillAsync(nodes.Client, _keys);
-        _keys = Input.Keys;
+        if (_keys < Input.Keys)
+        {
+            await FillAsync(nodes.Client, _keys);
+            _keys = Input.Keys;
+            await nodes.SettleAsync();
+        }
+
         return nodes;
     }
+
+    /// <inheritdoc cref="WebCluster.SettleAsync"/>
+    public Task SettleAsync() => _nodes?.SettleAsync() ?? Task.CompletedTask;
 
     /// <summary>Replaces the node processes with new ones, and times a restore of the input into them.</summary>
     public async Task<double> RestoreAsync(Func<WebCluster, Task> restore)

@@ -6,6 +6,10 @@ namespace Dike.Benchmarks.Features;
 /// <summary>Three processes of <see cref="WebNodeRole"/>, and a client outside them.</summary>
 internal sealed class WebCluster(string directory, bool isOnDisk, CancellationToken token) : IAsyncDisposable
 {
+    private const int SettlingPollMs = 100;
+    private const int MostSettlingPolls = 300;
+    private const int IdleMsPerPoll = 30;
+
     private static readonly TimeSpan Limit = TimeSpan.FromHours(1);
 
     private readonly string[] _addresses = [.. Enumerable.Range(0, 20).Select(_ => KilledCluster.FreeAddress()).Distinct().Take(3)];
@@ -41,11 +45,28 @@ internal sealed class WebCluster(string directory, bool isOnDisk, CancellationTo
 
     public async Task<ChildProcess> LeadingProcessAsync() => _nodes[await LeaderAsync()];
 
+    /// <summary>Waits for the snapshots and compactions of earlier writes, or the next row would pay for them.</summary>
+    public async Task SettleAsync()
+    {
+        for (int polls = MostSettlingPolls; polls > 0; polls--)
+        {
+            double before = BusyMs();
+            await Task.Delay(SettlingPollMs, token);
+            if (BusyMs() - before <= IdleMsPerPoll)
+            {
+                return;
+            }
+        }
+
+        double BusyMs() => _nodes.Sum(node => node.ProcessorTime.TotalMilliseconds);
+    }
+
     public async Task KillAllAsync()
     {
         await (_client?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _processes.DisposeAsync();
         (_processes, _client) = (new(Limit), null);
+        _nodes = [];
     }
 
     public async ValueTask DisposeAsync()
