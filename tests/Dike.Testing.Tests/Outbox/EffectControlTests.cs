@@ -59,6 +59,21 @@ public sealed class EffectControlTests
     });
 
     [Fact]
+    public Task PausedEffect_ShowsItsAttempts_UnderANewLeader() => RunAsync(3, Exporters, async (run, office) =>
+    {
+        office.Serve = Down;
+        await run.Client.Exporter("key").StartBeatingAsync();
+        await run.Cluster.UntilAsync("the attempts", () => office.Calls.Count >= 3);
+        await run.WaitAsync(0.5);
+        await run.Client.Admin.PauseEffectsAsync();
+
+        await BreakAsync(run, "snapshot");
+
+        DikeOutboxEntry effect = Assert.Single((await run.Client.Admin.GetOutboxAsync()).Entries);
+        Assert.Equal(3, effect.Attempts);
+    });
+
+    [Fact]
     public void SavedAttempts_KeepTheirBytes()
     {
         var entry = new SaveAttempts(1, Guid.AllBitsSet, 2);

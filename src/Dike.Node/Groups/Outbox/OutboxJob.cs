@@ -33,12 +33,24 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
             || (!term.IsIdle && term.Results.Error is null) ? 0
         : term.Effects.NextDueMs;
 
-    /// <summary>How often this leader has tried a pending item, and its last error.</summary>
-    public (int Attempts, string? Error) Describe(OutboxItem item) => item.Failure is not null || Current is not { } term ? (0, item.Failure)
-        : item.Kind == WorkKind.Message ? term.Router.Describe(item)
-        : item.Kind == WorkKind.Wait ? default
-        : term.Effects.Describe(item) is { Attempts: > 0 } or { Error: not null } ? term.Effects.Describe(item)
-        : (0, term.Results.ErrorOf(item.Method));
+    /// <summary>How often a pending item was tried, and its last error under this leader.</summary>
+    public (int Attempts, string? Error) Describe(OutboxItem item)
+    {
+        if (item.Failure is not null || item.Kind == WorkKind.Wait)
+        {
+            return (0, item.Failure);
+        }
+
+        if (item.Kind == WorkKind.Message)
+        {
+            return Current?.Router.Describe(item) ?? default;
+        }
+
+        // A new leader has no schedule while effects are paused.
+        (int attempts, string? error) = Current?.Effects.Describe(item) ?? default;
+        error ??= attempts == 0 ? Current?.Results.ErrorOf(item.Method) : null;
+        return (Math.Max(attempts, item.Control?.Attempts ?? 0), error);
+    }
 
     /// <summary>How the attempts of a key's pending effects stand.</summary>
     public AttemptReport[] ReportOn(string key) => Current is { } term
