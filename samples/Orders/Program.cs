@@ -7,6 +7,9 @@ try
 {
     var options = new DikeNodeOptions { Node = { Name = "orders", Listen = "127.0.0.1:0", DataDirectory = data.FullName } };
     options.StateMachines.AddOrderEntry();
+
+    // The first call waits for the rings to start, which can take a while on a busy machine.
+    options.Client.Timeout = TimeSpan.FromMinutes(1);
     await using DikeNode node = await DikeNode.StartAsync(options);
     var scale = new Scale(Warehouses: 2, Percent: 1);
     await Population.LoadAsync(node.Client, scale);
