@@ -31,10 +31,12 @@ internal static class SqlProcess
     {
         string name = OperatingSystem.IsWindows() ? "dike-sql.exe" : "dike-sql";
 
-        // A native tool is installed as a link. Only the name by which it was started tells the folder of that link.
-        string? started = Path.GetDirectoryName(Environment.GetCommandLineArgs()[0]) is { Length: > 0 } typed ? Path.GetFullPath(typed) : null;
+        // A native tool is installed as a link into the folder .store, which is beside the other tools.
+        string program = Environment.ProcessPath ?? "";
+        int store = program.LastIndexOf("/.store/", StringComparison.Ordinal);
+        string? beside = store < 0 ? Path.GetDirectoryName(program) : program[..(store + 1)];
         string[] paths = Environment.GetEnvironmentVariable("PATH")?.Split(Path.PathSeparator) ?? [];
-        string?[] folders = [Path.GetDirectoryName(Environment.ProcessPath), started, .. paths];
+        string?[] folders = [beside, .. paths];
         return folders.Where(Path.IsPathRooted).Select(folder => Path.Join(folder, name)).FirstOrDefault(File.Exists);
     }
 
