@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
@@ -11,6 +12,10 @@ namespace Dike.Cli;
 internal sealed class Terminal
 {
     private const int PlainWidth = 120;
+    private const int PipeBufferChars = 16 << 10;
+
+    /// <summary>EPIPE, on Linux and macOS.</summary>
+    private const int BrokenPipe = 32;
 
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
@@ -31,7 +36,10 @@ internal sealed class Terminal
     public TextWriter Output { get; }
 
     /// <summary>Results without an end. Outside Windows, a write fails once a pipe's reader has left, which <see cref="Output"/> hides.</summary>
-    public TextWriter Lines => field ??= (IsOfProcess ? OpenPipe() : null) ?? Output;
+    public TextWriter Lines => field ??= new PlainTextWriter(LongData);
+
+    /// <summary>The same for <see cref="Data"/>.</summary>
+    public TextWriter LongData => field ??= (IsOfProcess ? OpenPipe() : null) ?? Data;
 
     /// <summary>Results that a file or pipe must get unchanged, with their control characters.</summary>
     public TextWriter Data { get; }
@@ -78,9 +86,12 @@ internal sealed class Terminal
     public void WriteReport(bool asJson, string json, IEnumerable<string> lines) =>
         Output.WriteLine(asJson ? json : string.Join(Output.NewLine, lines.Select(line => PlainText.Escape(line))));
 
-    private static PlainTextWriter? OpenPipe()
+    /// <summary>Whether a write has failed because the reader of the pipe has left.</summary>
+    public static bool IsClosedPipe(Exception error) => error is IOException { HResult: BrokenPipe };
+
+    private static StreamWriter? OpenPipe()
     {
-        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected)
+        if (OperatingSystem.IsWindows() || !Console.IsOutputRedirected || IsOutputNonBlocking())
         {
             return null;
         }
@@ -88,9 +99,20 @@ internal sealed class Terminal
 #pragma warning disable CA2000 // Standard output stays open until the process ends.
         // In a file, a FileStream would keep its own position, and overwrite what others write there.
         var stream = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
-        return stream.CanSeek ? null : new PlainTextWriter(new StreamWriter(stream, Utf8) { AutoFlush = true });
+        return stream.CanSeek ? null : new StreamWriter(stream, Utf8, PipeBufferChars) { AutoFlush = true };
 #pragma warning restore CA2000
     }
+
+    /// <summary>Another process may have set this. A FileStream would then fail at a full pipe, where the console's stream waits.</summary>
+    private static bool IsOutputNonBlocking()
+    {
+        const int GetFlags = 3;
+        int nonBlocking = OperatingSystem.IsLinux() ? 0x800 : 0x4;
+        return (Control(1, GetFlags) & nonBlocking) != 0;
+    }
+
+    [DllImport("libc", EntryPoint = "fcntl")]
+    private static extern int Control(int descriptor, int command);
 
     private static IAnsiConsole ConsoleOver(TextWriter writer, bool isSeen)
     {

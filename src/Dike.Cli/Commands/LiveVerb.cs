@@ -6,9 +6,6 @@ namespace Dike.Cli.Commands;
 /// <summary>Makes a verb that prints lines about a ring until they end, it has enough, its reader leaves, or it is interrupted.</summary>
 internal static class LiveVerb
 {
-    /// <summary>EPIPE, on Linux and macOS.</summary>
-    private const int BrokenPipe = 32;
-
     public static Command Printing(
         this Command command, Terminal terminal, Func<ParseResult, PublishedMachine, CancellationToken, IAsyncEnumerable<string>> read)
     {
@@ -45,7 +42,7 @@ internal static class LiveVerb
             await terminal.Error.WriteLineAsync($"{PlainText.Escape(error.Message)}\nTo start over, leave out --cursor, or give --from-now.");
             return ExitCode.Failed;
         }
-        catch (Exception error) when (error is OperationCanceledException or IOException { HResult: BrokenPipe })
+        catch (Exception error) when (error is OperationCanceledException || Terminal.IsClosedPipe(error))
         {
             // These are the usual ways to end it.
         }

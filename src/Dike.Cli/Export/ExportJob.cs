@@ -46,7 +46,14 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, IC
         Layout layout = new LayoutReader(machine.Schema, machine.Schema).Result(query);
         IAsyncEnumerable<(string Key, byte[] Value)> results = machine.Open("*").Ring
             .ReadKeysAsync(PublishedMachine.ContractOf(query), arguments, CallJob.WriteRaw, CallJob.ReadRaw, cancellationToken);
-        return await WriteAsync(rows => WriteResultsAsync(results, layout, rows));
+        try
+        {
+            return await WriteAsync(rows => WriteResultsAsync(results, layout, rows));
+        }
+        catch (PartitionsFailedException error) when (error.Errors.Values.OfType<CommandRejectedException>().FirstOrDefault() is { } rejected)
+        {
+            throw new InvalidDataException($"{rejected.Message} To leave such keys out, give --skip-rejected.", error);
+        }
     }
 
     /// <summary>Writes each chunk on another thread, so that the node reads the next one meanwhile.</summary>
@@ -88,13 +95,26 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, IC
     private async Task<int> WriteAsync(Func<RowWriter, Task> fill)
     {
         long count = 0;
-        await (path is null ? FillAsync(terminal.Data) : NewFile.WriteAsync(path, async file =>
+        await (path is null ? FillOutputAsync() : NewFile.WriteAsync(path, async file =>
         {
             await using var text = new StreamWriter(file, bufferSize: FileBufferChars, leaveOpen: true);
             await FillAsync(text);
         }));
         await terminal.Error.WriteLineAsync(FormattableString.Invariant($"Rows exported: {count:N0}."));
         return ExitCode.Done;
+
+        async Task FillOutputAsync()
+        {
+            try
+            {
+                // A reader that has stalled blocks the write, and an interrupt must not wait for it.
+                await Task.Run(() => FillAsync(terminal.LongData), cancellationToken).WaitAsync(cancellationToken);
+            }
+            catch (IOException error) when (Terminal.IsClosedPipe(error))
+            {
+                throw new IOException("The reader of the output has left, so the export is incomplete.", error);
+            }
+        }
 
         async Task FillAsync(TextWriter output)
         {

@@ -127,6 +127,26 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
     }
 
     [SlowFact]
+    public async Task ClosedPipe_FailsAnExport()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows hides a closed pipe.");
+        string[] arguments = [typeof(Terminal).Assembly.Location, "export", "Kiosk", .. node.As("ops")];
+        var start = new ProcessStartInfo("sh", ["-c", "read closed; exec dotnet \"$@\"", "sh", .. arguments])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        using Process tool = Process.Start(start)!;
+        tool.StandardOutput.Close();
+        tool.StandardInput.Close();
+
+        Assert.Contains("the export is incomplete", await tool.StandardError.ReadToEndAsync(Token), StringComparison.Ordinal);
+        await tool.WaitForExitAsync(Token);
+        Assert.Equal(ExitCode.Failed, tool.ExitCode);
+    }
+
+    [SlowFact]
     public async Task FailingConsumer_ShowsInListStatusAndMetrics_AndTakesOrders()
     {
         await node.Client.Admin.CreateRingAsync("Kiosk", 1, 1, "stuck", Token);

@@ -40,6 +40,31 @@ public sealed class ExportTests : ImportTest
     }
 
     [Fact]
+    public async Task RejectingQuery_NamesTheKeyAndTheOption()
+    {
+        await Cluster.Client.Patron("ann").RegisterAsync(new("Ann", null), Token);
+        var job = new ExportJob(new(TextWriter.Null, TextWriter.Null, isOutputSeen: false, isErrorSeen: false), "patron", null, null, Token);
+
+        var error = await Assert.ThrowsAsync<InvalidDataException>(() => job.QueryAsync(Cluster.Client, "proof", [], skipsRejected: false));
+
+        Assert.Matches("no-proof.*'ann'.*--skip-rejected", error.Message);
+    }
+
+    [Fact]
+    public async Task StalledReader_DoesNotHoldUpAnInterrupt()
+    {
+        await Cluster.Client.Patron("ann").RegisterAsync(new("Ann", null), Token);
+        using var interrupt = new CancellationTokenSource();
+        using var output = new StalledWriter(interrupt);
+        var terminal = new Terminal(output, TextWriter.Null, isOutputSeen: false, isErrorSeen: false);
+        var job = new ExportJob(terminal, "patron", null, null, interrupt.Token);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => job.QueryAsync(Cluster.Client, "card", [], skipsRejected: false));
+
+        Assert.False(output.HasReturned);
+    }
+
+    [Fact]
     public void Csv_ProtectsOnlyWhatASpreadsheetWouldChange()
     {
         Assert.All(Guarded, text => Assert.Equal("'" + text, CsvCells.OfText(text).Trim('"')));
@@ -72,5 +97,26 @@ public sealed class ExportTests : ImportTest
         JsonElement expected = JsonElement.Parse("""{"key":"ann","card":null,"trail":"1 ","isBlocked":false}""");
         Assert.True(JsonElement.DeepEquals(expected, JsonElement.Parse(cli.Output)), cli.Output);
         Assert.Equal(2, Directory.GetFiles(cli.Directory).Length);
+    }
+
+    /// <summary>Has the export interrupted at its first write, which then blocks until the writer is disposed.</summary>
+    private sealed class StalledWriter(CancellationTokenSource interrupt) : StringWriter
+    {
+        private readonly TaskCompletionSource _disposed = new();
+
+        public bool HasReturned { get; private set; }
+
+        public override void Write(string? value)
+        {
+            _ = interrupt.CancelAsync();
+            _disposed.Task.Wait(TimeSpan.FromMinutes(1));
+            HasReturned = true;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            _disposed.TrySetResult();
+            base.Dispose(disposing);
+        }
     }
 }

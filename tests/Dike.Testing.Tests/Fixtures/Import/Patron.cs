@@ -51,4 +51,7 @@ public sealed partial class Patron
 
     [Query]
     public string Trail() => _trail;
+
+    [Query]
+    public Reply<string> Proof() => _trail.Length > 1_000 ? _trail : Reply.Reject<string>("no-proof");
 }
