@@ -51,7 +51,7 @@ internal sealed class WebCluster(string directory, bool isOnDisk, CancellationTo
         for (int polls = MostSettlingPolls; polls > 0; polls--)
         {
             double before = BusyMs();
-            await Task.Delay(SettlingPollMs, token);
+            await KilledCluster.PassAsync(SettlingPollMs, token);
             if (BusyMs() - before <= IdleMsPerPoll)
             {
                 return;
