@@ -44,7 +44,7 @@ publish shop/renamed-field 's/bool Read() => _value > 0/long Read() => _value/; 
 
 for image in hook/kubectl hook/dike; do
     mkdir -p "$images/$image/bin"
-    ln -sf "$(command -v bash)" "$(command -v kubectl)" "$(command -v sleep)" "$images/$image/bin"
+    ln -sf $(command -v bash kubectl sleep base64 gzip) "$images/$image/bin"
 done
 cp -rT src/Dike.Cli/bin/Debug/net10.0 "$images/hook/dike/tool"
 launcher hook/dike dike "$images/hook/dike/tool/Dike.Cli.dll"

@@ -6,7 +6,7 @@ with_stand_ins() {
     python=$(python3 -c 'import sys; print(sys.executable)')
     mkdir -p "$images"/{app/{1,crashes},hook/kubectl}/bin
     cp -r "$root/src/Dike.Templates/content/chart" "$images"
-    ln -s "$(command -v bash)" "$(command -v kubectl)" "$(command -v sleep)" "$images/hook/kubectl/bin"
+    ln -s $(command -v bash kubectl sleep base64 gzip) "$images/hook/kubectl/bin"
     printf '#!/bin/sh\nexec "%s" "%s"\n' "$python" "$root/tests/Kubernetes/stand_in.py" >"$images/app/1/bin/entrypoint"
     printf '#!/bin/sh\nexit 1\n' >"$images/app/crashes/bin/entrypoint"
     chmod +x "$images"/app/*/bin/entrypoint
@@ -19,6 +19,8 @@ follow() {
     advice=$(grep -m 1 "^  $2" "$scratch/pod-$release-$1.log") || fail "The log of $1 advises no '$2'."
     bash -c "$advice" >"$scratch/advice.log" 2>&1 || fail "This advice has failed: $advice"
 }
+
+last_revision_is() { helm history "$release" --max 1 -o json | grep -qF "\"status\":\"$1\""; }
 
 rendered() {
     helm template "$release" "$images/chart" --set image=app:1,hookImage=hook:kubectl |
@@ -48,6 +50,7 @@ check_repeated_failure() {
         if upgrade --set image=app:crashes; then fail "Helm accepted a build that crashes."; fi
     done
     follow rollout "helm rollback"
+    last_revision_is deployed || fail "The rollback is not recorded as a success."
     expect_images app:1 app:1 app:1
 }
 
@@ -68,18 +71,17 @@ check_evicted_hook() {
 }
 
 check_failed_rollbacks() {
-    echo "After a rollback has timed out, the advised command lets an upgrade run."
+    echo "After a rollback has timed out, an upgrade runs."
     kubectl patch pod app-2 -p '{"metadata": {"finalizers": ["example.com/never-ends"]}}' >/dev/null
-    : >"$scratch/pod-app-rollout.log"
-    if helm rollback app --wait --timeout 15s >"$scratch/helm.log" 2>&1; then fail "The rollback has not waited for the pods."; fi
+    if helm rollback app --wait --timeout 30s >"$scratch/helm.log" 2>&1; then fail "The rollback has not waited for the pods."; fi
+    eventually last_revision_is failed
     kubectl patch pod app-2 -p '{"metadata": {"finalizers": null}}' >/dev/null
-    follow rollout "kubectl delete secret"
     upgrade --set replicas=4 || fail "The rollback has blocked an upgrade."
 
     echo "So it does after a rollback has lacked the tool to drain a node."
     if rollback 1; then fail "Helm scaled down without a drain."; fi
     logged drain "lacks the dike tool"
-    follow drain "kubectl delete secret"
+    last_revision_is failed || fail "The failed rollback is not recorded as such."
     upgrade || fail "The rollback has blocked an upgrade."
     expect_images app:1 app:1 app:1 app:1
 }

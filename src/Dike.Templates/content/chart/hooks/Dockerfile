@@ -13,7 +13,7 @@ RUN --mount=from=feed,target=/feed \
     dotnet tool install Dike.Cli --version "${DIKE_VERSION:?Pass it with --build-arg.}" --add-source /feed --tool-path /opt/dike \
     && chmod -R a+rX /opt/dike
 
-# This image has bash.
+# This image has bash, base64 and gzip.
 FROM mcr.microsoft.com/dotnet/runtime:10.0
 COPY --from=kubectl /bin/kubectl /usr/local/bin/kubectl
 COPY --from=tool /opt/dike /opt/dike

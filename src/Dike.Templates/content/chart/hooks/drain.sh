@@ -1,5 +1,7 @@
 # Runs before Helm changes anything. Drains the nodes that a lower replica count will stop.
 # It reads the live count, because a rollback reuses the hooks that were rendered for its revision.
+# An upgrade would replace this hook, and a waiting Helm would take that for the end of the drain. So the release stays pending until then.
+trap presume_rollback_failed EXIT
 live=$(kube get statefulset "$NAME" --ignore-not-found -o jsonpath='{.spec.replicas}')
 if ((${live:-0} <= REPLICAS)); then
     exit 0

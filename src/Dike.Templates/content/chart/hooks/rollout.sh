@@ -136,6 +136,7 @@ settle_drained() {
     done
 }
 
+presume_rollback_failed
 while true; do
     state=$(kube get statefulset "$NAME" -o jsonpath='{.spec.replicas},{.metadata.generation},{.status.observedGeneration},{.status.updateRevision}')
     IFS=, read -r replicas generation observed wanted <<<"$state"

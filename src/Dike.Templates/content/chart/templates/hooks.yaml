@@ -17,6 +17,11 @@
 {{- $claims = append $claims (printf "data-%s-%d" $name .) }}
 {{- end }}
 {{- end }}
+{{- /* A rollback runs the hooks of an earlier revision, under a later number. */}}
+{{- $records := list }}
+{{- range untilStep (add1 .Release.Revision | int) (add .Release.Revision 101 | int) 1 }}
+{{- $records = append $records (printf "sh.helm.release.v1.%s.v%d" $name .) }}
+{{- end }}
 {{- /* The permissions are hooks too, so they exist only while a hook runs. */}}
 {{- $access := dict "helm.sh/hook" (printf "pre-install,%s,%s" $events.drain $events.rollout) "helm.sh/hook-weight" "-2" }}
 {{- $_ := set $access "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
@@ -38,6 +43,7 @@ rules:
   - { apiGroups: [""], resources: [pods], verbs: [delete], resourceNames: {{ toJson $pods }} }
   - { apiGroups: [""], resources: [pods/eviction], verbs: [create], resourceNames: {{ toJson $pods }} }
   - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch, delete], resourceNames: {{ toJson $claims }} }
+  - { apiGroups: [""], resources: [secrets], verbs: [get, patch], resourceNames: {{ toJson $records }} }
   {{- if $createsSecret }}
   - { apiGroups: [""], resources: [secrets], verbs: [create] }
   {{- end }}
@@ -95,6 +101,7 @@ spec:
             - { name: NAMESPACE, value: {{ $.Release.Namespace | quote }} }
             - { name: REPLICAS, value: {{ $.Values.replicas | quote }} }
             - { name: SEEDS, value: {{ include "dike.seeds" $ | quote }} }
+            - { name: RECORDS, value: {{ join " " $records | quote }} }
             {{- if and $secret $usesTls (ne $job "secret") }}
             - name: DIKE_SECRET
               valueFrom:
