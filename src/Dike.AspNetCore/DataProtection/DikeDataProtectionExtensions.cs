@@ -1,10 +1,12 @@
 using Dike.AspNetCore.DataProtection;
 using Dike.Hosting;
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.Infrastructure;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -32,8 +34,20 @@ public static class DikeDataProtectionExtensions
                 options.XmlRepository = repository;
             }
         });
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<CookieAuthenticationOptions>, GuardEachScheme>());
         KeyLoader.AddTo(services);
         return builder;
+    }
+
+    private sealed class GuardEachScheme(IServiceProvider services) : IPostConfigureOptions<CookieAuthenticationOptions>
+    {
+        public void PostConfigure(string? name, CookieAuthenticationOptions options)
+        {
+            if (KeyRepository.Of(services) is { } repository)
+            {
+                options.CookieManager = new CookieGuard(options.CookieManager ?? new ChunkingCookieManager(), repository);
+            }
+        }
     }
 
     /// <summary>The framework's default is the content root, which differs between the folders of two hosts or two builds.</summary>

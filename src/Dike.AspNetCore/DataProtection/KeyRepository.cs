@@ -50,6 +50,15 @@ internal sealed class KeyRepository(IDikeClient client, IOptions<DataProtectionO
         StoreAsync(element.ToString(SaveOptions.DisableFormatting), seenLength).GetAwaiter().GetResult();
     }
 
+    /// <exception cref="DikeUnavailableException">The host has never read the ring, and cannot now.</exception>
+    public void EnsureRead()
+    {
+        if (_copy is null)
+        {
+            ReadOrFail();
+        }
+    }
+
     /// <summary>Without a quorum it takes what any replica has, or else what this host has read before.</summary>
     /// <exception cref="DikeException">The host has never read the ring, and cannot now.</exception>
     public async Task<string> ReadAsync(CancellationToken cancellationToken)

@@ -84,11 +84,13 @@ internal sealed class CookieHosts : IAsyncDisposable
         return cookie!;
     }
 
-    public async Task<bool> AcceptsAsync(int host, string cookie)
+    public async Task<bool> AcceptsAsync(int host, string cookie) => await StatusAsync(host, cookie) == HttpStatusCode.OK;
+
+    public async Task<HttpStatusCode> StatusAsync(int host, string cookie)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, "/me") { Headers = { { "Cookie", cookie } } };
         using HttpResponseMessage response = await _apps[host]!.GetTestClient().SendAsync(request);
-        return response.StatusCode == HttpStatusCode.OK;
+        return response.StatusCode;
     }
 
     public async ValueTask DisposeAsync()
@@ -123,7 +125,7 @@ internal sealed class CookieHosts : IAsyncDisposable
             builder.Services.AddDikeNode(dike => dike.AddDataProtectionKeys());
         }
 
-        builder.Services.AddAuthorization().AddAuthentication().AddCookie();
+        builder.Services.AddDikeProblemDetails().AddAuthorization().AddAuthentication().AddCookie();
         WebApplication app = builder.Build();
         app.UseAuthentication().UseAuthorization();
         app.MapGet("/login", () => Results.SignIn(new(new ClaimsIdentity([new Claim(ClaimTypes.Name, "ann")], "test"))));

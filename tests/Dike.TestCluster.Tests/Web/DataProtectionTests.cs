@@ -44,6 +44,23 @@ public sealed class DataProtectionTests
         Assert.DoesNotContain(hosts.Log.Lines, line => line.Contains(secret, StringComparison.Ordinal));
     }
 
+    [SlowFact]
+    public async Task HostWithoutItsKeys_AnswersACookieWith503_AndAcceptsItOnceItHasThem()
+    {
+        await using var hosts = new CookieHosts();
+        await hosts.StartAsync(Build.PersistsKeys, All);
+        await hosts.SettleAsync(rings: 2);
+        string cookie = await hosts.SignInAsync(0);
+        await Task.WhenAll(All.Select(hosts.StopAsync));
+
+        await hosts.StartAsync(Build.PersistsKeys, 0);
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, await hosts.StatusAsync(0, cookie));
+        Assert.Equal(HttpStatusCode.Redirect, await hosts.StatusAsync(0, "theme=dark"));
+        await hosts.StartAsync(Build.PersistsKeys, 1);
+        await UntilAsync(() => hosts.AcceptsAsync(0, cookie));
+    }
+
     [SlowTheory]
     [InlineData(false)]
     [InlineData(true)]

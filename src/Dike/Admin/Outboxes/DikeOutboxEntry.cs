@@ -23,7 +23,7 @@ public sealed record DikeOutboxEntry(string Id, OutboxEntryKind Kind, string Rin
     /// <summary>How long it has had this <see cref="Id"/>.</summary>
     public TimeSpan Age { get; init; }
 
-    /// <summary>The current leader's attempts of an effect, or its failed deliveries in a row to a message's partition.</summary>
+    /// <summary>The attempts of an effect, or the current leader's failed deliveries in a row to a message's partition.</summary>
     public int Attempts { get; init; }
 
     /// <summary>Why it last failed, or null.</summary>
