@@ -32,7 +32,7 @@ public sealed class NodeBenchmarkTests
         },
         {
             "order-memory --nodes 1 --scale 1 --seconds 2",
-            ["initial live_heap_mb", "initial packed_states_mb", "served indexes_mb", "served new_orders_per_s", "served resident_mb"]
+            ["initial live_heap_mb", "initial packed_states_mb", "initial indexes_mb", "served new_orders_per_s", "served resident_mb"]
         },
         { "deploy --state-mb 1 --partitions 4 --callers 8 --runs 1", ["restart slowest_ms", "code slowest_ms", "migration slowest_ms"] },
         { "generator --machines 1 --runs 1 --warm-seconds 0", ["dike cold_ms", "dike body_ms", "dike command_ms", "memorypack cold_ms"] },

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Dike.Node;
 using Dike.Node.Groups;
+using Dike.Node.Shards;
 
 namespace Dike.Benchmarks.Orders;
 
@@ -15,7 +16,8 @@ internal static class MemoryParts
         long committed = GC.GetGCMemoryInfo().TotalCommittedBytes;
         long live = GC.GetTotalMemory(forceFullCollection: true);
 
-        GroupCore[] groups = [.. node.Runtime.Member!.Shard.Groups.All.Select(host => host.Core)];
+        GroupTable table = node.Runtime.Member!.Shard.Groups;
+        GroupCore[] groups = [.. table.Rings.Select(host => host.Core)];
         (string Name, long Bytes)[] parts =
         [
             ("packed_states", groups.Sum(group => group.Applier.States.Pages?.Bytes ?? 0)),
@@ -23,7 +25,7 @@ internal static class MemoryParts
             ("indexes", groups.Sum(group => group.Applier.States.Indexes?.MemoryBytes ?? 0)),
             ("sessions", groups.Sum(group => group.Applier.Sessions.Bytes)),
             ("idempotency_records", groups.Sum(group => group.Applier.Tables.Disk is null ? group.Applier.Sessions.Idempotency.Bytes : 0)),
-            ("log", groups.Sum(group => group.Log.BytesInMemory)),
+            ("log", table.All.Sum(host => host.Core.Log.BytesInMemory)),
             ("undo_points", groups.Sum(group => group.Applier.States.Points?.Bytes ?? 0)),
         ];
         (string Name, long Bytes)[] all =
