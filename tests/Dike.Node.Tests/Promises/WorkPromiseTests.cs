@@ -67,9 +67,9 @@ public sealed class WorkPromiseTests(PromiseCluster cluster)
         Visit[] visits = cluster.Outside.VisitsOf("effect");
         Assert.Equal(results.Select(result => ($"{result.Work}", result.Key)).Order(), visits.Select(one => (one.Id, one.Key)).Distinct().Order());
 
-        // A new leader counts from 1 again.
-        var attempts = visits.GroupBy(one => one.Id).SelectMany(effect => effect.Select(one => one.Attempt).Prepend(0).ToArray().Neighbours());
-        RequireAll("attempts count from 1", attempts, pair => pair.Later == pair.Earlier + 1 || pair.Later == 1);
+        // A new leader repeats the numbers of attempts whose failure was not logged.
+        var attempts = visits.GroupBy(one => one.Id, one => one.Attempt).SelectMany(effect => effect.Distinct().Prepend(0).ToArray().Neighbours());
+        RequireAll("attempts count from 1", attempts, pair => pair.Later == pair.Earlier + 1);
         RequireUnique("scopes", visits.Select(visit => visit.Scope));
         await Eventually.TrueAsync(() => visits.All(visit => visit.Scope.IsDisposed), "the end of all scopes");
     }

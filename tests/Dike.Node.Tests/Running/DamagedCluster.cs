@@ -72,8 +72,9 @@ internal static class DamagedCluster
             }
         }
 
-        // Three never change while a node runs. What becomes of one with an older identity is another test.
-        Assert.Equal(FileDamages.Of(file).Length - (Tier.IsFull && leastRepairs == 0 ? 1 : 0), tried);
+        // These never change while a node runs, so they have no older copy. What becomes of a node with an older identity is another test.
+        bool isConstant = file is "identity.dike" or "membership.dike" or "store.dike" or "roster.dike";
+        Assert.Equal(FileDamages.Of(file).Length - (Tier.IsFull && isConstant ? 1 : 0), tried);
         Tried.Damages(tried);
         int repairs = cluster.Logs.Sum(log => log.Count(IsSetAside) + log.Count(IsSalvaged));
         Assert.True(repairs >= Tier.Pick(quick: Math.Min(leastRepairs, 1), full: leastRepairs), $"{repairs} of {tried} damages were repaired");

@@ -16,7 +16,7 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
 
     public List<EntryBatch> Batches { get; } = [];
 
-    /// <summary>Runs a workload, and returns the logs of all its groups but the directory and the children of splits.</summary>
+    /// <summary>Runs a workload, and returns the logs of all its groups but the directory, shared logs and the children of splits.</summary>
     public static async Task<RecordedLog[]> OfAsync(Workload workload)
     {
         SortedDictionary<int, RecordedLog> logs = [];
@@ -26,6 +26,11 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
 
         void Take(GroupCore replica, EntryBatch batch)
         {
+            if (replica.Applier.Type is SharedLogType)
+            {
+                return;
+            }
+
             logs.TryAdd(replica.Description.Group.Value, new RecordedLog(replica.Description, replica.Applier.Type));
             logs[replica.Description.Group.Value].Add(batch);
         }
