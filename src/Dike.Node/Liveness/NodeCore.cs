@@ -13,9 +13,9 @@ internal sealed class NodeCore
 {
     /// <summary>
     /// How many election timeouts a link may carry nothing that its receiver confirms. More than one: a member that is alive but slow, with a hung disk
-    /// for instance, gains nothing from new links.
+    /// for instance, gains nothing from new links. Fewer than the four in which a group must recover, because it may need the new link.
     /// </summary>
-    private const int UnconfirmedTimeouts = 4;
+    private const int UnconfirmedTimeouts = 3;
 
     private readonly ClusterClock _clock;
     private readonly WorkWatch _work;

@@ -101,6 +101,20 @@ public sealed class NodeCoreTests
         Assert.Equal([10L, 10L], _outputs.Cuts.Select(cut => cut.Link));
     }
 
+    /// <summary>A group has four election timeouts to recover, and its quorum may need the new link.</summary>
+    [Fact]
+    public void Tick_LinkIsDeadFromItsStart_IsCutInTimeForARecovery()
+    {
+        Link();
+        for (long end = _nowMs + (7 * TimeoutMs / 2); _nowMs <= end; _nowMs += TimeoutMs / 4)
+        {
+            Hear(HearsNobody);
+            Tick(_nowMs);
+        }
+
+        Assert.Equal(10L, Assert.Single(_outputs.Cuts).Link);
+    }
+
     [Fact]
     public void Tick_MemberHearsThisNode_NothingIsCut()
     {
