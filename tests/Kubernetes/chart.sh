@@ -29,8 +29,8 @@ expect_step() {
 check_builds() {
     release=shop
     echo "A first install with a wrong image fails, and an upgrade corrects it."
-    if upgrade --set image=shop:missing,hookImage=hook:kubectl --timeout 8s; then fail "Helm installed a missing image."; fi
-    logged rollout "shop-0 (ImagePullBackOff)"
+    if upgrade --set image=shop:missing,hookImage=hook:kubectl --timeout 30s; then fail "Helm installed a missing image."; fi
+    eventually grep -F "shop-0 (ImagePullBackOff)" "$scratch/pod-shop-rollout.log"
     local first
     first=$(secret)
     upgrade --set image=shop:1 || fail "The template's app does not start."

@@ -15,7 +15,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     private readonly List<(int[] Entries, Outcome Outcome)> _calls = [];
     private readonly List<(int Entry, Guid Id)> _requests = [];
     private readonly List<(int Entry, Guid Id)> _mails = [];
-    private (byte[] File, int Partitions, int CallsBefore)? _backup;
+    private (byte[] File, BackupInfo Info, int CallsBefore)? _backup;
     private int _lastEntry;
 
     public override int Acknowledged => _calls.Count(call => call.Outcome == Outcome.Applied);
@@ -31,11 +31,13 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     public override async Task RunAsync()
     {
         await base.RunAsync().ConfigureAwait(false);
-        if (_backup is var (file, partitions, callsBefore))
+        if (_backup is var (file, backup, callsBefore))
         {
-            RestoredPartitions = partitions;
+            RestoredPartitions = PartitionsIn(backup);
+            DikeTestClusterOptions options = DrawCluster(1);
+            options.StartTime = backup.CreatedAt;
             int first = _requests.Count;
-            await SeededRun.RunAsync(DrawCluster(1), Seed, run => RestoreAsync(run, file), run => AuditAsync(run, callsBefore, first))
+            await SeededRun.RunAsync(options, Seed, run => RestoreAsync(run, file), run => AuditAsync(run, callsBefore, first))
                 .ConfigureAwait(false);
             Faults.Add("restore");
         }
@@ -62,7 +64,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
                 using var file = new MemoryStream();
                 BackupOptions options = run.Random.Next(3) == 0 ? new() { Rings = { Machine } } : new();
                 BackupInfo backup = await DikeBackup.CreateAsync(run.Client, file, options).ConfigureAwait(true);
-                _backup = (file.ToArray(), PartitionsIn(backup), callsBefore);
+                _backup = (file.ToArray(), backup, callsBefore);
             }
             catch (DikeException error) when (error.IsTransient)
             {
