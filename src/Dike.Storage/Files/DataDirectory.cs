@@ -9,6 +9,7 @@ namespace Dike.Storage;
 public sealed class DataDirectory : IDisposable
 {
     private const string DocumentSuffix = ".dike";
+    private const string NewSuffix = ".new";
     internal const string LockName = "lock";
     private const int MaxNameLength = 64;
     private readonly Lock _documents = new();
@@ -74,6 +75,7 @@ public sealed class DataDirectory : IDisposable
         try
         {
             SettingAside.Finish(directory);
+            directory.DeleteUnfinishedDocuments();
             return directory;
         }
         catch
@@ -149,7 +151,7 @@ public sealed class DataDirectory : IDisposable
     public void WriteDocument(string name, ReadOnlySpan<byte> content)
     {
         string path = DocumentPath(name);
-        string beside = path + ".new";
+        string beside = path + NewSuffix;
         lock (_documents)
         {
             ObjectDisposedException.ThrowIf(_closed, this);
@@ -221,6 +223,15 @@ public sealed class DataDirectory : IDisposable
         }
 
         return Path.Combine(Location, name + DocumentSuffix);
+    }
+
+    /// <summary>A crash in <see cref="WriteDocument"/> leaves one.</summary>
+    private void DeleteUnfinishedDocuments()
+    {
+        foreach (string name in Files.FileNames(Location).Where(name => name.EndsWith(DocumentSuffix + NewSuffix, StringComparison.Ordinal)))
+        {
+            Files.Delete(Path.Combine(Location, name));
+        }
     }
 
     private static bool IsName(string name) =>

@@ -33,6 +33,24 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
+    public void Open_AfterACrashInAWrite_DeletesOnlyTheUnfinishedDocument()
+    {
+        using TemporaryDirectory place = new();
+        using (DataDirectory directory = DataDirectory.Open(place.Location))
+        {
+            directory.WriteDocument("identity", Old);
+        }
+
+        File.WriteAllBytes(place.Combine("identity.dike.new"), New);
+        File.WriteAllBytes(place.Combine("notes.new"), New);
+
+        using DataDirectory reopened = DataDirectory.Open(place.Location);
+
+        Assert.Equal(Old, reopened.ReadDocument("identity"));
+        Assert.Equal([place.Combine("notes.new")], Directory.GetFiles(place.Location, "*.new"));
+    }
+
+    [Fact]
     public void Open_LockedByAnother_RefusesNamingThePlace()
     {
         using TemporaryDirectory place = new();
