@@ -14,6 +14,9 @@ internal sealed class IdleWait(VirtualCluster cluster)
 
     private const int MostLines = 10;
 
+    /// <summary>The groups that have been seen without a due timer since the last other work. Recurring timers may never all rest at once.</summary>
+    private readonly HashSet<int> _rested = [];
+
     private TimeSpan _skipAt = cluster.Loop.Elapsed + cluster.Failover;
 
     public bool IgnoresPaused { get; init; }
@@ -28,7 +31,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
     {
         (TimeSpan poll, TimeSpan patience) = (cluster.Settings.HeartbeatInterval, 60 * cluster.Failover);
         (long lastStep, long? watched, TimeSpan stalled) = (cluster.Loop.Steps + MostSteps, null, TimeSpan.Zero);
-        while (Find().MinBy(pending => pending.Item?.Sequence ?? long.MaxValue) is { } oldest)
+        while (Look().MinBy(pending => pending.Item?.Sequence ?? long.MaxValue) is { } oldest)
         {
             cluster.ThrowIfBroken();
             stalled = oldest.Item?.Sequence != watched ? TimeSpan.Zero : MayStillEnd(oldest) ? stalled : stalled + poll;
@@ -36,7 +39,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
             if (stalled > patience || cluster.Loop.Steps > lastStep)
             {
                 string what = stalled > patience ? "This work is stuck:" : "Look for a cycle of messages or effects, or weeks of retries:";
-                string[] lines = [$"The cluster did not become idle. {what}", .. Find().Take(MostLines).Select(pending => $"  {pending}")];
+                string[] lines = [$"The cluster did not become idle. {what}", .. Look().Take(MostLines).Select(pending => $"  {pending}")];
                 throw new DikeTestException(cluster.Seed, string.Join(Environment.NewLine, lines));
             }
 
@@ -58,9 +61,38 @@ internal sealed class IdleWait(VirtualCluster cluster)
         && (policy.GiveUpAfterMsOf(item) is not null || policy.MaxAttemptsOf(item) > 0 || leader.Outbox.Describe(item).Attempts <= MostAttempts)
         && !(IsPaced && cluster.Attempts.Age is not null);
 
+    private List<PendingWork> Look()
+    {
+        List<PendingWork> pending = [.. Find()];
+        if (pending.Count > 0)
+        {
+            _rested.Clear();
+            return pending;
+        }
+
+        // A due timer may still fill the outbox.
+        foreach ((string ring, int partition, int group) in Groups().Where(one => !_rested.Contains(one.Group)))
+        {
+            GroupCore leader = cluster.LeaderOf(group)!.ReplicaOf(group)!;
+            if (leader.NextTimerDue <= cluster.Loop.Now.UtcTicks)
+            {
+                pending.Add(new PendingWork(ring, partition, leader, null));
+            }
+            else
+            {
+                _rested.Add(group);
+            }
+        }
+
+        return pending;
+    }
+
+    private IEnumerable<(string Ring, int Partition, int Group)> Groups() =>
+        cluster.Rings.SelectMany(ring => ring.Partitions.Select((route, partition) => (ring.Name, partition, route.Group)));
+
     /// <summary>While all nodes are down or starting, no ring is known, and that must not pass for idle.</summary>
-    private IEnumerable<PendingWork> Find() => cluster.Rings is { IsEmpty: false } rings
-        ? rings.SelectMany(ring => ring.Partitions.SelectMany((route, partition) => Find(ring.Name, partition, route.Group)))
+    private IEnumerable<PendingWork> Find() => cluster.Rings is { IsEmpty: false }
+        ? Groups().SelectMany(one => Find(one.Ring, one.Partition, one.Group))
         : cluster.Settings.StateMachines.Names.Select(ring => new PendingWork(ring, 0, null, null));
 
     /// <summary>The oldest item of each list.</summary>
@@ -85,8 +117,8 @@ internal sealed class IdleWait(VirtualCluster cluster)
             yield return unconsumed;
         }
 
-        // Both may still fill the outbox. A transaction's caller is answered before the participants commit.
-        if (leader.HasOpenTransactions || leader.NextTimerDue <= cluster.Loop.Now.UtcTicks)
+        // It may still fill the outbox. A transaction's caller is answered before the participants commit.
+        if (leader.HasOpenTransactions)
         {
             yield return new PendingWork(ring, partition, leader, null);
         }
