@@ -13,11 +13,16 @@ internal sealed class OrderRules(ClusterLayout layout, ClusterFacts facts, long 
 {
     private IEnumerable<string> RingNames => layout.Rings.Where(ring => ring.Machine != SharedLogType.WireName).Select(ring => ring.Name);
 
-    public static ClusterLayout Delete(ClusterLayout layout, LayoutRing ring, long utcTicks) => layout with
+    public static ClusterLayout Delete(ClusterLayout layout, LayoutRing ring, long utcTicks) => Drop(layout, ring) with
+    {
+        Deleted = layout.Deleted.RemoveAll(deleted => deleted.Name == ring.Name).Add(new DeletedRing(ring.Name, utcTicks)),
+    };
+
+    /// <summary>Leaves no record that the ring was deleted.</summary>
+    public static ClusterLayout Drop(ClusterLayout layout, LayoutRing ring) => layout with
     {
         Rings = layout.Rings.Remove(ring),
         Groups = layout.Groups.RemoveAll(group => ring.Contains(group.Group)),
-        Deleted = layout.Deleted.RemoveAll(deleted => deleted.Name == ring.Name).Add(new DeletedRing(ring.Name, utcTicks)),
     };
 
     public Ruling Judge(ClusterOrder order)

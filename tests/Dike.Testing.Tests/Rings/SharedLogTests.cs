@@ -96,6 +96,24 @@ public sealed class SharedLogTests
     }
 
     [Fact]
+    public async Task LastRing_TakesItsLogAway_AndALaterRingGetsANewOne()
+    {
+        await using DikeTestCluster cluster = await StartAsync();
+        await FillAsync(cluster);
+        await cluster.Client.Admin.Cluster.DeleteRingAsync(nameof(Attic), force: true);
+        await cluster.Client.Admin.Cluster.SeparateRingAsync(nameof(Cellar));
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(2));
+        Assert.All(cluster.Cluster.Nodes, node => Assert.Empty(node.Shard!.Groups.SharedLogs));
+
+        await cluster.Client.Admin.CreateRingAsync(nameof(Attic), 1, 3);
+        await cluster.Client.Attic("a").PutAsync("new");
+        await RollAsync(cluster);
+
+        Assert.All(cluster.Cluster.Nodes, node => Assert.Equal([nameof(Attic)], HostedOn(node)));
+        Assert.Equal(("new", 3), (await cluster.Client.Attic("a").ListAsync(), await cluster.Client.Cellar("a").CountAsync()));
+    }
+
+    [Fact]
     public async Task DroppedMachine_KeepsItsKeys_UntilItReturns()
     {
         bool hasAttic = true;

@@ -2,6 +2,7 @@ using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Planning;
+using Dike.Node.Replicated;
 using Dike.Wire;
 
 namespace Dike.Node.Shards.Scaling;
@@ -189,7 +190,10 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
             layout = isQuiet ? OrderRules.Delete(layout, ring, utcTicks) : layout;
         }
 
-        return layout;
+        // A log without rings has nothing to lose, but would keep its nodes from leaving and from replacing a lost disk.
+        return layout.Rings
+            .Where(ring => ring.Machine == SharedLogType.WireName && map.Directory.Hosted.All(hosted => hosted.Log != ring.FirstGroup))
+            .Aggregate(layout, OrderRules.Drop);
     }
 
     private ClusterLayout AdmitClaims(ClusterLayout layout, ClusterFacts facts)
