@@ -25,6 +25,10 @@ public sealed class TimeTests
     [SlowFact]
     public Task StartWithAClockSetBack_RunsNoMessageBeforeItWasSent() => new TimeWorkload(130).RunAsync();
 
+    /// <summary>On a slow disk, a timer of one of the log's two rings is always due.</summary>
+    [SlowFact]
+    public Task RecurringTimersOfTwoRings_LetTheClusterBecomeIdle() => new TimeWorkload(13) { SharesLog = true }.RunAsync();
+
     /// <summary>Each node is killed as the leader and as a follower, and so the one with the median clock too.</summary>
     [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(0, 0)]
