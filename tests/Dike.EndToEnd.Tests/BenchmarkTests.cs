@@ -42,7 +42,7 @@ public sealed partial class BenchmarkTests
         using var directory = new TemporaryDirectory();
         string chart = Path.Combine(directory.Path, "chart.svg");
         using Process process = BenchmarkProcess.Start(
-            directory, "compare", "--only", "skeleton", "dike-16", "dike-transactions", "--callers", "4", "--seconds", "0.1", "--chart", chart);
+            directory, "compare", "--only", "skeleton", "dike-16", "dike-transactions", "--callers", "4", "--seconds", "2", "--chart", chart);
 
         CancellationToken token = TestContext.Current.CancellationToken;
         string tables = await process.StandardOutput.ReadToEndAsync(token).WaitAsync(Bound, token);

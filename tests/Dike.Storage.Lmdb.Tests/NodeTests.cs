@@ -100,6 +100,7 @@ public sealed class NodeTests : IDisposable
     {
         (string[] seeds, DikeNode[] running) = await FoundAsync(nodes: 3, partitions: 1);
         await running[0].Client.Sum("key").AddAsync(3).WaitAsync(Bound);
+        await RequireEqualReplicasAsync(running[0]);
         await StopAsync(running);
         string file = Path.Combine(_root, "node-1", "log.lmdb");
         File.Delete(file);
@@ -199,6 +200,8 @@ public sealed class NodeTests : IDisposable
                 options.Cluster.Seeds.Add(seed);
             }
 
+            // A comparison waits most of this for a replica that is not there yet, and must be repeated within the bound.
+            options.Client.Timeout = Bound / 3;
             options.LogAt(_maxLevel);
             _ = _isChanged ? options.StateMachines.Add<DoubledSum>() : options.StateMachines.Add<Sum>();
             nodes[i] = await DikeNode.StartAsync(options.UseLmdbStorage(_storage));
