@@ -33,7 +33,7 @@ internal static class HelperLibrary
     public static Type Load(Compilation library)
     {
         using var image = new MemoryStream(BuiltCode.Emit(library));
-        Assembly loaded = new AssemblyLoadContext("Helpers", isCollectible: true).LoadFromStream(image);
+        Assembly loaded = new AssemblyLoadContext("Helpers").LoadFromStream(image);
         return loaded.GetType("Helpers")!;
     }
 }

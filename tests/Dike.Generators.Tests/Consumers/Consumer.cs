@@ -204,7 +204,8 @@ internal sealed class Consumer
     /// <summary>Loads all into one context and gives the last.</summary>
     private static Assembly Load(params CSharpCompilation[] compilations)
     {
-        AssemblyLoadContext context = new("Consumer", isCollectible: true);
+        // No context of these tests is collectible: the runtime begins to unload one that nothing names, while its code still runs.
+        AssemblyLoadContext context = new("Consumer");
         return Array.ConvertAll(compilations, compilation =>
         {
             using MemoryStream image = Emit(compilation);

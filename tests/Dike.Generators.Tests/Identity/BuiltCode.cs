@@ -34,11 +34,9 @@ internal static class BuiltCode
 
     public static string Load(byte[] project, params byte[][] libraries)
     {
-        var context = new AssemblyLoadContext("Identity", isCollectible: true);
+        var context = new AssemblyLoadContext("Identity");
         Assembly[] loaded = [.. libraries.Append(project).Select(image => context.LoadFromStream(new MemoryStream(image)))];
-        string code = ((MachineType)Activator.CreateInstance(typeof(MachineType<>).MakeGenericType(loaded[^1].GetType("M")!))!).Code;
-        context.Unload();
-        return code;
+        return ((MachineType)Activator.CreateInstance(typeof(MachineType<>).MakeGenericType(loaded[^1].GetType("M")!))!).Code;
     }
 
     /// <summary>The names of the parts of the older build that the newer one does not have with the same hash.</summary>

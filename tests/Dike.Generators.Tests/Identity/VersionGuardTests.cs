@@ -106,7 +106,7 @@ public sealed class VersionGuardTests : IDisposable
 
     private MachineType Build(string source, string library, int side)
     {
-        var context = new AssemblyLoadContext("Guards", isCollectible: true);
+        var context = new AssemblyLoadContext("Guards");
         var project = Consumer.Compile(Side(source, side));
         if (library.Length > 0)
         {
