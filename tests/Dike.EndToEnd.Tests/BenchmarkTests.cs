@@ -7,6 +7,7 @@ using System.Xml.Linq;
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>The benchmark as a process: its figures are there, and whatever ends it, it leaves nothing running.</summary>
+[Collection(nameof(WholeMachine))]
 public sealed partial class BenchmarkTests
 {
     private static readonly TimeSpan Bound = TimeSpan.FromMinutes(2);
@@ -42,7 +43,7 @@ public sealed partial class BenchmarkTests
         using var directory = new TemporaryDirectory();
         string chart = Path.Combine(directory.Path, "chart.svg");
         using Process process = BenchmarkProcess.Start(
-            directory, "compare", "--only", "skeleton", "dike-16", "dike-transactions", "--callers", "4", "--seconds", "2", "--chart", chart);
+            directory, "compare", "--only", "skeleton", "dike-16", "dike-transactions", "--callers", "4", "--seconds", "0.5", "--chart", chart);
 
         CancellationToken token = TestContext.Current.CancellationToken;
         string tables = await process.StandardOutput.ReadToEndAsync(token).WaitAsync(Bound, token);

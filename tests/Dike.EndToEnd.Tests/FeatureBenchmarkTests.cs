@@ -5,6 +5,7 @@ using Dike.Benchmarks.Features;
 namespace Dike.EndToEnd.Tests;
 
 /// <summary>The table of all features: its rankings, and a short run.</summary>
+[Collection(nameof(WholeMachine))]
 public sealed class FeatureBenchmarkTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
