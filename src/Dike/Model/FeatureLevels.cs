@@ -143,8 +143,11 @@ internal static class FeatureLevels
     /// <summary>A leader logs how often an effect without a limit of attempts has failed.</summary>
     public const int SavedAttempts = 8;
 
+    /// <summary>A key that still owes work is neither forgotten nor erased, and does not expire.</summary>
+    public const int OwedWork = 9;
+
     /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
     public const int Floor = Splits;
 
-    public const int Newest = KeptSignals;
+    public const int Newest = OwedWork;
 }
