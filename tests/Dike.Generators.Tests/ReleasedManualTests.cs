@@ -6,7 +6,7 @@ namespace Dike.Generators.Tests;
 /// <summary>Compiles the examples of the last release's manual with today's build, as <see cref="ManualTests"/> does with today's.</summary>
 public sealed class ReleasedManualTests
 {
-    private static readonly Dictionary<string, string[]> Released = DocsPage.Read("tests/Release/Data/61086c1-manual.txt")
+    private static readonly Dictionary<string, string[]> Released = DocsPage.Read("tests/Release/Data/7b06f86-manual.txt")
         .Split("=== ", StringSplitOptions.RemoveEmptyEntries)
         .ToDictionary(page => page[..page.IndexOf('\n', StringComparison.Ordinal)], page => DocsPage.BlocksIn(page));
 
