@@ -33,6 +33,12 @@ public readonly record struct AccessRequest
     /// <summary>The index of a look-up; null for other calls. A look-up covers every key, and shows the indexed values.</summary>
     public string? Index { get; init; }
 
+    /// <summary>
+    /// The procedure that would make this call, as <c>Machine.Method</c>; otherwise null. The rule first judges the procedure like a command, and
+    /// then all that its code uses, each with an empty <see cref="Prefix"/>.
+    /// </summary>
+    public string? Procedure { get; init; }
+
     /// <summary>Whether the call only reads.</summary>
     public bool IsQuery { get; init; }
 }

@@ -216,13 +216,44 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         MethodContract? method = tag is null ? null : _machines.Find(machine)?.Contract.Find(tag.Value);
         return tag is not null && method is null
             ? $"the host's rule cannot judge a method of '{machine}' that this node does not know"
-            : AskRule(caller, ring, machine, method, key, prefix, index);
+            : AskRule(caller, ring, machine, method, key, prefix, index) ?? RefuseUses(caller, ring, machine, method);
     }
 
-    private string? AskRule(Principal caller, string? ring, string machine, MethodContract? method, string? key, string? prefix, string? index = null)
+    /// <summary>The keys that a procedure will name are not known yet, so its caller must be allowed each of its calls on every key.</summary>
+    private string? RefuseUses(Principal caller, string? ring, string machine, MethodContract? method)
+    {
+        if (method is not { IsProcedure: true })
+        {
+            return null;
+        }
+
+        string name = $"{machine}.{method.Name}";
+        foreach (ProcedureUse use in _machines.Find(machine)!.Contract.FindProcedure(method.Tag)?.Uses ?? [])
+        {
+            string used = use.Machine.Name;
+            string? index = use.Kind == ProcedureUseKind.Index ? use.Name : null;
+            if (AskRule(caller, used == machine ? ring : used, used, use.Method, null, "", index, name) is { } refusal)
+            {
+                return refusal;
+            }
+        }
+
+        return null;
+    }
+
+    private string? AskRule(
+        Principal caller,
+        string? ring,
+        string machine,
+        MethodContract? method,
+        string? key,
+        string? prefix,
+        string? index = null,
+        string? procedure = null)
     {
         var request = new AccessRequest
         {
+            Procedure = procedure,
             Caller = caller.Name,
             Role = caller.Role,
             Machine = machine,
@@ -236,6 +267,8 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         try
         {
             return _rule is null || _rule(request) ? null
+                : procedure is not null ? $"the host's rule forbids the procedure {procedure} to use all keys of {machine} in ring '{ring}'. "
+                    + $"To allow that, let it accept requests whose Procedure is \"{procedure}\""
                 : key is null ? $"the host's rule forbids reading across the keys of {machine} in ring '{ring}'"
                 : method is null ? $"the host's rule forbids reading the replicas of key '{ErrorText.ShortKey(key)}' in ring '{ring}'"
                 : $"the host's rule forbids {ErrorText.StepName(machine, method.Name, key)} in ring '{ring}'";
