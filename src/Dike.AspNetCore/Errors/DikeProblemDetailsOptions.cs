@@ -18,7 +18,7 @@ public sealed class DikeProblemDetailsOptions
     /// <summary>What the routes of <c>MapDike</c> use, whose callers are seldom trusted.</summary>
     internal DikeProblemDetailsOptions ForApi()
     {
-        var copy = new DikeProblemDetailsOptions { RejectionStatusCodes = { ["not-found"] = 404 } };
+        var copy = new DikeProblemDetailsOptions { RejectionStatusCodes = { ["not-found"] = 404, [IllegalKeys.Code] = 400 } };
         foreach ((string code, int status) in RejectionStatusCodes)
         {
             copy.RejectionStatusCodes[code] = status;

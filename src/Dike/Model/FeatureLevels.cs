@@ -146,6 +146,9 @@ internal static class FeatureLevels
     /// <summary>A key that still owes work is neither forgotten nor erased, and does not expire.</summary>
     public const int OwedWork = 9;
 
+    /// <summary>A client's call is rejected, and does not fail, if its handler names an illegal key. To a procedure, no such key exists.</summary>
+    public const int RejectedKeys = 9;
+
     /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
     public const int Floor = Splits;
 

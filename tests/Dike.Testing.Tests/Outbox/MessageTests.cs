@@ -107,11 +107,11 @@ public sealed class MessageTests
     public Task Command_ThatSendsTooMuchOrToNoKey_FailsAndSendsNothing() => RunAsync(1, async run =>
     {
         var many = await Assert.ThrowsAsync<CommandFailedException>(() => run.Client.Till("a").SpreadAsync(10_001, depth: 1));
-        var empty = await Assert.ThrowsAsync<CommandFailedException>(() => run.Client.Till("a").BankAsync("Safe", "", 1));
+        var empty = await Assert.ThrowsAsync<CommandRejectedException>(() => run.Client.Till("a").BankAsync("Safe", "", 1));
         await Assert.ThrowsAsync<CommandFailedException>(() => run.Client.Till("a").BankAsync(new string('r', 600), "key", 1));
 
         Assert.Contains("may leave 10,000 messages", many.Message, StringComparison.Ordinal);
-        Assert.Contains("A key must not be empty", empty.Message, StringComparison.Ordinal);
+        Assert.Equal("invalid-key", empty.RejectionCode);
         Assert.DoesNotContain(run.Cluster.Replicas, replica => replica.Applier.Outbox.Head.IsUsed);
     });
 

@@ -340,8 +340,9 @@ internal sealed class HandlerInvoker
             // The handler's exception is a result like any other: decided, equal on all replicas, and rolled back.
             // What is thrown before the arguments are decoded is the sender's mistake.
             _scratch.ContextIfUsed?.Freeze();
-            return new CommandOutcome(
-                _scratch.ArgumentsDecoded ? StoredResult.Failed(slot, exception) : StoredResult.ContractMismatch(slot, exception));
+            return new CommandOutcome(_scratch.ArgumentsDecoded
+                ? StoredResult.Thrown(slot, exception, _tables.Level, _held)
+                : StoredResult.ContractMismatch(slot, exception));
         }
         finally
         {

@@ -44,7 +44,7 @@ internal sealed class ProcedureRunner
         _at = context.At;
         _scratch.Prepare(_makeContext);
         _steps.Begin(entry, held, context);
-        StoredResult? result = InvokeDecided(entry, slot);
+        StoredResult? result = InvokeDecided(entry, held, slot);
         Obstacle? obstacle = _steps.Obstacle;
         if (held is not (null or Waiter) && result is not null && _steps.RefusedCall is { } refused)
         {
@@ -92,7 +92,7 @@ internal sealed class ProcedureRunner
         StoredResult? result;
         try
         {
-            result = Invoke(call.Method, call.Key, call.Arguments.Span, slot);
+            result = Invoke(call.Method, call.Key, call.Arguments.Span, slot, held: null);
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error))
         {
@@ -116,12 +116,12 @@ internal sealed class ProcedureRunner
         return result ?? StoredResult.NotYet(slot, obstacle!.Reason);
     }
 
-    private StoredResult? InvokeDecided(in LogEntry entry, Slot slot)
+    private StoredResult? InvokeDecided(in LogEntry entry, HeldCommand? held, Slot slot)
     {
         StoredResult? result;
         try
         {
-            result = Invoke(entry.Method, entry.Key, entry.Arguments.Span, slot);
+            result = Invoke(entry.Method, entry.Key, entry.Arguments.Span, slot, held);
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
         {
@@ -141,7 +141,7 @@ internal sealed class ProcedureRunner
 
     /// <summary>Runs the code, and commits its steps if it succeeds.</summary>
     /// <returns>Null if it has met an obstacle.</returns>
-    private StoredResult? Invoke(uint method, string key, ReadOnlySpan<byte> arguments, Slot slot)
+    private StoredResult? Invoke(uint method, string key, ReadOnlySpan<byte> arguments, Slot slot, HeldCommand? held)
     {
         StoredResult result;
         _host.Begin(new HandlerCall(_applier.Description, _applier.Contract, method, key, slot));
@@ -153,7 +153,9 @@ internal sealed class ProcedureRunner
         }
         catch (Exception error) when (!HandlerFailure.IsOfTheProcess(error))
         {
-            result = _scratch.ArgumentsDecoded ? StoredResult.Failed(slot, error) : StoredResult.ContractMismatch(slot, error);
+            result = _scratch.ArgumentsDecoded
+                ? StoredResult.Thrown(slot, error, _applier.Tables.Level, held)
+                : StoredResult.ContractMismatch(slot, error);
         }
         finally
         {

@@ -164,6 +164,12 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
             Error = exception,
         };
 
+    /// <summary>What a handler's exception comes to. A timer or message fails for an illegal key too, so that it leaves a dead letter.</summary>
+    public static StoredResult Thrown(Paxos.Slot slot, Exception exception, int level, HeldCommand? held) =>
+        level >= FeatureLevels.RejectedKeys && held is null or Waiter && IllegalKeys.IsError(exception)
+            ? Rejected(slot, IllegalKeys.Code, IllegalKeys.Message)
+            : Failed(slot, exception);
+
     public static StoredResult ContractMismatch(Dike.Paxos.Slot slot, Exception exception) =>
         new(CallStatus.ContractMismatch, slot.Value, exception.GetType().ToString(), "", default, false) { LocalMessage = exception.Message };
 

@@ -167,7 +167,7 @@ public sealed partial class CommandContext
         ArgumentNullException.ThrowIfNull(key);
         if (KeyRing.Invalid(key) is { } wrongKey)
         {
-            throw new ArgumentException(wrongKey, nameof(key));
+            throw IllegalKeys.Error(wrongKey, nameof(key));
         }
 
         if (ring is not null && KeyRing.Invalid(ring) is not null)

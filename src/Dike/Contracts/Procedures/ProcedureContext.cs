@@ -72,18 +72,18 @@ public sealed class ProcedureContext
     /// <typeparam name="T">The machine's class.</typeparam>
     /// <param name="key">The key.</param>
     /// <returns>What has the machine's commands and queries as methods.</returns>
-    /// <exception cref="ArgumentException">The key is not legal.</exception>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ProcedureTarget<T> DikeTarget<T>(string key)
         where T : class, IStateMachine<T>
     {
         ArgumentNullException.ThrowIfNull(key);
-        if (KeyRing.Invalid(key) is { } fault)
+        var target = new ProcedureTarget<T>(Calls, T.Contract, key);
+        if (!target.IsLegal && !Calls.IsReadOnly && _scratch.Context.Level < Wire.FeatureLevels.RejectedKeys)
         {
-            throw new ArgumentException($"A procedure cannot use this key of '{T.Contract.Name}': {fault}", nameof(key));
+            throw target.Illegal();
         }
 
-        return new ProcedureTarget<T>(Calls, T.Contract, key);
+        return target;
     }
 
     /// <summary>Names all keys of a machine. Called by generated code.</summary>

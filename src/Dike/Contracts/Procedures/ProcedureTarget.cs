@@ -18,20 +18,25 @@ public readonly struct ProcedureTarget<T>
         _calls = calls;
         _machine = machine;
         Key = key;
+        IsLegal = KeyRing.Invalid(key) is null;
     }
 
     /// <summary>The key.</summary>
     public string Key { get; }
 
-    /// <summary>Whether the key has a state now, with the procedure's own changes.</summary>
+    /// <summary>Whether the key has a state now, with the procedure's own changes. An illegal key has none.</summary>
     public bool Exists
     {
         get
         {
             Calls.RequireUse(_machine, ProcedureUseKind.Existence, "");
-            return Calls.Host.Exists(_machine, Key);
+            return IsLegal && Calls.Host.Exists(_machine, Key);
         }
     }
+
+    internal bool IsLegal { get; }
+
+    private string LegalKey => IsLegal ? Key : throw Illegal();
 
     private ProcedureCalls Calls => _calls ?? throw new InvalidOperationException("A target is made by a ProcedureContext; this one is empty.");
 
@@ -45,7 +50,7 @@ public readonly struct ProcedureTarget<T>
     {
         ArgumentNullException.ThrowIfNull(method);
         ArgumentNullException.ThrowIfNull(encode);
-        Calls.Call(_machine, method, Key, arguments, encode);
+        Calls.Call(_machine, method, LegalKey, arguments, encode);
     }
 
     /// <summary>Calls a method with a value. Called by generated code.</summary>
@@ -62,7 +67,7 @@ public readonly struct ProcedureTarget<T>
         ArgumentNullException.ThrowIfNull(method);
         ArgumentNullException.ThrowIfNull(encode);
         ArgumentNullException.ThrowIfNull(decode);
-        ReadOnlySpan<byte> value = Calls.Call(_machine, method, Key, arguments, encode);
+        ReadOnlySpan<byte> value = Calls.Call(_machine, method, LegalKey, arguments, encode);
         using MemoryPackReaderOptionalState? own =
             _machine.HasPackables ? MemoryPackReaderOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
         var reader = new MemoryPackReader(value, own ?? UntouchedStates.Reader);
@@ -75,4 +80,6 @@ public readonly struct ProcedureTarget<T>
             reader.Dispose();
         }
     }
+
+    internal ArgumentException Illegal() => IllegalKeys.Error($"A procedure cannot use this key of '{_machine.Name}': {KeyRing.Invalid(Key)}", "key");
 }
