@@ -29,4 +29,9 @@ internal static partial class WebLog
 
     [LoggerMessage(EventId = 3025, Message = "This host can neither issue nor accept cookies until it has read its Data Protection keys. {Reason}")]
     public static partial void KeysUnread(ILogger logger, LogLevel level, string reason);
+
+    [LoggerMessage(3026, LogLevel.Error,
+        "These Data Protection keys were stored before the app had an encryptor: {Keys}. Anyone with a data directory or any backup can sign in "
+        + "with them, also after they have expired. Call IKeyManager.RevokeAllKeys once, and restart the hosts. That signs all users out.")]
+    public static partial void PlainKeys(ILogger logger, string keys);
 }

@@ -1,12 +1,11 @@
 using Dike.AspNetCore.DataProtection;
 using Dike.Hosting;
-using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.Infrastructure;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Options;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
@@ -34,20 +33,16 @@ public static class DikeDataProtectionExtensions
                 options.XmlRepository = repository;
             }
         });
-        services.TryAddEnumerable(ServiceDescriptor.Singleton<IPostConfigureOptions<CookieAuthenticationOptions>, GuardEachScheme>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, KeylessRequest.Startup>());
+        if (services.LastOrDefault(one => one.ServiceType == typeof(IDataProtectionProvider) && !one.IsKeyedService) is
+            { ImplementationFactory: { } create } own)
+        {
+            services[services.IndexOf(own)] =
+                ServiceDescriptor.Singleton<IDataProtectionProvider>(provider => new GuardedProtector((IDataProtectionProvider)create(provider)));
+        }
+
         KeyLoader.AddTo(services);
         return builder;
-    }
-
-    private sealed class GuardEachScheme(IServiceProvider services) : IPostConfigureOptions<CookieAuthenticationOptions>
-    {
-        public void PostConfigure(string? name, CookieAuthenticationOptions options)
-        {
-            if (KeyRepository.Of(services) is { } repository)
-            {
-                options.CookieManager = new CookieGuard(options.CookieManager ?? new ChunkingCookieManager(), repository);
-            }
-        }
     }
 
     /// <summary>The framework's default is the content root, which differs between the folders of two hosts or two builds.</summary>

@@ -2,11 +2,13 @@ using System.Security.Cryptography;
 using Dike.Client;
 using Dike.Hosting;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.KeyManagement.Internal;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 
 namespace Dike.AspNetCore.DataProtection;
 
@@ -40,16 +42,32 @@ internal sealed class KeyLoader(IServiceProvider services, ILogger<KeyLoader> lo
         }
 
         // The first key is made at its first use. Until then the ring stays empty, so that a backup can be restored into it.
-        if (await ReadAsync(repository, stoppingToken).ConfigureAwait(false) is { Length: > 0 })
+        if (await ReadAsync(repository, stoppingToken).ConfigureAwait(false) is { Length: > 0 } elements)
         {
             try
             {
                 services.GetRequiredService<IDataProtectionProvider>().CreateProtector(DataProtectionContract.Name).Protect([]);
+                ReportPlainKeys(elements);
             }
             catch (CryptographicException)
             {
                 // The framework has logged the cause, and tries again at the next use.
             }
+        }
+    }
+
+    /// <summary>Only the app can revoke them, because that also destroys whatever it has protected for long.</summary>
+    private void ReportPlainKeys(string elements)
+    {
+        if (services.GetRequiredService<IOptions<KeyManagementOptions>>().Value.XmlEncryptor is null)
+        {
+            return;
+        }
+
+        IEnumerable<Guid> valid = services.GetRequiredService<IKeyManager>().GetAllKeys().Where(key => !key.IsRevoked).Select(key => key.KeyId);
+        if (string.Join(", ", valid.Intersect(KeyRepository.PlainKeysIn(elements))) is { Length: > 0 } keys)
+        {
+            WebLog.PlainKeys(logger, keys);
         }
     }
 

@@ -15,9 +15,10 @@ internal sealed class KeyRepository(IDikeClient client, IOptions<DataProtectionO
 {
     private static readonly DikeCallOptions Fresh = new() { Timeout = TimeSpan.FromSeconds(2) };
     private static readonly DikeCallOptions Stale = Fresh with { Consistency = Consistency.Stale };
+    private static readonly XName RequiresEncryption = XName.Get("requiresEncryption", "http://schemas.asp.net/2015/03/dataProtection");
 
-    /// <summary>The length of the ring when the caller last read it. The framework reads, decides on a new key and stores it in one flow.</summary>
-    private readonly AsyncLocal<int?> _seenLength = new();
+    /// <summary>The ring as the caller has last read it. The framework reads, decides on a new key and stores it in one flow.</summary>
+    private readonly AsyncLocal<string?> _seen = new();
 
     private readonly Lock _gate = new();
     private volatile string? _copy;
@@ -39,24 +40,15 @@ internal sealed class KeyRepository(IDikeClient client, IOptions<DataProtectionO
     public IReadOnlyCollection<XElement> GetAllElements()
     {
         string elements = ReadOrFail();
-        _seenLength.Value = elements.Length;
+        _seen.Value = elements;
         return Parse(elements);
     }
 
     public void StoreElement(XElement element, string friendlyName)
     {
-        int? seenLength = IsKey(element) ? _seenLength.Value : null;
-        _seenLength.Value = null;
-        StoreAsync(element.ToString(SaveOptions.DisableFormatting), seenLength).GetAwaiter().GetResult();
-    }
-
-    /// <exception cref="DikeUnavailableException">The host has never read the ring, and cannot now.</exception>
-    public void EnsureRead()
-    {
-        if (_copy is null)
-        {
-            ReadOrFail();
-        }
+        string? seen = IsKey(element) ? _seen.Value : null;
+        _seen.Value = null;
+        StoreAsync(element.ToString(SaveOptions.DisableFormatting), seen).GetAwaiter().GetResult();
     }
 
     /// <summary>Without a quorum it takes what any replica has, or else what this host has read before.</summary>
@@ -79,6 +71,12 @@ internal sealed class KeyRepository(IDikeClient client, IOptions<DataProtectionO
             return copy;
         }
     }
+
+    /// <summary>The ids of the keys whose secret is not encrypted.</summary>
+    public static IEnumerable<Guid> PlainKeysIn(string elements) =>
+        from key in Parse(elements)
+        where IsKey(key) && key.Descendants().Any(part => (bool?)part.Attribute(RequiresEncryption) == true)
+        select (Guid)key.Attribute("id")!;
 
     private static bool IsKey(XElement element) => element.Name == "key";
 
@@ -104,11 +102,13 @@ internal sealed class KeyRepository(IDikeClient client, IOptions<DataProtectionO
 
     private async Task<string> ReadAsync(DikeCallOptions call, CancellationToken cancellationToken)
     {
+        string? before = _copy;
         string elements = await DataProtectionContract.ReadAsync(Open(call), cancellationToken).ConfigureAwait(false);
         lock (_gate)
         {
-            // A replica that lags must not take a key or a revocation away.
-            _copy = _copy?.Length > elements.Length ? _copy : elements;
+            // A replica that lags, or a read that another has overtaken, must not take a key or a revocation away. A restore does.
+            bool isLatest = ReferenceEquals(call, Fresh) && ReferenceEquals(before, _copy);
+            _copy = !isLatest && _copy?.Length > elements.Length ? _copy : elements;
             return _copy;
         }
     }
@@ -117,18 +117,18 @@ internal sealed class KeyRepository(IDikeClient client, IOptions<DataProtectionO
     /// Of hosts that find the same key missing, only the first stores one. The framework reads again after a store, so the others take that key.
     /// With a key each, a host would reject the cookies of the later ones until its next read.
     /// </summary>
-    private async Task StoreAsync(string element, int? seenLength)
+    private async Task StoreAsync(string element, string? seen)
     {
         try
         {
-            await DataProtectionContract.AddAsync(Open(null), element, seenLength ?? DataProtectionContract.AnyLength).ConfigureAwait(false);
+            await DataProtectionContract.AddAsync(Open(null), element, seen?.Length ?? DataProtectionContract.AnyLength).ConfigureAwait(false);
         }
-        catch (CommandRejectedException changed) when (changed.RejectionCode == DataProtectionContract.ChangedCode && seenLength is { } seen)
+        catch (CommandRejectedException changed) when (changed.RejectionCode == DataProtectionContract.ChangedCode && seen is not null)
         {
             string elements = await ReadAsync(Fresh, CancellationToken.None).ConfigureAwait(false);
-            if (!Parse(elements[seen..]).Any(IsKey))
+            if (!elements.StartsWith(seen, StringComparison.Ordinal) || !Parse(elements[seen.Length..]).Any(IsKey))
             {
-                await StoreAsync(element, elements.Length).ConfigureAwait(false);
+                await StoreAsync(element, elements).ConfigureAwait(false);
             }
         }
     }

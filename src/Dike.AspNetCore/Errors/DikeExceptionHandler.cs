@@ -1,5 +1,6 @@
 using System.Globalization;
 using Dike.AspNetCore.Api;
+using Dike.AspNetCore.DataProtection;
 using Dike.Client;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Diagnostics;
@@ -174,7 +175,8 @@ internal sealed class DikeExceptionHandler(
 
     private async Task CatchAsync(HttpContext http, RequestDelegate next)
     {
-        using var sent = SentCommands.Begin();
+        // Whichever of the two startup filters comes first notes the commands for both.
+        using SentCommands? sent = KeylessRequest.Current is null ? SentCommands.Begin() : null;
         await CatchAsync(http, next, static error => error is DikeException or DikeCanceledException || IsRoutine(error)).ConfigureAwait(false);
     }
 

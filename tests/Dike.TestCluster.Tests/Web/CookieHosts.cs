@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Claims;
-using System.Security.Cryptography;
 using Dike.Node;
 using Dike.Tests;
 using Microsoft.AspNetCore.Builder;
@@ -66,15 +65,8 @@ internal sealed class CookieHosts : IAsyncDisposable
     /// <returns>The cookie, or null if the host has no keys.</returns>
     public async Task<string?> TrySignInAsync(int host)
     {
-        try
-        {
-            using HttpResponseMessage response = await _apps[host]!.GetTestClient().GetAsync("/login");
-            return response.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
-        }
-        catch (CryptographicException)
-        {
-            return null;
-        }
+        using HttpResponseMessage response = await _apps[host]!.GetTestClient().GetAsync("/login");
+        return response.StatusCode == HttpStatusCode.ServiceUnavailable ? null : response.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
     }
 
     public async Task<string> SignInAsync(int host)

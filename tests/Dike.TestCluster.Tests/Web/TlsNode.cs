@@ -11,7 +11,7 @@ internal sealed class TlsNode(DikeNode node, DikeNodeOptions options, string fol
 
     public IDikeClient Client => node.Client;
 
-    public static async Task<TlsNode> StartAsync(bool backsUp = false, bool keepsKeys = false)
+    public static async Task<TlsNode> StartAsync(bool backsUp = false, bool keepsKeys = false, Action<DikeNodeOptions>? configure = null)
     {
         string folder = Directory.CreateTempSubdirectory("dike-web-").FullName;
         var options = new DikeNodeOptions
@@ -29,6 +29,7 @@ internal sealed class TlsNode(DikeNode node, DikeNodeOptions options, string fol
             options.StateMachines.AddDataProtectionKeys();
         }
 
+        configure?.Invoke(options);
         WriteCertificates(options.Tls);
         return new TlsNode(await DikeNode.StartAsync(options), options, folder);
     }
