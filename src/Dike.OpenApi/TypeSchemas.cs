@@ -96,7 +96,7 @@ internal sealed class TypeSchemas(ApiMachine machine, JsonForms forms, OpenApiDo
     {
         Type type = JsonForms.TypeOf(info);
         object[] defined = [.. Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(number => Enum.ToObject(type, number))];
-        object[] unset = info.Converter is EnumConverter ? [Enum.ToObject(type, 0)] : [];
+        object[] unset = info.Converter is EnumConverter { IsOfApp: false } ? [Enum.ToObject(type, 0)] : [];
         List<JsonNode> values = [.. defined.Union(unset).Where(accepts).Select(value => JsonSerializer.SerializeToNode(value, info)!)];
         bool isText = values.TrueForAll(value => value.GetValueKind() == JsonValueKind.String);
         var schema = new OpenApiSchema { Type = isText ? JsonSchemaType.String : JsonSchemaType.Integer };

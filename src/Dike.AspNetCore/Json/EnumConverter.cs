@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 
 namespace Dike.AspNetCore.Json;
 
@@ -16,16 +17,23 @@ internal sealed class EnumConverter : BoundConverter
     private readonly HashSet<Int128> _values = [];
     private readonly Int128 _allFlags;
     private readonly bool _isFlags;
+    private readonly bool _takesNumbers;
 
+    /// <param name="type">The enum.</param>
+    /// <param name="ofApp">Its metadata with the app's <see cref="JsonStringEnumConverter"/>, which then chooses the names; or null.</param>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "Trimming keeps the fields of an enum.")]
-    public EnumConverter(Type type)
+    public EnumConverter(Type type, JsonTypeInfo? ofApp = null)
         : base(type)
     {
         _isFlags = type.IsDefined(typeof(FlagsAttribute), inherit: false);
+        IsOfApp = ofApp is not null;
+        _takesNumbers = ofApp is null || TakesNumbers(ofApp);
         FieldInfo[] fields = type.GetFields(BindingFlags.Public | BindingFlags.Static);
         foreach (FieldInfo member in fields)
         {
-            _shown[member.Name] = member.GetCustomAttribute<JsonStringEnumMemberNameAttribute>()?.Name ?? member.Name;
+            _shown[member.Name] = ofApp is null
+                ? member.GetCustomAttribute<JsonStringEnumMemberNameAttribute>()?.Name ?? member.Name
+                : JsonSerializer.SerializeToElement(member.GetValue(null), ofApp).ToString();
             _values.Add(ValueOf(member));
             _allFlags |= ValueOf(member);
             Accept(_shown[member.Name], member);
@@ -39,6 +47,9 @@ internal sealed class EnumConverter : BoundConverter
             }
         }
     }
+
+    /// <summary>Whether it has the names of the app's converter.</summary>
+    public bool IsOfApp { get; }
 
     /// <summary>Null unless the text names a defined value.</summary>
     public object? Parse(string text)
@@ -74,6 +85,19 @@ internal sealed class EnumConverter : BoundConverter
     public override void WriteAsPropertyName(Utf8JsonWriter writer, object value, JsonSerializerOptions options) =>
         writer.WritePropertyName(options.DictionaryKeyPolicy?.ConvertName(NameOf(value)) ?? NameOf(value));
 
+    /// <summary>The app's converter has no property for its <c>allowIntegerValues</c>.</summary>
+    private static bool TakesNumbers(JsonTypeInfo ofApp)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize("0", ofApp) is not null;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
     private static Int128 ValueOf(FieldInfo member) => (Int128)Convert.ToDecimal(member.GetRawConstantValue(), CultureInfo.InvariantCulture);
 
     private void Accept(string name, FieldInfo member)
@@ -90,7 +114,7 @@ internal sealed class EnumConverter : BoundConverter
         }
 
         // An enum without names serves as a typed number.
-        bool isNumber = Int128.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
+        bool isNumber = _takesNumbers && Int128.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out value);
         return isNumber && (_values.Count == 0 || _values.Contains(value) || (_isFlags && (value & ~_allFlags) == 0)) ? value : null;
     }
 

@@ -42,7 +42,32 @@ internal static class FormAudit
             return $"has the subclass {lost.Name}, which reflection does not find. List its subclasses with [JsonDerivedType]";
         }
 
-        return forms.IsInput && !type.IsAbstract ? FaultOfConstructor(forms, info) : null;
+        return forms.IsInput && !type.IsAbstract ? FaultOfConstructor(forms, info) ?? FaultOfMembers(forms, info) : null;
+    }
+
+    /// <summary>C# can fill a collection or an object through a getter. System.Text.Json skips what a caller sends for it.</summary>
+    private static string? FaultOfMembers(JsonForms forms, JsonTypeInfo info) =>
+        forms.Stored.Containers(info).FirstOrDefault(property => IsSkipped(property, info)) is { } lost
+            ? $"would lose what a caller sends for '{lost.Name}', because System.Text.Json cannot set it. Give it a public init accessor"
+            : null;
+
+    private static bool IsSkipped(JsonPropertyInfo property, JsonTypeInfo owner)
+    {
+        if (property is not { Set: null, AssociatedParameter: null } || !owner.Options.TryGetTypeInfo(property.PropertyType, out JsonTypeInfo? value))
+        {
+            return false;
+        }
+
+        bool isCollection = value.Kind != JsonTypeInfoKind.Object;
+        bool isMutable = value.CreateObject is not null && (isCollection || value.Properties.Any(one => one.Set is not null));
+        if (JsonForms.CanSet(property, owner))
+        {
+            // Where the options only prefer to populate, they are ignored for what cannot be populated.
+            return !isMutable || owner.CreateObject is null;
+        }
+
+        // A private setter says that callers must not choose the value, unless they can change it anyway.
+        return property.AttributeProvider is PropertyInfo { CanWrite: true } ? isMutable && !property.IsGetNullable : isMutable || isCollection;
     }
 
     private static string? FaultOfConstructor(JsonForms forms, JsonTypeInfo info)

@@ -87,6 +87,11 @@ internal sealed class FormModifier(JsonForms forms, bool hidesErrors)
 
         if (property.CustomConverter is not null)
         {
+            if (forms.IsInput && AppEnums.IsOn(property.AttributeProvider as MemberInfo))
+            {
+                property.CustomConverter = forms.CheckedEnum(property.PropertyType, property.CustomConverter);
+            }
+
             return;
         }
 

@@ -29,6 +29,7 @@ internal sealed class JsonForms
         Stored = stored;
         _template = isInput ? ForInput(app) : ForOutput(app);
         configure?.Invoke(_template);
+        _resolver = JsonTypeInfoResolver.Combine(_template.TypeInfoResolver, ReflectionResolver(), BuiltInTypes.Default);
         if (isInput)
         {
             _template.MaxDepth = _template.MaxDepth is > 0 and < MaxInputDepth ? _template.MaxDepth : MaxInputDepth;
@@ -36,9 +37,12 @@ internal sealed class JsonForms
             // With references, a small body could stand for a huge tree.
             _template.ReferenceHandler = null;
             CheckedScalars.AddTo(_template);
+            foreach (JsonConverter converter in _template.Converters.Where(one => AppEnums.IsStandard(one.GetType())).ToArray())
+            {
+                _template.Converters[_template.Converters.IndexOf(converter)] = new AppEnums(converter, _resolver);
+            }
         }
 
-        _resolver = JsonTypeInfoResolver.Combine(_template.TypeInfoResolver, ReflectionResolver(), BuiltInTypes.Default);
         _template.TypeInfoResolver = _resolver.WithAddedModifier(new FormModifier(this, hidesErrors).Modify);
         Options = OptionsWith(new PlaceConverters(this, null), null);
     }
@@ -160,6 +164,9 @@ internal sealed class JsonForms
 
         return true;
     }
+
+    /// <summary>For an argument whose enum or property names <see cref="JsonStringEnumConverter"/> in an attribute.</summary>
+    public EnumConverter CheckedEnum(Type declared, JsonConverter? ofProperty) => AppEnums.ConverterOf(declared, ofProperty, _resolver);
 
     public bool HasConverterOfApp(Type type) =>
         type.IsDefined(typeof(JsonConverterAttribute), inherit: false) || _template.Converters.Any(converter => converter.CanConvert(type));

@@ -31,6 +31,12 @@ internal sealed class PlaceConverters : JsonConverterFactory
 
     private BoundConverter? Find(Type type, JsonSerializerOptions options)
     {
+        if (_forms.IsInput && (Nullable.GetUnderlyingType(type) ?? type) is { IsEnum: true } marked && AppEnums.IsOn(marked)
+            && !options.Converters.Any(converter => converter is not PlaceConverters && converter.CanConvert(marked)))
+        {
+            return _forms.CheckedEnum(type, null);
+        }
+
         // Generated metadata cannot wrap a converter that is not generic for a nullable type.
         if (Nullable.GetUnderlyingType(type) is { } underlying)
         {

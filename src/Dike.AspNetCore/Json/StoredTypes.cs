@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
@@ -51,6 +52,22 @@ internal sealed class StoredTypes
             select member.Name;
         return info.Properties.Where(property => property is { Get: not null, AttributeProvider: MemberInfo declared }
             && names.Contains(declared.Name, StringComparer.OrdinalIgnoreCase));
+    }
+
+    /// <summary>The properties that show a stored collection or object. If one is stored under another name, any collection may show it.</summary>
+    public IEnumerable<JsonPropertyInfo> Containers(JsonTypeInfo info)
+    {
+        WebMember[] stored =
+        [
+            .. _layouts[TypeNames.BareOf(info.Type)].Take(1).SelectMany(_notes.MembersOf)
+                .Where(member => member.Layout.Form is LayoutForm.Collection or LayoutForm.Class && !member.Layout.IsBytes),
+        ];
+        bool hasHidden = stored.Any(member => member.Layout.Form == LayoutForm.Collection && !info.Properties.Any(one => Shows(one, member)));
+        return info.Properties.Where(property => property.Get is not null && (stored.Any(member => Shows(property, member))
+            || (hasHidden && property.PropertyType != typeof(string) && property.PropertyType.IsAssignableTo(typeof(IEnumerable)))));
+
+        static bool Shows(JsonPropertyInfo property, WebMember member) =>
+            member.Name.Equals((property.AttributeProvider as MemberInfo)?.Name, StringComparison.OrdinalIgnoreCase);
     }
 
     public Subclass[] SubclassesOf(Type type) => _subclasses.GetOrAdd(type, FindSubclasses);

@@ -15,7 +15,7 @@ namespace Dike;
 
 /// <summary>
 /// Sends watches and events to a browser as one stream of server-sent events, in the app's JSON. It passes through proxies, resumes by
-/// <c>Last-Event-ID</c>, and ends when the caller leaves, its sign-in expires or the app stops.
+/// <c>Last-Event-ID</c>, and ends when the caller leaves, its sign-in expires, the route's policy no longer admits it, or the app stops.
 /// </summary>
 public sealed class DikeStreamResult : IResult
 {

@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using Dike.AspNetCore.Api;
 using Dike.AspNetCore.Errors;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Http;
@@ -32,6 +33,7 @@ internal sealed class StreamPump(HttpContext http)
     private readonly TimeProvider _time = http.RequestServices.GetService<TimeProvider>() ?? TimeProvider.System;
     private bool _hasStarted;
     private int _open;
+    private bool _isPolicyDue;
 
     public async Task RunAsync(List<IAsyncEnumerable<StreamFrame>> sources)
     {
@@ -39,13 +41,19 @@ internal sealed class StreamPump(HttpContext http)
         using var expiry = new CancellationTokenSource(SignedInFor(), _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping, expiry.Token);
         using var cutOff = new CancellationTokenSource();
-        using ITimer keepAlive = _time.CreateTimer(_ => _frames.Writer.TryWrite(default), null, KeepAlive, KeepAlive);
+        using ITimer keepAlive = _time.CreateTimer(_ => Tick(), null, KeepAlive, KeepAlive);
         _open = sources.Count;
         Task reading = Task.WhenAll(sources.ConvertAll(source => ReadAsync(source, end.Token)));
         try
         {
             await foreach (StreamFrame frame in _frames.Reader.ReadAllAsync(end.Token).ConfigureAwait(false))
             {
+                if (Interlocked.Exchange(ref _isPolicyDue, false) && !await IsStillAdmittedAsync().ConfigureAwait(false))
+                {
+                    // A browser reconnects, and gets the policy's own answer.
+                    break;
+                }
+
                 Write(frame);
                 await FlushAsync(cutOff, end.Token).ConfigureAwait(false);
             }
@@ -69,6 +77,16 @@ internal sealed class StreamPump(HttpContext http)
         Start();
     }
 
+    /// <summary>A busy stream has no room for the comment and needs none, but its policy is due all the same.</summary>
+    private void Tick()
+    {
+        Volatile.Write(ref _isPolicyDue, true);
+        _frames.Writer.TryWrite(default);
+    }
+
+    private async Task<bool> IsStillAdmittedAsync() =>
+        await KeyPolicy.OfAsync(http).ConfigureAwait(false) is not { } policy || await policy.StillAdmitsAsync().ConfigureAwait(false);
+
     /// <summary>The server resets the connection when a flush is cancelled. So the end cancels only a flush that waits for a slow caller.</summary>
     private async ValueTask FlushAsync(CancellationTokenSource cutOff, CancellationToken end)
     {
@@ -77,7 +95,7 @@ internal sealed class StreamPump(HttpContext http)
         await flush.ConfigureAwait(false);
     }
 
-    /// <summary>A policy runs once for a request, so the caller must come back when its cookie or token expires.</summary>
+    /// <summary>A request is authenticated once, so the caller must come back when its cookie or token expires.</summary>
     private TimeSpan SignedInFor() => http.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc is { } expires
         ? TimeSpan.FromTicks(Math.Clamp((expires - _time.GetUtcNow()).Ticks, KeepAlive.Ticks, LongestSignIn.Ticks))
         : Timeout.InfiniteTimeSpan;

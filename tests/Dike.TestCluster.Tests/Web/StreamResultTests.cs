@@ -2,6 +2,8 @@ using Dike.TestCluster.Tests.Backup;
 using Dike.Testing;
 using HttpApi;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -134,6 +136,41 @@ public sealed class StreamResultTests
         await NextAsync(stream, "");
         time.Advance(TimeSpan.FromHours(1));
         await stream.ReadToEndAsync().WaitAsync(Patience);
+    }
+
+    [Theory]
+    [InlineData("/keys/a/city")]
+    [InlineData("/built/a/city")]
+    [InlineData("/own/a")]
+    public async Task Stream_RunsItsPolicyAtEachKeepAlive_AndEndsWhenThatRefuses(string url)
+    {
+        var time = new FakeTimeProvider();
+        string member = "a";
+        await using PurseApp app = await PurseApp.StartAsync(
+            web =>
+            {
+                RouteGroupBuilder group = web.MapGroup("").RequireAuthorization(policy => policy.RequireAssertion(
+                    call => $"{((HttpContext)call.Resource!).Request.RouteValues["key"]}" is var key && (key == "" || key == member)));
+                group.MapDike<Purse>("/keys", api => api.Expose("City"));
+                group.MapDike<Purse>("/built/{id}", api => api.KeyFrom("{id}").Expose("City"));
+                group.MapGet("/own/{key}", (string key, IDikeClient dike) => new DikeStreamResult().Watch(dike.Purse(key).WatchCityAsync()));
+            },
+            services =>
+            {
+                HeaderSignIn.Register(services);
+                services.AddSingleton<TimeProvider>(time);
+            });
+        await app.Cluster.Client.Purse("a").OpenAsync();
+        using StreamReader stream = await OpenAsync(app, url, ("User", "a"));
+        await NextAsync(stream, "id");
+        time.Advance(TimeSpan.FromSeconds(15));
+        await NextAsync(stream, "");
+
+        member = "b";
+        time.Advance(TimeSpan.FromSeconds(15));
+
+        Assert.Equal("", await stream.ReadToEndAsync().WaitAsync(Patience));
+        Assert.Matches("^403", await app.SendAsync(url, null, Live, ("User", "a")));
     }
 
     [Fact]
