@@ -38,10 +38,11 @@ app.MapPost("/account/sign-out", AccountRoutes.SignOutAsync);
 app.MapGet("/account", (ClaimsPrincipal user) => new { Tenant = user.Identity!.Name }).RequireAuthorization();
 app.MapDelete("/account", AccountRoutes.EraseAsync).RequireAuthorization();
 
-// Each key begins with the signed-in tenant, so these routes reach no other tenant's data.
+// Each key begins with the signed-in tenant, so these routes reach no other tenant's data. All tenants share the products.
 RouteGroupBuilder own = app.MapGroup("/my").RequireAuthorization();
 own.MapDike<Tenant>("/profile", api => api.KeyFrom("{user:id}").Expose(nameof(Tenant.Read)));
 own.MapDike<Order>("/orders", api => api.KeyFrom("{user:id}:{key}").ArgumentFrom("tenant", "{user:id}")
+    .AllowAnyValue("product", "count")
     .Expose("Place", nameof(Order.Read), nameof(Order.Withdraw)).ExposeIndex("ByTenant", nameof(Order.Read)));
 
 RouteGroupBuilder staff = app.MapGroup("/staff").RequireAuthorization("staff");

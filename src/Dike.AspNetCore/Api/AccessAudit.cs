@@ -8,6 +8,8 @@ namespace Dike.AspNetCore.Api;
 /// <summary>Refuses at the start a route that lets a caller reach more keys than the app has said.</summary>
 internal sealed class AccessAudit(ApiMachine machine, DikeApiBuilder api, ApiStartup startup, IServiceProvider services)
 {
+    private readonly ArgumentAudit _arguments = new(machine, api, startup);
+
     public void Check(ApiRoute route, EndpointBuilder endpoint)
     {
         string name = $"{route.Verb} {((RouteEndpointBuilder)endpoint).RoutePattern.RawText}";
@@ -37,6 +39,7 @@ internal sealed class AccessAudit(ApiMachine machine, DikeApiBuilder api, ApiSta
             CheckKeys(route, name, policy, guards);
         }
 
+        _arguments.Check(route, name);
         if (route.Templates.Any(template => template.NamesUser) && !api.Suppresses(UserIds.Subject))
         {
             CheckUsers(route, name, policy);

@@ -40,6 +40,7 @@ internal sealed class ApiMachine
         Options = services.GetRequiredService<IOptions<DikeHttpOptions>>().Value;
         Key = new RequestTemplate(this, api.KeyTemplate ?? "{key}");
         Arguments = api.ArgumentTemplates.ToDictionary(one => one.Key, one => new RequestTemplate(this, one.Value), StringComparer.OrdinalIgnoreCase);
+        KeyPrefixes = api.KeyPrefixesFor(this);
 
         JsonSerializerOptions app = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
         var stored = new StoredTypes(type, contract.Schema, Json);
@@ -85,6 +86,9 @@ internal sealed class ApiMachine
 
     /// <summary>What the server fills in, by the name of the parameter or index member.</summary>
     public Dictionary<string, RequestTemplate> Arguments { get; }
+
+    /// <summary>What precedes the keys in an argument, by its name. Null where any value is allowed.</summary>
+    public Dictionary<string, RequestTemplate?> KeyPrefixes { get; }
 
     /// <summary>What the pattern of a route for one key begins with.</summary>
     public string KeySegment => Key.HasKey ? "/{key}" : "";

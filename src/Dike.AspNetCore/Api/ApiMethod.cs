@@ -46,8 +46,9 @@ internal sealed class ApiMethod
         Segment = JsonNamingPolicy.KebabCaseLower.ConvertName(name);
         AllParameters = machine.Describe(method.Name, () => ParametersOf(method));
         Parameters = Array.FindAll(AllParameters, one => one.Part.Refusal is null);
-        Templates = [.. AllParameters.Select(one => one.Template).OfType<RequestTemplate>()];
-        Binder = machine.Describe(method.Name, () => new ArgumentBinder(machine, Client, AllParameters));
+        Keys = new KeyArguments(machine, Arguments);
+        Templates = [.. AllParameters.Select(one => one.Template).OfType<RequestTemplate>(), .. Keys.Templates];
+        Binder = machine.Describe(method.Name, () => new ArgumentBinder(machine, Client, AllParameters, Keys));
         CheckParameters();
         if (Client.Returned.ParameterType.GenericTypeArguments is [Type result])
         {
@@ -69,7 +70,9 @@ internal sealed class ApiMethod
     /// <summary>Those that the caller sends.</summary>
     public ApiParameter[] Parameters { get; }
 
-    /// <summary>What the server fills other parameters from.</summary>
+    public KeyArguments Keys { get; }
+
+    /// <summary>What the server fills other parameters from, or puts before keys.</summary>
     public RequestTemplate[] Templates { get; }
 
     public ArgumentBinder Binder { get; }
@@ -114,9 +117,13 @@ internal sealed class ApiMethod
 
     private ApiParameter[] ParametersOf(MethodContract method)
     {
-        // With a mode, a buyer could skip the compensation, or be refunded for a parcel.
-        bool isCancel = _machine.IsOfWorkflow(method) && Segment == "cancel";
-        string? refusal = isCancel ? "A cancel takes no arguments. It always lets the workflow compensate." : null;
+        // With a mode, a buyer could skip the compensation. A retry from the start would pay its steps out again.
+        string? refusal = (_machine.IsOfWorkflow(method) ? method.Name : null) switch
+        {
+            GeneratedCommands.Cancel => "A cancel takes no arguments. It always lets the workflow compensate.",
+            GeneratedCommands.Retry => "A retry takes no arguments. It always resumes at the step that has failed.",
+            _ => null,
+        };
         var declarations = new HandlerDeclarations(_machine, method, Client.Parameters);
         WebMember[] stored = _machine.Json.MembersOf(Arguments);
         return Array.ConvertAll(Client.Parameters, Describe);

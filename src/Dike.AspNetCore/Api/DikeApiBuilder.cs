@@ -7,6 +7,8 @@ public sealed class DikeApiBuilder
 {
     private readonly List<Func<ApiMachine, IEnumerable<ApiRoute>>> _routes = [];
     private readonly Dictionary<string, string> _arguments = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, string?> _keyArguments = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _anyValues = new(StringComparer.OrdinalIgnoreCase);
     private readonly HashSet<string> _suppressed = new(StringComparer.OrdinalIgnoreCase);
 
     internal DikeApiBuilder()
@@ -56,6 +58,37 @@ public sealed class DikeApiBuilder
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(template);
         _arguments[name.TrimStart('_')] = template;
+        return this;
+    }
+
+    /// <summary>
+    /// Says that an argument names keys of the caller's own tenant. The route builds each as it builds its own key, so the method gets
+    /// <c>acme:17</c> if Acme sends <c>17</c>. Null stays null, and results keep their whole keys.
+    /// </summary>
+    /// <param name="name">
+    /// A parameter, or a part such as <c>lines.product</c> or, in a dictionary, <c>counts.key</c>. It covers all strings inside, unless a longer
+    /// name says otherwise.
+    /// </param>
+    /// <param name="template">It ends with <c>{key}</c>, which is what the caller sends. Default: that of <see cref="KeyFrom"/>.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder KeyArgument(string name, string? template = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name);
+        _keyArguments[name] = template;
+        return this;
+    }
+
+    /// <summary>
+    /// Says that arguments are no keys, or that they may name any tenant's key. With <see cref="KeyFrom"/>, the app starts only after you have
+    /// decided about each argument of a procedure, and of a machine that sends to other keys.
+    /// </summary>
+    /// <param name="names">As for <see cref="KeyArgument"/>.</param>
+    /// <returns>This builder.</returns>
+    public DikeApiBuilder AllowAnyValue(params string[] names)
+    {
+        ArgumentNullException.ThrowIfNull(names);
+        Array.ForEach(names, name => ArgumentException.ThrowIfNullOrEmpty(name, nameof(names)));
+        _anyValues.UnionWith(names);
         return this;
     }
 
@@ -162,6 +195,24 @@ public sealed class DikeApiBuilder
     internal void RefuseUnlessSuppressed(ApiMachine machine, string subject, string problem) =>
         machine.Require(Suppresses(subject), $"{problem}. If it is intended, call SuppressWarning(\"{subject}\")");
 
+    /// <summary>The prefix of each <see cref="KeyArgument"/>, and null for each name of <see cref="AllowAnyValue"/>.</summary>
+    internal Dictionary<string, RequestTemplate?> KeyPrefixesFor(ApiMachine machine)
+    {
+        machine.RequireDistinct(_anyValues.Concat(_keyArguments.Keys), "decisions. Keep either KeyArgument or AllowAnyValue");
+        Dictionary<string, RequestTemplate?> prefixes = _anyValues.ToDictionary(name => name, RequestTemplate? (_) => null);
+        foreach ((string name, string? own) in _keyArguments)
+        {
+            string text = own ?? KeyTemplate ?? "{key}";
+            machine.Require(
+                new RequestTemplate(machine, text) is { EndsWithKey: true, Sources.Length: > 1 },
+                $"KeyArgument cannot confine '{name}' by the template '{text}'. Give it one that has the tenant and ends with {{key}}, "
+                + "such as \"{user:id}:{key}\"");
+            prefixes[name] = new RequestTemplate(machine, text[..^"{key}".Length]);
+        }
+
+        return prefixes;
+    }
+
     internal ApiRoute[] Build(ApiMachine machine)
     {
         ApiRoute[] routes = [.. _routes.SelectMany(make => make(machine))];
@@ -176,6 +227,13 @@ public sealed class DikeApiBuilder
             machine.Require(
                 routes.Any(route => route.Templates.Contains(template)),
                 $"ArgumentFrom names '{name}', which is no parameter of an exposed method and no member of an exposed index");
+        }
+
+        foreach (string name in machine.KeyPrefixes.Keys)
+        {
+            machine.Require(
+                routes.Any(route => route.Method?.Keys.Has(name) == true),
+                $"KeyArgument or AllowAnyValue names '{name}', which is no argument of an exposed method and no part of one");
         }
 
         machine.Require(

@@ -33,7 +33,7 @@ public static class DikeApiExtensions
         IServiceProvider services = endpoints.ServiceProvider;
         ApiStartup startup = services.GetServices<IStartupFilter>().OfType<ApiStartup>().FirstOrDefault()
             ?? throw new InvalidOperationException("MapDike needs Dike's problem details. Call builder.Services.AddDikeProblemDetails() first.");
-        startup.HasApi = true;
+        startup.Contracts.Add(TMachine.Contract);
 
         var api = new DikeApiBuilder();
         configure(api);

@@ -64,6 +64,10 @@ internal sealed class RequestTemplate
 
     public bool Uses(string source) => Sources.Contains(source, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>Whether both have the same first placeholder, and that is not the key.</summary>
+    public bool BeginsLike(RequestTemplate other) => Sources is [string first, ..] && !IsKey(first)
+        && first.Equals(other.Sources.FirstOrDefault(), StringComparison.OrdinalIgnoreCase);
+
     /// <exception cref="InvalidRequestException">The request lacks a value, or has one that would pass for another.</exception>
     public string Fill(HttpContext http) => Fill(http, _parts.Length);
 

@@ -16,11 +16,13 @@ internal sealed class ArgumentBinder
     private readonly ApiMachine _machine;
     private readonly ClientMethod _client;
     private readonly ApiParameter[] _parameters;
+    private readonly KeyArguments _keys;
     private readonly JsonPart[] _parts;
     private readonly ApiParameter[] _validated;
 
-    public ArgumentBinder(ApiMachine machine, ClientMethod client, ApiParameter[] parameters)
+    public ArgumentBinder(ApiMachine machine, ClientMethod client, ApiParameter[] parameters, KeyArguments keys)
     {
+        _keys = keys;
         _machine = machine;
         _client = client;
         _parameters = parameters;
@@ -137,7 +139,7 @@ internal sealed class ArgumentBinder
             throw new InvalidRequestException(place, $"Argument {place} {fault.Split(". ")[0]}.");
         }
 
-        return encoded.Bytes;
+        return _keys.AddPrefixes(http, encoded.Bytes);
     }
 
     private void Validate(HttpContext http, object?[] values)

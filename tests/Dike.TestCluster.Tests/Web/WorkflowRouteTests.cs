@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Nodes;
 using Dike.Workflows;
+using HttpApi;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -40,6 +41,17 @@ public sealed class WorkflowRouteTests
         JsonNode paths = (await app.GetAsync("/openapi/v1.json"))["paths"]!;
         Assert.Matches("waits for its answer", paths["/lots/{key}/update-bid"]!.ToJsonString());
         Assert.Equal(5, paths.AsObject().Count);
+    }
+
+    [Fact]
+    public async Task Retry_TakesNoArguments()
+    {
+        await using PurseApp app = await JarApp.StartAsync(web => web.MapDike<Errand>("", api => api.Expose("Retry")).AllowAnonymous());
+        await app.Cluster.Client.Errand("1").StartRunAsync(1);
+        await app.Cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+
+        Assert.Matches("^400 .*A retry takes no arguments.*'place':'fromStart'", await app.SendAsync("/1/retry", "{'fromStart':true}"));
+        Assert.Equal("204", await app.SendAsync("/1/retry", ""));
     }
 }
 
