@@ -31,7 +31,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0083_EventInvalid.Descriptor, DIKE0085_AttributeIgnored.Descriptor,
         DIKE0134_WorkflowStateWritten.Descriptor, DIKE0135_ValidatorWrites.Descriptor,
         DIKE0140_ProcedureCallInvalid.Descriptor, DIKE0141_ProcedureContextEscapes.Descriptor, DIKE0142_ProcedureInTransaction.Descriptor,
-        DIKE0143_RejectionCaught.Descriptor,
+        DIKE0143_RejectionCaught.Descriptor, DIKE0144_LookUpCutShort.Descriptor,
         DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor, DIKE0102_LifetimeInvalid.Descriptor,
         DIKE0103_CompensationSkipped.Descriptor, DIKE0104_RaceLoserGoesOn.Descriptor, DIKE0106_CancelSwallowed.Descriptor,
     ];

@@ -86,7 +86,7 @@ public sealed partial class Warehouse
             return $"{district}:{who.Number}";
         }
 
-        IReadOnlyList<string> matches = call.CustomerPartitions().ByName(district, who.LastName).Keys(limit: 10_000);
+        List<string> matches = [.. call.CustomerPartitions().ByName(district, who.LastName)];
         return matches.Count > 0 ? matches[(matches.Count - 1) / 2] : throw call.Reject("unknown-name");
     }
 }

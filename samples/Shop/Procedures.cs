@@ -31,7 +31,7 @@ public sealed partial class Tenant
     {
         foreach (OrderStatus status in (OrderStatus[])[OrderStatus.Placed, OrderStatus.AwaitingApproval, OrderStatus.Shipping])
         {
-            foreach (string order in call.OrderPartitions().ByTenant(call.Key, status).Keys(limit: 10_000))
+            foreach (string order in call.OrderPartitions().ByTenant(call.Key, status))
             {
                 // An operator may have terminated it.
                 if (call.Order(order).Status().Phase != WorkflowPhase.Cancelled)

@@ -17,6 +17,7 @@ public sealed class ReleasedManualTests
     private static readonly Dictionary<string, string[]> BrokenRules = new()
     {
         ["docs/guides/determinism.md"] = ["DIKE0001"],
+        ["docs/guides/procedures.md"] = ["DIKE0144"],
     };
 
     /// <summary>The lower tiers leave a page to <see cref="ManualTests"/> while that compiles the same examples.</summary>

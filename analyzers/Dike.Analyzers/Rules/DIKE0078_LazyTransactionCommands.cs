@@ -8,21 +8,26 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
 
-/// <summary>Covers what the client cannot see: a query that is not returned, and under Native AOT one inside an object.</summary>
+/// <summary>
+/// In a transaction it covers what the client cannot see: a query that is not returned, and under Native AOT one inside an object.
+/// For procedures, see <see cref="LazyProcedureCommands"/>.
+/// </summary>
 internal static class DIKE0078_LazyTransactionCommands
 {
     public const string Id = "DIKE0078";
 
     private const int MostLocals = 3;
+    private const string OfTransaction = "does not run before the transaction is sent, so its commands are left out";
+    private const string OfProcedure = "runs commands and is not read whole at once, so they may run twice, in part or never";
 
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
-        "Commands of a transaction are in a lazy query",
-        "This query does not run before the transaction is sent, so its commands are left out; end it with ToList(), or use foreach",
+        "Commands are in a lazy query",
+        "This query {0}; end it with ToList(), or use foreach",
         RuleCategory.Shape,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
-        description: "A transaction has only the commands that were called before its delegate returned. A LINQ query runs when it is enumerated.",
+        description: "A LINQ query or an iterator runs its commands each time it is enumerated, and only as far as it is.",
         helpLinkUri: RuleCategory.HelpLink(Id));
 
     // An edit keeps the other files' trees, so only its own text is searched again.
@@ -36,6 +41,8 @@ internal static class DIKE0078_LazyTransactionCommands
         }
     }
 
+    public static Diagnostic InProcedure(SyntaxNode query) => Diagnostic.Create(Descriptor, query.GetLocation(), OfProcedure);
+
     private static IEnumerable<Diagnostic> Check(SemanticModel model, CancellationToken cancellation) =>
         from call in model.SyntaxTree.GetRoot(cancellation).DescendantNodes().OfType<InvocationExpressionSyntax>()
         where call.Expression is MemberAccessExpressionSyntax { Name.Identifier.ValueText: "TransactAsync" }
@@ -43,7 +50,7 @@ internal static class DIKE0078_LazyTransactionCommands
         where build.Symbol.Parameters.Any(parameter => parameter.Type.Is("Dike.DikeResultTransaction") || parameter.Type.Is("Dike.IDikeTransaction"))
         from query in build.Descendants()
         where Views.IsLazyQuery(query) && AddsCommands(query, build) && StaysLazy(query, build, MostLocals)
-        select Diagnostic.Create(Descriptor, query.Syntax.GetLocation());
+        select Diagnostic.Create(Descriptor, query.Syntax.GetLocation(), OfTransaction);
 
     private static bool AddsCommands(IOperation query, IAnonymousFunctionOperation build) => query.Arguments()
         .Where(argument => argument.Value is IDelegateCreationOperation).SelectMany(argument => argument.Descendants())

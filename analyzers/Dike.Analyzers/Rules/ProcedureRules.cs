@@ -16,6 +16,11 @@ internal static class ProcedureRules
         if (start.Compilation.GetTypeByMetadataName(KnownNames.ProcedureContext) is not null && start.Compilation.SyntaxTrees.Any(MayHaveSome))
         {
             start.RegisterSemanticModelAction(file => Check(file.SemanticModel, file.CancellationToken).ToList().ForEach(file.ReportDiagnostic));
+
+            // Commands reach other files in delegates, so this search is of the whole project.
+            var lazy = new Lazy<ILookup<SyntaxTree, SyntaxNode>>(() => LazyProcedureCommands.FindAll(start.Compilation, MayHaveSome));
+            start.RegisterSemanticModelAction(file => lazy.Value[file.SemanticModel.SyntaxTree]
+                .Select(DIKE0078_LazyTransactionCommands.InProcedure).ToList().ForEach(file.ReportDiagnostic));
         }
     }
 
@@ -25,5 +30,6 @@ internal static class ProcedureRules
         ? DIKE0140_ProcedureCallInvalid.Check(model, cancellation)
             .Concat(DIKE0141_ProcedureContextEscapes.Check(model, cancellation))
             .Concat(DIKE0143_RejectionCaught.Check(model, cancellation))
+            .Concat(DIKE0144_LookUpCutShort.Check(model, cancellation))
         : [];
 }

@@ -155,7 +155,7 @@ public sealed partial class CommandContext
             return false;
         }
 
-        (_completions ??= []).Add(new Completion<T>(ticket, Reply.With(value), _desk?.Encode(value)));
+        (_completions ??= []).Add(new Completion<T>(ticket, Reply.With(value), _desk?.Encode(value, Level)));
         return true;
     }
 

@@ -15,5 +15,5 @@ internal abstract class TicketDesk
     }
 
     /// <summary>The value as the deferring command would have written it.</summary>
-    public abstract byte[] Encode<T>(T value);
+    public abstract byte[] Encode<T>(T value, int level);
 }

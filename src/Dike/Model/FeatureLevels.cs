@@ -148,6 +148,8 @@ internal static class FeatureLevels
 
     /// <summary>A client's call is rejected, and does not fail, if its handler names an illegal key. To a procedure, no such key exists.</summary>
     public const int RejectedKeys = 9;
+    /// <summary>A lazy sequence in a procedure's call, or in a ticket's answer, can make another one without overwriting the first.</summary>
+    public const int NestedWrites = 9;
 
     /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
     public const int Floor = Splits;

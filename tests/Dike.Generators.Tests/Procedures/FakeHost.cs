@@ -10,6 +10,8 @@ internal sealed class FakeHost(params MachineProbe[] machines) : IProcedureHost,
 {
     private readonly Dictionary<(string Machine, string Key), object> _states = [];
 
+    public int Level => FeatureLevels.Newest;
+
     public List<string> Calls { get; } = [];
 
     public List<IndexRange> Ranges { get; } = [];

@@ -73,7 +73,7 @@ public sealed class ProcedureTests
             [Procedure] private static void EmptyKey(ProcedureContext call) => call.Product("").Left();
 
             [Procedure] private static int Find(ProcedureContext call) =>
-                call.ProductPartitions().ByShelf(3).After(1).UpTo(7).Descending().Keys(4).Count
+                call.ProductPartitions().ByShelf(3).After(1).UpTo(7).Descending().Take(4).Count
                 + (int)call.ProductPartitions().ByShelf([1, 2]).Count() + call.ProductPartitions().ByShelf(1, 2).FirstOrDefault()!.Length;
 
             [Procedure] private static int Owner(ProcedureContext call)

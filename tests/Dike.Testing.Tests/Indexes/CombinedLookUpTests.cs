@@ -112,8 +112,8 @@ internal sealed partial class Curator
     private static string DeleteNewest(string author, string tag, ProcedureContext call)
     {
         ProcedureMatches newest = call.PostPartitions().ByAuthor(author).And(call.PostPartitions().ByTag(tag)).Descending();
-        IReadOnlyList<string> before = newest.Keys(9);
+        IReadOnlyList<string> before = newest.Take(9);
         call.Post(before[0]).Delete();
-        return $"{string.Join(' ', before)}, then {string.Join(' ', newest.Keys(9))}";
+        return $"{string.Join(' ', before)}, then {string.Join(' ', newest)}";
     }
 }

@@ -96,7 +96,7 @@ internal sealed partial class Pilot
         string first = call.Berth(one).Read().Split('/')[0];
         call.Berth(one).Rename(call.Berth(other).Read().Split('/')[0]);
         call.Berth(other).Rename(first);
-        return [.. call.BerthPartitions().ByName().Keys(20)];
+        return [.. call.BerthPartitions().ByName()];
     }
 }
 
@@ -122,6 +122,6 @@ internal sealed partial class NextPilot
         string first = call.NextBerth(one).Read().Split('/')[0];
         call.NextBerth(one).Rename(call.NextBerth(other).Read().Split('/')[0]);
         call.NextBerth(other).Rename(first);
-        return [.. call.NextBerthPartitions().ByName().Keys(20)];
+        return [.. call.NextBerthPartitions().ByName()];
     }
 }

@@ -36,6 +36,9 @@ internal sealed partial class Pouch
     public long Cents() => _cents;
 
     [Query]
+    public int Plus(int cents, IEnumerable<int> lines) => (int)_cents + cents + lines.Sum();
+
+    [Query]
     public string Owner() => _owner;
 }
 
@@ -77,6 +80,28 @@ internal sealed partial class Journal
     }
 
     [Command]
+    public int Record(int cents, IEnumerable<int> lines)
+    {
+        _lines.Add($"{cents}:{string.Join('+', lines)}");
+        return _lines.Count;
+    }
+
+    /// <summary>Each line is sent, and has a timer, while the message with all lines is written.</summary>
+    [Command]
+    public void Spread(int cents, int[] lines, CommandContext context) => context.Send<Journal>("all").Record(cents, lines.Select(line =>
+    {
+        context.Send<Journal>("sent").Record(line, []);
+        context.After(this, TimeSpan.Zero).Record(line, []);
+        return line;
+    }));
+
+    [Query]
+    public int Quote(int count) => count + _lines.Count;
+
+    [Query]
+    public int Price() => 30 + _lines.Count;
+
+    [Command]
     public (Guid Id, long Number) Draw(CommandContext context) => (context.NewGuid(), context.Random.NextInt64(long.MaxValue));
 
     [Command]
@@ -96,6 +121,28 @@ internal sealed partial class Journal
 
     [Query]
     public string Text() => string.Join(' ', _lines);
+}
+
+/// <summary>Answers its second caller while the answer to the first is written.</summary>
+[StateMachine]
+internal sealed partial class Lobby
+{
+    private readonly List<Deferred<(int Cents, IEnumerable<int> Lines)>> _waiting = [];
+
+    [Command]
+    public Reply<(int Cents, IEnumerable<int> Lines)> Join()
+    {
+        Reply<(int Cents, IEnumerable<int> Lines)> reply = Reply.Defer(out Deferred<(int Cents, IEnumerable<int> Lines)> ticket);
+        _waiting.Add(ticket);
+        return reply;
+    }
+
+    [Command]
+    public void Answer(int[] lines, CommandContext context)
+    {
+        context.Complete(_waiting[0], (500, lines.Where(line => context.Complete(_waiting[1], (line, Enumerable.Empty<int>())))));
+        _waiting.Clear();
+    }
 }
 
 /// <summary>A state collection, in a key that expires.</summary>
@@ -179,6 +226,48 @@ internal sealed partial class Teller
     }
 
     [Procedure]
+    private static void Bill(string[] journals, ProcedureContext call) =>
+        call.Journal("bill").Record(500, journals.Where(key => call.Journal(key).Quote(2) > 0).Select(key => call.Journal(key).Price()));
+
+    [Procedure]
+    private static void BillQuotes(string[] journals, ProcedureContext call) =>
+        call.Journal("bill").Record(500, journals.Select(key => call.Journal(key).Quote(2)));
+
+    [Procedure(ReadOnly = true)]
+    private static int Requote(string[] journals, ProcedureContext call) =>
+        call.Pouch("a").Plus(500, journals.Where(key => call.Journal(key).Quote(2) > 0).Select(key => call.Journal(key).Price()));
+
+    [Procedure]
+    private static void Fill(int first, int count, ProcedureContext call)
+    {
+        for (int key = first; key < first + count; key++)
+        {
+            call.Pouch($"f{key}").Open(100);
+        }
+    }
+
+    /// <summary>Moves each pouch to the end of the look-up that the loop reads.</summary>
+    [Procedure]
+    private static void Enrich(ProcedureContext call)
+    {
+        foreach (string key in call.PouchPartitions().ByCents())
+        {
+            call.Pouch(key).Add(100);
+        }
+    }
+
+    [Procedure]
+    private static long Audit(int rounds, ProcedureContext call) =>
+        Enumerable.Range(0, rounds).SelectMany(_ => call.PouchPartitions().ByCents()).Sum(key => call.Pouch(key).Cents());
+
+    [Procedure]
+    private static int Peek(int rounds, ProcedureContext call)
+    {
+        ProcedureMatches all = call.PouchPartitions().ByCents();
+        return Enumerable.Range(0, rounds).Count(_ => all.Any() && all.First() == "a" && all.Take(2) is ["a", "b"] && all.Take(0) is []);
+    }
+
+    [Procedure]
     private static string[] Draw(ProcedureContext call) =>
     [
         $"{call.NewGuid()}", $"{call.Random.NextInt64(long.MaxValue)}",
@@ -234,7 +323,10 @@ internal sealed partial class Teller
         "racked" => $"{call.Rack(words[1]).Exists}",
         "journal" => call.Journal(words[1]).Text(),
         "rack" => call.Rack(words[1]).Text(),
-        "poorest" => string.Join('<', call.PouchPartitions().ByCents().Keys(int.Parse(words[1], CultureInfo.InvariantCulture))),
+        "poorest" => string.Join('<', call.PouchPartitions().ByCents().Take(int.Parse(words[1], CultureInfo.InvariantCulture))),
+#pragma warning disable DIKE0144 // Logs of 0.6 have it.
+        "limited" => string.Join('<', call.PouchPartitions().ByCents().Keys(int.Parse(words[1], CultureInfo.InvariantCulture))),
+#pragma warning restore DIKE0144
         "count" => $"{call.PouchPartitions().ByCents().From(long.Parse(words[1], CultureInfo.InvariantCulture)).Count()}",
         "owner" => call.PouchPartitions().OwnerOfOwner(words[1]) ?? "nobody",
         _ => throw new ArgumentException(words[0]),

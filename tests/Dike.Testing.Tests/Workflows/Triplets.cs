@@ -124,6 +124,6 @@ internal sealed class Triplets<T>(Random random)
     {
         public override bool IsOpen(long slot, CommandId commandId) => open.Contains(slot);
 
-        public override byte[] Encode<TValue>(TValue value) => EncodedArguments.Of(value, T.Contract.FindEncoder<TValue>());
+        public override byte[] Encode<TValue>(TValue value, int level) => EncodedArguments.Of(value, T.Contract.FindEncoder<TValue>());
     }
 }

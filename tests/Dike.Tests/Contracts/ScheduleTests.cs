@@ -54,6 +54,6 @@ public sealed class ScheduleTests
     {
         public override bool IsOpen(long slot, CommandId commandId) => false;
 
-        public override byte[] Encode<T>(T value) => [];
+        public override byte[] Encode<T>(T value, int level) => [];
     }
 }

@@ -19,6 +19,8 @@ internal sealed class ProcedureHost(Applier applier, StepRunner steps, IHandlerN
     private long _calls;
     private long _argumentBytes;
 
+    public int Level => applier.Tables.Level;
+
     /// <summary>The procedure's own code runs from here to <see cref="End"/>, except within its calls.</summary>
     public void Begin(in HandlerCall procedure)
     {

@@ -6,5 +6,5 @@ internal sealed class PastTickets(CommandFindings? findings, TicketDesk present)
     public override bool IsOpen(long slot, CommandId commandId) => findings is not null && findings.OpenTickets.Contains((slot, commandId));
 
     /// <summary>Nobody gets the bytes, but the handler may have seen that they cannot be made.</summary>
-    public override byte[] Encode<T>(T value) => present.Encode(value);
+    public override byte[] Encode<T>(T value, int level) => present.Encode(value, level);
 }

@@ -42,9 +42,14 @@ internal sealed class GroupTickets(SessionTable sessions, MachineContract contra
 
     public override void RanOutOfTimers(int allowed) => findings()?.TimersLeft = allowed;
 
-    public override byte[] Encode<T>(T value)
+    public override byte[] Encode<T>(T value, int level)
     {
-        // A scratch of its own: the one of the command that runs holds that command's own reply.
+        if (level >= FeatureLevels.NestedWrites)
+        {
+            return EncodedArguments.Of(value, contract.FindEncoder<T>());
+        }
+
+        // In older logs, a lazy sequence that answers another ticket overwrites this value.
         _scratch.Begin();
         _scratch.Encode(value, contract.FindEncoder<T>());
         return _scratch.Result.ToArray();

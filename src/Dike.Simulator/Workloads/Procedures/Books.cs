@@ -16,6 +16,9 @@ internal sealed partial class Scroll : LedgerBase
     [Query]
     public string Title() => _title;
 
+    [Query]
+    public int LengthPlus(int number, IEnumerable<int> others) => _length + number + others.Sum();
+
     protected override int Length() => _length;
 
     protected override int At(int place) => int.Parse(_entries.Split(' ')[place], CultureInfo.InvariantCulture);

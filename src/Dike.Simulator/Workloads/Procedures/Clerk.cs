@@ -98,10 +98,13 @@ internal sealed partial class Clerk
 
     private static void CheckScrolls(ProcedureContext call)
     {
-        IReadOnlyList<string> listed = call.ScrollPartitions().ByLength().Keys(KeysOfClass + 1);
+        ProcedureMatches listed = call.ScrollPartitions().ByLength();
         string[] all = ["s0", "s1", "s2"];
         string[] existing = [.. all.Where(key => call.Scroll(key).Exists)];
         Require(call, listed.SequenceEqual(existing.OrderBy(key => call.Scroll(key).End().Length)), "the index differs from the states");
+        IEnumerable<int> lengths = listed.Select(key => call.Scroll(key).LengthPlus(1, []));
+        int total = call.Scroll("s0").LengthPlus(500, lengths);
+        Require(call, total == call.Scroll("s0").End().Length + 500 + lengths.Sum(), "a lazy argument has changed another");
         foreach (string key in existing)
         {
             string title = call.Scroll(key).Title();

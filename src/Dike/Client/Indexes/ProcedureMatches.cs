@@ -1,13 +1,15 @@
+using System.Collections;
 using System.ComponentModel;
 using Dike.Client;
 
 namespace Dike;
 
 /// <summary>
-/// The keys that a procedure's look-up matches, ordered by their indexed values and then by key. Each call reads them anew, with the changes that
-/// the procedure has made so far.
+/// All keys that a procedure's look-up matches, ordered by their indexed values and then by key. Each loop or call reads them anew, with the
+/// changes that the procedure has made so far.
 /// </summary>
-public class ProcedureMatches
+/// <remarks>Each entry that is read counts against the procedure's limit of calls. Past that, the procedure is rejected.</remarks>
+public class ProcedureMatches : IEnumerable<string>
 {
     private readonly IProcedureIndexes _indexes;
     private readonly MachineContract _machine;
@@ -52,20 +54,45 @@ public class ProcedureMatches
     /// <exception cref="ArgumentException">It is of another class, or more than 8 are added.</exception>
     public ProcedureMatches And(ProcedureMatches other) => new(this, QueryWith(other));
 
-    /// <summary>Lists the first keys.</summary>
-    /// <param name="limit">How many at most: 1 to 10,000.</param>
+    /// <summary>Reads all keys now, so a loop meets each of them once, whatever it changes.</summary>
+    /// <returns>Those keys.</returns>
+    public IEnumerator<string> GetEnumerator() => Take(int.MaxValue).GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>Reads the first keys now, and no others.</summary>
+    /// <param name="count">How many at most.</param>
     /// <returns>The keys, in a list that later changes leave as it is.</returns>
-    public IReadOnlyList<string> Keys(int limit)
+    public IReadOnlyList<string> Take(int count)
     {
-        DikePagingExtensions.RequireLimit(limit);
         List<string> keys = [];
-        _indexes.FindKeys(_machine, Query.Range, limit, keys);
+        _indexes.FindKeys(_machine, Query.Range, count, keys);
         return keys;
     }
 
-    /// <summary>Finds the first key.</summary>
+    /// <summary>The build refuses this with DIKE0144. It remains for the replay of logs.</summary>
+    /// <param name="limit">How many at most: 1 to 10,000.</param>
+    /// <returns>What <see cref="Take"/> returns.</returns>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public IReadOnlyList<string> Keys(int limit)
+    {
+        DikePagingExtensions.RequireLimit(limit);
+        return Take(limit);
+    }
+
+    /// <summary>Finds the first key, and reads no others.</summary>
     /// <returns>The key, or null if none matches.</returns>
-    public string? FirstOrDefault() => Keys(1) is [var first] ? first : null;
+    public string? FirstOrDefault() => Take(1) is [var first] ? first : null;
+
+    /// <summary>Finds the first key, and reads no others.</summary>
+    /// <returns>The key.</returns>
+    /// <exception cref="InvalidOperationException">No key matches.</exception>
+    public string First() => FirstOrDefault()
+        ?? throw new InvalidOperationException($"No key of {_machine.Name} matches the look-up {Query.Range.Name}. Use FirstOrDefault().");
+
+    /// <summary>Tests whether a key matches, and reads only the first.</summary>
+    /// <returns>Whether one does.</returns>
+    public bool Any() => FirstOrDefault() is not null;
 
     /// <summary>Counts the keys.</summary>
     /// <returns>Their number.</returns>

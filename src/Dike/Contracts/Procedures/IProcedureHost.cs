@@ -6,6 +6,9 @@ namespace Dike;
 /// </summary>
 internal interface IProcedureHost
 {
+    /// <summary>The feature level of the procedure's ring.</summary>
+    int Level { get; }
+
     /// <summary>Runs a command or query. Its rejection or exception ends the procedure.</summary>
     /// <returns>The serialized value, valid until the next call.</returns>
     ReadOnlySpan<byte> Call(MachineContract machine, MethodContract method, string key, ReadOnlySpan<byte> arguments);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Dike.Wire;
 using MemoryPack;
 
 namespace Dike;
@@ -12,6 +13,7 @@ internal sealed class ProcedureCalls(IProcedureHost host)
     private ArrayBufferWriter<byte> _arguments = new();
     private ProcedureContract _procedure = new(0);
     private string _name = "";
+    private bool _isWriting;
 
     public IProcedureHost Host => host;
 
@@ -43,15 +45,13 @@ internal sealed class ProcedureCalls(IProcedureHost host)
             throw Unlisted(new ProcedureUse(machine, ProcedureUseKind.Method, method.Name));
         }
 
-        _arguments.ResetWrittenCount();
-        using (MemoryPackWriterOptionalState? own =
-            machine.HasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null)
+        // A lazy sequence among the arguments of another call makes this one. In older logs it overwrites those arguments.
+        if (_isWriting && (IsReadOnly || host.Level >= FeatureLevels.NestedWrites))
         {
-            var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref _arguments, own ?? UntouchedStates.Writer);
-            encode(ref writer, arguments);
-            writer.Flush();
+            return host.Call(machine, method, key, EncodedArguments.Of(arguments, encode, machine.HasPackables));
         }
 
+        Write(arguments, encode, machine.HasPackables);
         return host.Call(machine, method, key, _arguments.WrittenSpan);
     }
 
@@ -60,6 +60,23 @@ internal sealed class ProcedureCalls(IProcedureHost host)
         if (!_procedure.CanUse(machine, kind, name))
         {
             throw Unlisted(new ProcedureUse(machine, kind, name));
+        }
+    }
+
+    private void Write<TArguments>(TArguments arguments, Encode<TArguments> encode, bool hasPackables)
+    {
+        _arguments.ResetWrittenCount();
+        using MemoryPackWriterOptionalState? own = hasPackables ? MemoryPackWriterOptionalStatePool.Rent(MemoryPackSerializerOptions.Default) : null;
+        _isWriting = true;
+        try
+        {
+            var writer = new MemoryPackWriter<ArrayBufferWriter<byte>>(ref _arguments, own ?? UntouchedStates.Writer);
+            encode(ref writer, arguments);
+            writer.Flush();
+        }
+        finally
+        {
+            _isWriting = false;
         }
     }
 
