@@ -68,6 +68,13 @@ internal static class GroupMessageCodec
             case LogCutAsked cut:
                 writer.Int64(cut.Applied.Value);
                 break;
+            case SkipAsked skip:
+                Write(writer, skip);
+                break;
+            case SkipAnswered answer:
+                Write(writer, answer.Question);
+                writer.Bool(answer.HasApplied);
+                break;
             default:
                 throw new InvalidOperationException($"{message.Kind} has no bytes");
         }
@@ -91,10 +98,20 @@ internal static class GroupMessageCodec
             GroupMessageKind.RingRecordPage => Page(RingRecords(ref reader), ref reader),
             GroupMessageKind.SnapshotNeeded => new SnapshotNeeded(new Slot(reader.Int64())),
             GroupMessageKind.LogCutAsked => new LogCutAsked(new Slot(reader.Int64())),
+            GroupMessageKind.SkipAsked => ReadSkip(ref reader),
+            GroupMessageKind.SkipAnswered => new SkipAnswered(ReadSkip(ref reader), reader.Bool()),
             _ => throw new InvalidFrameException($"group message of unknown kind {kind}"),
         };
         return message.Invalid() is { } reason ? throw new InvalidFrameException($"{message.Kind}: {reason}") : message;
     }
+
+    private static void Write(WireWriter writer, SkipAsked asked)
+    {
+        writer.Int64(asked.Slot.Value);
+        writer.Int64(asked.Round);
+    }
+
+    private static SkipAsked ReadSkip(ref WireReader reader) => new(new Slot(reader.Int64()), reader.Int64());
 
     private static void Write(WireWriter writer, RecordsAsked asked)
     {

@@ -150,6 +150,14 @@ internal static class FeatureLevels
     public const int RejectedKeys = 9;
     /// <summary>A lazy sequence in a procedure's call, or in a ticket's answer, can make another one without overwriting the first.</summary>
     public const int NestedWrites = 9;
+    /// <summary>Before a skip, the members of a group tell each other whether they have applied its slot.</summary>
+    public const int AgreedSkips = 9;
+
+    /// <summary>Among several members of a unique rule, an empty string or GUID is a value, unless all are empty.</summary>
+    public const int EmptyMembers = 9;
+
+    /// <summary>A leader logs the end of a ticket for which no caller waits.</summary>
+    public const int LapsedTickets = 9;
 
     /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
     public const int Floor = Splits;

@@ -7,7 +7,7 @@ namespace Dike.Cli.Tests.Commands;
 public sealed class SlotCommandTests
 {
     [Fact]
-    public async Task Skip_CommandOfARunningNode_SaysWhatItWasAndSkipsIt()
+    public async Task Skip_AppliedCommand_SaysWhatItWasAndRefuses()
     {
         using var cli = new RecordedCommandLine(_ => null);
         await using DikeNode node = await StartAsync(cli);
@@ -15,15 +15,15 @@ public sealed class SlotCommandTests
 
         int code = await cli.RunAsync("skip", "--node", node.Address, "1", slot);
 
-        Assert.True(code == ExitCode.Done, cli.Output + cli.Error);
+        Assert.True(code == ExitCode.Failed, cli.Output + cli.Error);
         Assert.Contains($"Slot {slot} of group 1: simulated.Add on key 'k'", cli.Output, StringComparison.Ordinal);
-        Assert.Contains("Skipped", cli.Output, StringComparison.Ordinal);
-        Assert.Equal(1, await node.Client.SimulatedMachine("k").AddAsync(1, TestContext.Current.CancellationToken));
+        Assert.Contains($"has applied slot {slot}", cli.Error, StringComparison.Ordinal);
+        Assert.Equal(8, await node.Client.SimulatedMachine("k").AddAsync(1, TestContext.Current.CancellationToken));
 
         using var json = new RecordedCommandLine(_ => null);
-        Assert.Equal(ExitCode.Done, await json.RunAsync("skip", "--node", node.Address, "1", slot, "--json"));
+        Assert.Equal(ExitCode.Failed, await json.RunAsync("skip", "--node", node.Address, "1", slot, "--json"));
         using JsonDocument document = JsonDocument.Parse(json.Output);
-        Assert.True(document.RootElement.GetProperty("isDone").GetBoolean());
+        Assert.False(document.RootElement.GetProperty("isDone").GetBoolean());
     }
 
     [SlowFact]
@@ -61,7 +61,7 @@ public sealed class SlotCommandTests
             Client = { Timeout = TimeSpan.FromSeconds(60) },
             OpenStore = SmallJournal.Open,
 
-            // After half a second of quiet, a snapshot would cover the slot, which could then not be skipped.
+            // After half a second of quiet, a snapshot would cover the slot, which could then not be described.
             SavesAtRest = false,
         };
         options.StateMachines.Add<SimulatedMachine>();

@@ -73,9 +73,6 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     /// <summary>While true, <see cref="Sync"/> does nothing.</summary>
     public bool HoldsSync { get; set; }
 
-    /// <summary>While true, the store reads nothing.</summary>
-    public bool HoldsSnapshotReads { get; set; }
-
     /// <summary>While true, the store completes no snapshot; blocks of one that is being made are written all the same.</summary>
     public bool HoldsSnapshotSaves { get; set; }
 
@@ -127,13 +124,6 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         _outputs.Clear();
     }
 
-    /// <summary>Has the store read what was asked of it while it did not.</summary>
-    public void ReleaseSnapshotReads()
-    {
-        HoldsSnapshotReads = false;
-        ReadSnapshots();
-    }
-
     public void Receive(ReplicaId from, PeerMessage message) => Act((core, now) => core.Receive(from, message, now, _outputs));
 
     public void Receive(ReplicaId from, GroupMessage message) => Act((core, now) => core.ReceiveGroup(from, message, now, _outputs));
@@ -165,6 +155,9 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         Act((core, now) => refusal = core.Obey(static (orders, at, outputs) => orders.Skip(at, outputs), slot, now, _outputs));
         return refusal;
     }
+
+    public void GiveUp(ReplicaId member) =>
+        Act((core, now) => core.Obey(static (orders, id, outputs) => orders.GiveUp(id, outputs), member, now, _outputs));
 
     public string? Retry(Slot slot)
     {
@@ -289,7 +282,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
 
     private void ReadSnapshots()
     {
-        while (!HoldsSnapshotReads && _unread.Count > 0)
+        while (_unread.Count > 0)
         {
             SnapshotRequest read = _unread[0];
             _unread.RemoveAt(0);

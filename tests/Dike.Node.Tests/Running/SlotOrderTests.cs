@@ -49,7 +49,7 @@ public sealed class SlotOrderTests
     }
 
     [SlowFact]
-    public async Task SkipAsync_AllHaveExecutedIt_UndoneOnAllThroughAnyNode()
+    public async Task SkipAsync_AllHaveAppliedIt_RefusedThroughAnyNode()
     {
         await using TestCluster cluster = await TestCluster.StartAsync(3, KeepTheLog);
         await cluster.Client.Admin.CreateRingAsync("Tally", 1, 3);
@@ -58,11 +58,10 @@ public sealed class SlotOrderTests
         IDikeAdmin follower = cluster.Nodes[(await cluster.LeaderOfAsync("Tally", 0) + 1) % 3]!.Client.Admin;
         long slot = await FindAsync(follower, "'poisoned'");
 
-        await follower.SkipAsync(Group, slot);
+        var refusal = await Assert.ThrowsAsync<CommandRejectedException>(() => follower.SkipAsync(Group, slot));
 
-        Assert.Equal(1, await cluster.Client.Tally("poisoned").ReadAsync());
-        Assert.Single((await Eventually.GetAsync(
-            () => follower.CompareReplicasAsync("Tally", 0), checks => checks.All(check => check.IsCompared), "all replicas compared")).Select(check => check.StateHash).Distinct());
+        Assert.Contains($"has applied slot {slot}", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(8, await cluster.Client.Tally("poisoned").ReadAsync());
         Assert.Contains("no command", (await Assert.ThrowsAsync<CommandRejectedException>(() => follower.SkipAsync(Group, 1))).Message, StringComparison.Ordinal);
         Assert.Contains("not decided", (await Assert.ThrowsAsync<CommandRejectedException>(() => follower.SkipAsync(Group, 1_000_000))).Message, StringComparison.Ordinal);
     }
@@ -87,7 +86,7 @@ public sealed class SlotOrderTests
         Assert.Equal(13, await cluster.Client.Tally("k").AddAsync(1));
     }
 
-    /// <summary>After half a second of quiet, a replica's snapshot would cover the slot, which that replica could then not undo.</summary>
+    /// <summary>After half a second of quiet, a replica's snapshot would cover the slot, which could then not be described.</summary>
     private static void KeepTheLog(int node, DikeNodeOptions options) => options.SavesAtRest = false;
 
     /// <summary>Has a node of a cluster of one start as after its process died of a command again and again.</summary>

@@ -110,16 +110,6 @@ public sealed class RecentEntriesTests
         Assert.NotNull(_cluster.Find(_laggard, Group)!.Snapshot);
     }
 
-    [Fact]
-    public void Skip_TheSlotWasExecutedAndIsReleased_TheStateIsMadeAnewFromTheStore()
-    {
-        _cluster.Order(Group, static (core, now, outputs) => Assert.Null(core.Obey(static (orders, slot, does) => orders.Skip(slot, does), new Slot(5), now, outputs)));
-        _cluster.Run(2);
-
-        Assert.True(Leader.See(new Slot(5)).IsSkipped);
-        CatchUp();
-    }
-
     private void CatchUp()
     {
         _cluster.Start(_laggard);

@@ -51,6 +51,8 @@ public sealed class GroupMessageCodecTests
         new("RingRecordPage", new RecordPage(Records with { Ring = 0x21 }, RecordPageEnd.Last, new UInt128(5, 6), new(7, new byte[] { 8, 9 }))),
         new("SnapshotNeeded", new SnapshotNeeded(new Slot(0x1122))),
         new("LogCutAsked", new LogCutAsked(new Slot(0x1122))),
+        new("SkipAsked", new SkipAsked(new Slot(0x1122), 3)),
+        new("SkipAnswered", new SkipAnswered(new SkipAsked(new Slot(0x1122), 3), HasApplied: true)),
         new("SnapshotGone", new SnapshotBlocks(new Slot(0x1122), new UInt128(1, 2), 3, [])),
     ]);
 

@@ -219,6 +219,7 @@ public sealed class ChangeSetTests
     public void Tracker_AfterWhatNoSetCanTell_IsBroken(string cause)
     {
         var tally = new AppliedTally(level: 7);
+        RestoredState later = Copies.Load(Copies.Save(tally.Applier), 1, tally.Applier.Type) with { Slot = tally.Applier.Applied + 2 };
         using var tracker = new ChangeTracker(tally.Applier);
         using ChangeSetWriter writer = tracker.Cut();
         tally.Apply(LogEntry.RaiseLevel(7));
@@ -229,7 +230,7 @@ public sealed class ChangeSetTests
             "level" => () => tally.Apply(LogEntry.RaiseLevel(8)),
             "revision" => tally.NameRevision,
             "restore" => () => tally.Apply(LogEntry.Restore(new RestoreStep(BackupAction.Close, 1, 0, default).Encode())),
-            _ => () => tally.Applier.Reset(),
+            _ => () => tally.Applier.Restore(later),
         };
         happen();
 

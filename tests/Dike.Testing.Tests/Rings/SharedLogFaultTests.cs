@@ -69,7 +69,7 @@ public sealed class SharedLogFaultTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Skip_OfAnAppliedSlot_RebuildsAllRings(bool hasSnapshot)
+    public async Task Skip_OfAnAppliedSlot_IsRefused(bool hasSnapshot)
     {
         await using DikeTestCluster cluster = await StartAsync();
         IDikeClient dike = cluster.Client;
@@ -81,10 +81,11 @@ public sealed class SharedLogFaultTests
         (int group, long slot) = (leader.Description.Group.Value, leader.Applied.Value);
         await dike.Cellar("a").StoreAsync(2);
 
-        await dike.Admin.SkipAsync(group, slot);
+        var refusal = await Assert.ThrowsAsync<CommandRejectedException>(() => dike.Admin.SkipAsync(group, slot));
 
+        Assert.Equal("cannot-skip", refusal.RejectionCode);
         int[] jars = await dike.Pantry("a").JarsAsync();
-        Assert.Equal([1], jars);
+        Assert.Equal([1, 2], jars);
         Assert.Equal(7, await dike.Cellar("a").StoreAsync(4));
         await cluster.VerifyReplicasAsync();
     }

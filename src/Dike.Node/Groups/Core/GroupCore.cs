@@ -264,7 +264,7 @@ internal sealed class GroupCore
     }
 
     /// <summary>One of <see cref="GroupOutputs.SnapshotRequests"/> is done.</summary>
-    /// <exception cref="GroupHaltedException">The state was to be replaced, or made anew, and cannot be.</exception>
+    /// <exception cref="GroupHaltedException">The state was to be replaced, and cannot be.</exception>
     public void SnapshotAnswered(SnapshotAnswer answer, Moment now, GroupOutputs outputs)
     {
         Enter(now);

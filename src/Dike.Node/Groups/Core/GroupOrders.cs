@@ -13,26 +13,13 @@ namespace Dike.Node.Groups;
 internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLoop loop, Proposer proposer, Leadership leadership, Progress progress, GroupSnapshots snapshots)
 {
     /// <summary>What is known here of a slot.</summary>
-    public SlotView See(Slot slot) => SlotView.Of(replica, loop, slot);
+    public SlotView See(Slot slot) =>
+        SlotView.Of(replica, loop, slot) with { IsPolled = progress.Skips.IsOpen(slot), Refusal = progress.Skips.RefusalOf(slot) };
 
-    /// <summary>Has a decided slot count as rejected on all replicas, because its command cannot be applied. At the leader, or, if there is none, at a replica that is quarantined at it.</summary>
-    public string? Skip(Slot slot, GroupOutputs outputs)
-    {
-        string? refusal = slot < Slot.First || slot > loop.Taken ? $"Slot {slot} is not decided; the last one that is, is {loop.Taken}."
-            : !leadership.IsLeader && (slot != loop.Quarantined || leadership.LeaderNode is not null)
-                ? $"This replica does not lead; ask {leadership.LeaderNode ?? "the leader, once there is one"}."
-            : null;
-        if (refusal is null)
-        {
-            proposer.RetriesOf = skipped => LoggedRetries.Of(skipped, replica, loop);
-            proposer.AddSkip(slot);
-
-            // Where all replicas are quarantined, one of them must lead, or nothing is ever decided again.
-            replica.SetMayLead(progress.MayLead && loop.StalledReason is null, outputs.Paxos);
-        }
-
-        return refusal;
-    }
+    /// <summary>Has a quarantined slot count as rejected on all replicas. At the leader or, if there is none, at any replica.</summary>
+    public string? Skip(Slot slot, GroupOutputs outputs) => !leadership.IsLeader && leadership.LeaderNode is { } leader
+        ? $"This replica does not lead; ask {leader}."
+        : progress.Skips.Begin(slot, outputs);
 
     /// <summary>Tries a slot again that is in quarantine here: the operator knows that something else has killed the process.</summary>
     public string? Retry(Slot slot, GroupOutputs outputs) =>
@@ -125,6 +112,7 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
     public string? GiveUp(ReplicaId member, GroupOutputs outputs)
     {
         replica.GiveUp(member, outputs.Paxos);
+        progress.Skips.GiveUp(member);
         return null;
     }
 

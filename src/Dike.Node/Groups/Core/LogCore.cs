@@ -61,7 +61,12 @@ internal sealed class LogCore
         Members.Keeper.Refuse = next => Deploy.Refuse(next) ?? (TryDrain(SteppedAtMs) ? null : "effects or consumers are still running");
         Move = new StoreMove(replica, Loop, Snapshots, proposer);
         _rings.Add(new RingCore(this, proposer, options, lane: 0));
-        Progress = new Progress(replica, Loop, Members, Leadership, Snapshots, _rings) { Deploy = Deploy, Move = Move };
+        Progress = new Progress(replica, Loop, Members, Leadership, Snapshots, _rings)
+        {
+            Deploy = Deploy,
+            Move = Move,
+            Skips = new SkipPoll(replica, Loop, proposer, options),
+        };
         Orders = new GroupOrders(replica, Members, Loop, proposer, Leadership, Progress, Snapshots);
         _turn = new LeaderTurn(_rings, Progress, Leadership, Resting);
     }
@@ -108,7 +113,8 @@ internal sealed class LogCore
 
     /// <inheritdoc cref="GroupCore.IsQuiet"/>
     public bool IsQuiet => Replica.IsQuiet && !(Leadership.IsLeader && Members.Keeper.IsBusy) && !Snapshots.IsBusy && !Loop.IsComparing
-        && !_owesTick && !Deploy.IsBusy && !Move.IsBusy && OutputGate is not { IsBusy: true } && _rings.TrueForAll(static ring => ring.IsQuiet);
+        && !_owesTick && !Deploy.IsBusy && !Move.IsBusy && !Progress.Skips.IsBusy && OutputGate is not { IsBusy: true }
+        && _rings.TrueForAll(static ring => ring.IsQuiet);
 
     /// <inheritdoc cref="GroupCore.IsPassiveFollower"/>
     public bool IsPassiveFollower => !Leadership.IsLeader && !Snapshots.IsBusy && Leadership.HasCaughtUp(Loop.Applier.Applied) && !Deploy.IsBusy
@@ -178,6 +184,7 @@ internal sealed class LogCore
 
         Move.Tick(outputs);
         Deploy.Tick();
+        Progress.Skips.Tick(outputs);
         foreach (RingCore ring in _rings)
         {
             ring.Split.Copy.Tick();

@@ -20,11 +20,13 @@ internal sealed class Progress(
 
     public required StoreMove Move { get; init; }
 
+    public required SkipPoll Skips { get; init; }
+
     /// <summary>Whether this replica may lead as far as its node is concerned.</summary>
     public bool MayLead { get; set; } = true;
 
-    /// <summary>Whether it may lead as far as its state is concerned.</summary>
-    public bool IsFit => loop.StoppedReason is null && Deploy.MayLead;
+    /// <summary>Whether it may lead as far as its state is concerned. Where all replicas are quarantined, one must lead to log the skip.</summary>
+    public bool IsFit => (loop.StoppedReason is null && Deploy.MayLead) || (Skips.IsAgreed && loop.StalledReason is null);
 
     /// <summary>
     /// Takes over what a step of the replica brought. Decided batches first: a command decided in the step that ends the leadership has its true answer.
@@ -144,6 +146,12 @@ internal sealed class Progress(
             case LogCutAsked cut:
                 Move.Demand.Receive(cut);
                 break;
+            case SkipAsked skip:
+                Skips.Receive(from, skip, outputs);
+                break;
+            case SkipAnswered answer:
+                Skips.Receive(from, answer);
+                break;
             case SnapshotBlocks blocks:
                 snapshots.Receive(from, blocks, outputs);
                 break;
@@ -158,7 +166,7 @@ internal sealed class Progress(
             loop.MembersAre(members.Here, members.Current);
         }
 
-        bool wasRebuilt = loop.Advance(_applied, outputs);
+        loop.Advance(_applied, outputs);
         members.Report(outputs);
         (int group, Responder? responder) = (0, rings[0].Responder);
         foreach (ref readonly AppliedCommand applied in CollectionsMarshal.AsSpan(_applied))
@@ -169,11 +177,6 @@ internal sealed class Progress(
             }
 
             responder?.Deliver(applied, outputs);
-        }
-
-        if (wasRebuilt)
-        {
-            Recheck(outputs);
         }
 
         FollowStop(outputs);

@@ -18,7 +18,6 @@ internal sealed class Proposer(
     private readonly List<LogEntry> _entries = [];
     private readonly List<PendingCommand> _batch = [];
     private readonly List<ulong> _stateChecks = [];
-    private readonly SortedSet<long> _skips = [];
     private readonly List<Unproposed> _unproposed = [];
     private int _batchBytes;
     private long _logTime;
@@ -39,6 +38,9 @@ internal sealed class Proposer(
 
     /// <summary>This process.</summary>
     public Holder Self => self;
+
+    /// <summary>The slot to skip, now or as soon as this replica leads.</summary>
+    public Slot? Skip { get; set; }
 
     /// <summary>The slots to skip together with one. Only a leader asks, because its election may lengthen its log.</summary>
     public Func<Slot, IEnumerable<Slot>> RetriesOf { get; set; } = static _ => [];
@@ -71,9 +73,6 @@ internal sealed class Proposer(
 
     /// <summary>Has a snapshot due on all replicas, if this one leads: who does not must wait for the leader.</summary>
     public void AddSnapshot() => _wantsSnapshot = replica.IsLeader;
-
-    /// <summary>Has a slot skipped, now or as soon as this replica leads.</summary>
-    public void AddSkip(Slot slot) => _skips.Add(slot.Value);
 
     /// <inheritdoc cref="LeaderJob.IsDue"/>
     public bool HasDueWork(in Moment now)
@@ -259,23 +258,21 @@ internal sealed class Proposer(
 
     private void ProposeSkips(Moment now, GroupOutputs outputs)
     {
-        // Enumerating a sorted set allocates, even if it is empty.
-        if (_skips.Count == 0)
+        if (Skip is not { } skipped)
         {
             return;
         }
 
         // Retries come first, so that a replica knows of them before it leaves its quarantine.
-        long[] retries = [.. _skips.SelectMany(slot => RetriesOf(new Slot(slot))).Select(retry => retry.Value)];
-        foreach (long slot in retries.Union(_skips))
+        foreach (Slot slot in RetriesOf(skipped).Append(skipped))
         {
             // Alone in its batch: see BatchCodec.SkippedSlot.
             CloseBatch(now, outputs);
-            Add(LogEntry.Skip(slot), null, now, outputs);
+            Add(LogEntry.Skip(slot.Value), null, now, outputs);
             CloseBatch(now, outputs);
         }
 
-        _skips.Clear();
+        Skip = null;
     }
 
     private void AddFollowUps(SystemCommand? command, Moment now, GroupOutputs outputs)

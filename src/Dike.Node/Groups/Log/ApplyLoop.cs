@@ -15,7 +15,6 @@ namespace Dike.Node.Groups;
 internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier, ApplyGuard guard, DivergenceWatch watch)
 {
     private readonly Queue<EntryBatch> _waiting = new();
-    private readonly StateRebuild _rebuild = new(replica, log, applier);
     private readonly NeededIndexes _indexes = new(applier.Rings);
     private readonly List<ReplicaId> _silent = [];
     private Slot _taken = applier.Applied;
@@ -26,6 +25,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     public StoredLog Log => log;
 
     public RevisionGate Gate { get; } = new(applier);
+
+    public SkipHold Hold { get; } = new(replica, applier);
 
     /// <summary>Whether nothing is applied after the current batch, because the node stops.</summary>
     public bool IsFrozen { get; set; }
@@ -40,7 +41,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     public IApplySnapshots? Snapshots { get; set; }
 
     /// <summary>Whether everything that was decided is applied.</summary>
-    public bool IsCurrent => _waiting.Count == 0 && StalledReason is null && !_rebuild.IsWaiting;
+    public bool IsCurrent => _waiting.Count == 0 && StalledReason is null;
 
     /// <summary>The last slot that was decided.</summary>
     public Slot Taken => _taken;
@@ -63,15 +64,19 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     /// <summary>Whether members differ and nobody knows yet which of them are right: ticks are needed.</summary>
     public bool IsComparing => watch.IsOpen;
 
-    /// <summary>Whether the state waits to be thrown away and made anew.</summary>
-    public bool IsRebuilding => _rebuild.IsWaiting;
-
     /// <summary>Why this replica serves nobody although it takes part in the group, or null.</summary>
-    public string? StoppedReason => StalledReason ?? QuarantineReason ?? _rebuild.Reason;
+    public string? StoppedReason => StalledReason ?? QuarantineReason;
 
     /// <summary>The first that happens to a replica in a process.</summary>
     /// <exception cref="GroupHaltedException">It was found to differ from the others before.</exception>
-    public void Start() => StopIf(watch.StaysStopped, applier.Applied + 1);
+    public void Start()
+    {
+        StopIf(watch.StaysStopped, applier.Applied + 1);
+        Hold.FollowLog();
+    }
+
+    /// <summary>Whether a slot is in quarantine, or was when the last run ended and is not reached yet.</summary>
+    public bool IsQuarantined(Slot slot) => slot != Slot.None && (slot == Quarantined || slot == Accused);
 
     /// <summary>Takes a decided batch. Apply what waits with <see cref="Advance"/>.</summary>
     public void Take(EntryBatch batch)
@@ -103,15 +108,13 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     }
 
     /// <summary>Applies what may be applied.</summary>
-    /// <returns>True if the state was built anew on the way, so that what callers wait for may have changed.</returns>
     /// <exception cref="GroupHaltedException">This replica cannot apply the log any further, or differs from the others.</exception>
-    public bool Advance(List<AppliedCommand> applied, GroupOutputs outputs)
+    public void Advance(List<AppliedCommand> applied, GroupOutputs outputs)
     {
-        bool wasRebuilt = false;
-        while (!_rebuild.IsWaiting && _waiting.TryPeek(out EntryBatch? batch) && Admits(batch, outputs) && HasIndexes(batch, outputs))
+        while (_waiting.TryPeek(out EntryBatch? batch) && Admits(batch, outputs) && HasIndexes(batch, outputs))
         {
             Slot next = applier.Applied + 1;
-            Slot limit = guard.Limit(next, applier.Skipped, outputs);
+            Slot limit = Hold.Limit(guard.Limit(next, applier.Skipped, outputs));
             limit = guard.AwaitsDisk && replica.LastOnDisk < limit ? replica.LastOnDisk : limit;
             FollowQuarantine(batch, outputs);
             if (limit < next || outputs.Defer())
@@ -134,13 +137,13 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
 
             if (applier.Skipped.Overdue is { } overdue)
             {
-                wasRebuilt = Undo(overdue.Slot, overdue.By, outputs);
+                throw new GroupHaltedException(
+                    overdue.Slot,
+                    $"it is skipped by slot {overdue.By}, and this replica has applied it. Restart the node. "
+                    + "If the replica halts again, run 'dike snapshot', and then 'dike reseed'.");
             }
 
-            if (!_rebuild.IsWaiting)
-            {
-                EndOf(batch, outputs);
-            }
+            EndOf(batch, outputs);
         }
 
         if (_waiting.Count == 0)
@@ -152,26 +155,6 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         {
             CompareCheckpoints(outputs);
         }
-
-        return wasRebuilt;
-    }
-
-    /// <summary>The store has read this replica's own snapshot, to make the state anew from it.</summary>
-    /// <param name="state">What it gave back; null if it could not be read.</param>
-    /// <param name="outputs">What is to be done.</param>
-    /// <returns>True if the state was made anew; false if it need not be any more.</returns>
-    /// <exception cref="GroupHaltedException">The state cannot be made anew.</exception>
-    public bool Rebuild(RestoredState? state, GroupOutputs outputs)
-    {
-        if (!_rebuild.IsWaiting)
-        {
-            state?.Tables.Release();
-            return false;
-        }
-
-        _rebuild.Run(state);
-        EndOf(_waiting.Peek(), outputs);
-        return true;
     }
 
     /// <summary>Tries a slot in quarantine again, because an operator knows that something else has killed the process. False if it is not in quarantine.</summary>
@@ -199,7 +182,6 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
         Gate.Follow(isRestored: true);
         _taken = state.Slot > _taken ? state.Slot : _taken;
         guard.Restored(outputs);
-        _rebuild.Restored();
         watch.Restored();
         QuarantineReason = null;
     }
@@ -318,19 +300,6 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
             QuarantineReason = SlotText.Quarantine(applier, batch, guard.Quarantined);
             outputs.Quarantined = QuarantineReason;
         }
-    }
-
-    private bool Undo(Slot slot, Slot by, GroupOutputs outputs)
-    {
-        Snapshots?.Abandon(outputs);
-        if (_rebuild.Begin(slot, by) is { } snapshot)
-        {
-            Snapshots!.ReadOwn(snapshot, outputs);
-            return false;
-        }
-
-        _rebuild.Run(null);
-        return true;
     }
 
     private void EndOf(EntryBatch batch, GroupOutputs outputs)

@@ -1,5 +1,3 @@
-using Dike.Paxos;
-
 namespace Dike.Node.Groups;
 
 /// <summary>What the <see cref="ApplyLoop"/> needs of a group's snapshots, which are a layer above it.</summary>
@@ -10,10 +8,4 @@ internal interface IApplySnapshots
 
     /// <summary>Has another turn follow this one.</summary>
     void AskForTurn(GroupOutputs outputs);
-
-    /// <summary>Drops the snapshot that is being written.</summary>
-    void Abandon(GroupOutputs outputs);
-
-    /// <summary>Loads this replica's own snapshot, to rebuild its state.</summary>
-    void ReadOwn(SnapshotInfo snapshot, GroupOutputs outputs);
 }

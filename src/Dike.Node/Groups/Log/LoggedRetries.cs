@@ -10,14 +10,9 @@ namespace Dike.Node.Groups.Poison;
 /// </summary>
 internal static class LoggedRetries
 {
-    /// <summary>The later slots, decided or not, that repeat the part at a slot. None if this replica has survived that slot.</summary>
+    /// <summary>The later slots, decided or not, that repeat the part at a slot.</summary>
     public static IEnumerable<Slot> Of(Slot skipped, Replica replica, ApplyLoop loop)
     {
-        if (skipped <= loop.Applier.Applied)
-        {
-            return [];
-        }
-
         UInt128? print = null;
         List<(Slot Slot, TransactionId Id)> retries = [];
         foreach ((Slot slot, SystemCommand? message) in MessagesFrom(skipped, replica, loop))

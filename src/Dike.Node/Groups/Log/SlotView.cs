@@ -6,26 +6,34 @@ namespace Dike.Node.Groups.Poison;
 
 /// <summary>What a replica knows of one slot, for an operator who wants something of it.</summary>
 /// <param name="IsSkipped">Whether its command counts as rejected already.</param>
-/// <param name="IsQuarantined">Whether this replica does not apply it, because its process died of it.</param>
+/// <param name="IsQuarantined">Whether this replica has stopped at it, or at another slot, because its process died there.</param>
 /// <param name="Holds">What it holds, in words; empty if that cannot be told.</param>
 /// <param name="Obstacle">Why it cannot be skipped, or null.</param>
 internal readonly record struct SlotView(bool IsSkipped, bool IsQuarantined, string Holds, string? Obstacle)
 {
+    /// <summary>Whether this replica has run its command.</summary>
+    public bool IsApplied { get; init; }
+
+    /// <summary>Whether this replica is carrying out an order to skip it.</summary>
+    public bool IsPolled { get; init; }
+
+    /// <summary>Why the last such order has failed, or null.</summary>
+    public string? Refusal { get; init; }
+
     public static SlotView Of(Replica replica, ApplyLoop loop, Slot slot)
     {
-        var view = new SlotView(loop.Applier.Skipped.Contains(slot), slot != Slot.None && slot == loop.Quarantined, "", null);
+        var view = new SlotView(loop.Applier.Skipped.Contains(slot), loop.Quarantined != Slot.None, "", null);
+        view = view with { IsApplied = !view.IsSkipped && slot <= loop.Applier.Applied };
         if (slot < Slot.First || slot > loop.Taken)
         {
             return view with { Obstacle = $"Slot {slot} is not decided; the last one that is, is {loop.Taken}." };
         }
 
-        Slot cut = replica.Snapshot is { } snapshot && snapshot.Slot > loop.Applier.Schedule.LastDue ? snapshot.Slot : loop.Applier.Schedule.LastDue;
-        if (slot <= cut)
+        if (replica.Snapshot is { Slot: var cut } && slot <= cut)
         {
-            // Ordered all the same, the skip would halt every replica that has executed the slot: nothing is left of the time before it.
             return view.IsSkipped ? view with { Holds = "what only a snapshot stands for by now" } : view with
             {
-                Obstacle = $"Slot {slot} lies within the snapshot of slot {cut}: it was executed, and that cannot be undone any more. "
+                Obstacle = $"Slot {slot} lies within the snapshot of slot {cut}, so it was applied and cannot be skipped. "
                     + "If one node alone cannot apply it, start that node with an empty directory: it gets the state from the others.",
             };
         }

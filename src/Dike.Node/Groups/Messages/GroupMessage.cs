@@ -31,4 +31,6 @@ internal enum GroupMessageKind : byte
     RingRecordsAsked = 73,
     RingRecordPage = 74,
     LogCutAsked = 75,
+    SkipAsked = 76,
+    SkipAnswered = 77,
 }

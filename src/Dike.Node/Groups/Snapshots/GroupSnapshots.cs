@@ -128,7 +128,6 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         : IsUnderWay ? "Another snapshot is on its way; ask again when it is saved."
         : !_applier.Configuration.IsKnown ? "This replica does not know yet in which configuration its log is."
         : !loop.Gate.HasOwnState ? "This replica waits for a deploy, and gets its snapshots from the other members."
-        : loop.IsRebuilding ? "The state holds a command that was skipped and is being made anew."
         : !_applier.IsBetweenBatches ? $"Slot {_applier.Applied} lies within a batch; ask again when the batch is applied."
         : _applier.Applied <= (replica.Snapshot?.Slot ?? Slot.None) ? $"There is a snapshot of slot {_applier.Applied} already."
         : null;
@@ -155,9 +154,6 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>The store's answer to an empty write brings the next turn. A quiet group would otherwise have only one a tick.</summary>
     public void AskForTurn(GroupOutputs outputs) =>
         outputs.SnapshotRequests.Add(new WriteSnapshotBlocks(new DraftHandle(options.SnapshotBlockBytes), []));
-
-    /// <summary>The state that is being written is thrown away: what is left of it would be the state of no slot.</summary>
-    public void Abandon(GroupOutputs outputs) => _taker.Abandon(outputs);
 
     /// <summary>The group has halted: what is half written or half fetched only takes space.</summary>
     public void Drop(GroupOutputs outputs)
@@ -233,7 +229,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     }
 
     /// <summary>The store has done what this replica asked for.</summary>
-    /// <returns>True if the state was replaced, or made anew.</returns>
+    /// <returns>True if the state was replaced.</returns>
     /// <exception cref="GroupHaltedException">It was to be, and cannot be.</exception>
     public bool Receive(SnapshotAnswer answer, GroupOutputs outputs)
     {
@@ -246,7 +242,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             case LoadedSnapshot { Failure: { } failure } loaded:
                 throw new GroupHaltedException(loaded.Snapshot.Slot, $"this replica's own snapshot is damaged: {failure.Message}. Re-seed the replica from another member's snapshot.", failure);
             case LoadedSnapshot loaded:
-                return loop.Rebuild(loaded.State, outputs);
+                loaded.State?.Tables.Release();
+                return false;
             case LoadLacksSpace load:
                 _postponed.Add();
                 outputs.SnapshotNotices.Add($"This replica waits for space to load its snapshot. {load.Shortage.Message}");
@@ -315,7 +312,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
         if (isInstalled)
         {
-            Abandon(outputs);
+            _taker.Abandon(outputs);
             loop.Install(restored!, outputs);
         }
         else
@@ -360,7 +357,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         }
     }
 
-    /// <summary>This replica's state is to be made anew from its own snapshot.</summary>
+    /// <summary>Loads this replica's own snapshot, for the dry run of a deploy.</summary>
     public void ReadOwn(SnapshotInfo snapshot, GroupOutputs outputs) => outputs.SnapshotRequests.Add(new LoadSnapshot(snapshot, type));
 
     /// <summary>The store has read what another replica asked for.</summary>

@@ -131,7 +131,7 @@ internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, 
 
     private void FollowState()
     {
-        // A snapshot, a rebuild or a deploy brings a new table.
+        // A snapshot or a deploy brings a new table.
         if (applier.States.Touched is null || _version != applier.Version.Number)
         {
             (applier.States.Touched, _version) = (Wake, applier.Version.Number);

@@ -46,7 +46,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
     public StateChecks Checks { get; } = new();
 
     /// <summary>
-    /// Slots whose commands count as rejected. Known before they are applied, or the replica that applied one differs until it is rebuilt.
+    /// Slots whose commands count as rejected. Known before they are applied, or the replica that applied one halts.
     /// </summary>
     public SkippedSlots Skipped { get; } = new();
 
@@ -126,14 +126,11 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
         return new Occasion(header with { MaxTimers = header.MaxTimers - ring.Transactions.Timers }, version, at.Slot, LogTime);
     }
 
-    /// <summary>Forgets everything applied, to apply the log again from its first slot.</summary>
-    public void Reset() => Replace(RecordTable.Of(own.Type, own.Description.Group.Value), Slot.None);
-
     /// <summary>Replaces everything applied by what a snapshot gave back. Computations of this process go on.</summary>
     public void Restore(RestoredState state)
     {
         Invariant.Require(state.Slot > Applied, $"snapshot of slot {state.Slot}, applied {Applied}");
-        Action adoptReplies = KeepReplies();
+        (Applier Ring, SessionTable Sessions)[] before = [.. Rings.All.Select(ring => (ring, ring.Sessions))];
         Replace(state.Tables, state.Slot);
         (Applied, LogTime, Configuration) = (state.Slot, state.LogTime, state.Configuration);
         foreach ((Applier ring, RestoredState restored) in Rings.All.Zip(state.Rings.Prepend(state)))
@@ -145,14 +142,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
         Chain.Restore(state.Chain);
         Skipped.Restore(state.Skipped, state.Slot);
         Schedule.Restore(state.BytesSinceDue);
-        adoptReplies();
-    }
-
-    /// <returns>Gives the sessions that the rings have by then the replies that this process is computing now.</returns>
-    public Action KeepReplies()
-    {
-        (Applier Ring, SessionTable Sessions)[] before = [.. Rings.All.Select(ring => (ring, ring.Sessions))];
-        return () => Array.ForEach(before, one => one.Ring.Sessions.AdoptReplies(one.Sessions));
+        Array.ForEach(before, one => one.Ring.Sessions.AdoptReplies(one.Sessions));
     }
 
     private void Replace(RecordTable tables, Slot slot)

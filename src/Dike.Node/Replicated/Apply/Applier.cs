@@ -252,9 +252,6 @@ internal sealed class Applier
         }
     }
 
-    /// <inheritdoc cref="AppliedLog.Reset"/>
-    public void Reset() => Log.Reset();
-
     /// <inheritdoc cref="AppliedLog.Restore"/>
     public void Restore(RestoredState state) => Log.Restore(state);
 

@@ -4,7 +4,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The slots that an operator has had skipped: their commands count as rejected on every replica. A skip is decided behind the slot that it names, so a replica is in
-/// one of two states about it: it knew before it applied the slot, or it has executed the command and must build its state anew. Owned by the <see cref="Applier"/>.
+/// one of two states about it: it knew before it applied the slot, or it has executed the command and must halt. Owned by the <see cref="Applier"/>.
 /// </summary>
 internal sealed class SkippedSlots
 {
@@ -52,14 +52,6 @@ internal sealed class SkippedSlots
         {
             Overdue = (slot, by);
         }
-    }
-
-    /// <summary>The state is built anew: from now on the slot counts as known.</summary>
-    public void SettleOverdue()
-    {
-        Invariant.Require(Overdue is not null);
-        _known.Add(Overdue!.Value.Slot);
-        Overdue = null;
     }
 
     /// <summary>What a skipped command comes to.</summary>

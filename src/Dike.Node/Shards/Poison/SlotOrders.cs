@@ -7,7 +7,7 @@ namespace Dike.Node.Shards;
 
 /// <summary>
 /// What operators want of single slots: to be told what they hold, to have them skipped or tried again; and of a group that stands still, to have it go on with a log that ends at a slot. A skip is
-/// answered when it is decided and undone here, an order to go on when the group has a leader; until then it waits. Each order may come again and again. Owned by the shard.
+/// answered when it is decided, an order to go on when the group has a leader; until then it waits. Each order may come again and again. Owned by the shard.
 /// </summary>
 internal sealed class SlotOrders(string node, GroupTable groups)
 {
@@ -31,9 +31,12 @@ internal sealed class SlotOrders(string node, GroupTable groups)
         }
 
         SlotView view = host.Core.See(new Slot(order.Slot));
-        SlotOrdered? answer = order.Action == SlotAction.Retry ? Retry(order, host, now)
-            : Elsewhere(order, host, view) ?? (order.Action == SlotAction.Skip && view.IsSkipped ? Done(order, view.Holds) : null) ?? Refused(order, view.Obstacle)
-            ?? (order.Action == SlotAction.Describe ? Done(order, view.IsSkipped ? $"{view.Holds}, skipped" : view.Holds) : Skip(sink, order, host, now));
+        SlotOrdered? answer = order.Action switch
+        {
+            SlotAction.Retry => Retry(order, host, now),
+            SlotAction.Skip => Skip(sink, order, host, view, now),
+            _ => Elsewhere(order, host, view) ?? Refused(order, view.Obstacle) ?? Done(order, view.IsSkipped ? $"{view.Holds}, skipped" : view.Holds),
+        };
         if (answer is not null)
         {
             sink.Answer(answer);
@@ -73,7 +76,7 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     {
         { IsLeader: true } => null,
         { LeaderNode: { } leader } => new SlotOrdered(order.Correlation, CallStatus.NotLeader, "", leader),
-        _ when view.IsQuarantined || view.IsSkipped => null,
+        _ when view.IsQuarantined || view.IsSkipped || view.IsApplied => null,
         _ => new SlotOrdered(order.Correlation, CallStatus.NoQuorum, "", "knows no leader, and has not got the slot in quarantine"),
     };
 
@@ -98,15 +101,29 @@ internal sealed class SlotOrders(string node, GroupTable groups)
         }
 
         SlotView view = host.Core.See(new Slot(order.Slot));
-        return view.IsSkipped ? Done(order, view.Holds) : Elsewhere(order, host, view);
+        if (view.IsSkipped)
+        {
+            return Done(order, view.Holds);
+        }
+
+        return Refused(order, view.Refusal) ?? Elsewhere(order, host, view) ?? Elsewhere(order, view.IsPolled ? null : "was not elected in time");
     }
 
-    private SlotOrdered? Skip(IAnswerSink sink, OrderSlot order, GroupHost host, in Moment now) =>
-        Overloaded(order) ?? Elsewhere(order, WhyNotNow(host.Core))
-        ?? Refused(order, Begin(sink, order, host, static (orders, slot, outputs) => orders.Skip(slot, outputs), now));
+    private SlotOrdered? Skip(IAnswerSink sink, OrderSlot order, GroupHost host, in SlotView view, in Moment now)
+    {
+        if (view.IsSkipped)
+        {
+            return Done(order, view.Holds);
+        }
 
-    /// <summary>The entry would get no slot, so the client must ask again. A quarantined leader keeps trying to hand over.</summary>
-    private static string? WhyNotNow(GroupCore core) => core.IsTransferring ? "is handing its leadership over" : null;
+        if (view.IsApplied)
+        {
+            return Refused(order, view.Obstacle ?? SkipPoll.AppliedText(new Slot(order.Slot), node));
+        }
+
+        return Elsewhere(order, host, view) ?? Refused(order, view.Obstacle) ?? Overloaded(order)
+            ?? Refused(order, Begin(sink, order, host, static (orders, slot, outputs) => orders.Skip(slot, outputs), now));
+    }
 
     /// <summary>
     /// Says what a group would lose if it went on without the members that are missing, or has it do so. Where replicas wait for their syncs none has forgotten anything, and none that is missing is

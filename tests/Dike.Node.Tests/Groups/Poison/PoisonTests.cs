@@ -6,7 +6,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Tests.Groups.Poison;
 
-/// <summary>A command that kills the process that applies it: found, quarantined, and skipped alike on every replica, whether it was executed there or not.</summary>
+/// <summary>A command that kills the process that applies it: found, quarantined, and skipped alike on every replica.</summary>
 public sealed class PoisonTests
 {
     [Fact]
@@ -88,73 +88,6 @@ public sealed class PoisonTests
         CallResult retry = harness.CallLeader(poison);
 
         Assert.Equal((CallStatus.Rejected, SkippedSlots.Code, Outcome.Refused), (retry.Status, retry.Code, retry.Outcome));
-    }
-
-    [Fact]
-    public void Skip_OthersHaveExecutedTheCommand_TheyRebuildAndAllAgree()
-    {
-        var harness = new GroupHarness(3);
-        Caller caller = harness.NewCaller();
-        Call poison = caller.Command(Ledger.Add, 1_000);
-        harness.CallLeader(caller.Command(Ledger.Add, 15));
-        Slot slot = new(harness.CallLeader(poison).Slot);
-        Assert.Equal(1_016, Calls.Value(harness.CallLeader(caller.Command(Ledger.Add, 1))));
-        ApplyEverywhere(harness);
-        HarnessNode victim = Kill(harness, harness.Nodes.First(node => node != harness.ElectLeader()), slot);
-
-        Assert.Null(harness.ElectLeader().Skip(slot));
-        harness.RunUntil(() => victim.Core.QuarantineReason is null);
-
-        Assert.Equal(16, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read))));
-        Assert.Equal("skipped", harness.CallLeader(poison).Code);
-        harness.HashOfAll();
-        Array.ForEach(harness.Nodes, harness.Crash);
-        Array.ForEach(harness.Nodes, harness.Start);
-        harness.HashOfAll();
-    }
-
-    /// <summary>
-    /// Who was in quarantine never executes the slot, the others have: until the skip their results rightly differ, and with a checkpoint at each slot each of them could
-    /// take itself for the one that is wrong.
-    /// </summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void Skip_ReplicasDifferUntilThen_NothingOfThatIsComparedOrTold(int victims)
-    {
-        var harness = new GroupHarness(3, options: new GroupOptions { CheckpointEverySlots = 1 });
-        Caller caller = harness.NewCaller();
-        Slot slot = new(harness.CallLeader(caller.Command(Ledger.Add, 1_000)).Slot);
-        harness.CallLeader(caller.Command(Ledger.Add, 1));
-        harness.CallLeader(caller.Command(Ledger.Add, 1));
-        ApplyEverywhere(harness);
-        HarnessNode leader = harness.ElectLeader();
-        var told = new List<Slot>();
-        foreach (HarnessNode node in harness.Nodes.Where(node => node != leader).Take(victims))
-        {
-            Convict(harness, node, slot);
-            node.Report = checkpoint =>
-            {
-                told.Add(checkpoint.Slot);
-                return checkpoint;
-            };
-            foreach (HarnessNode other in harness.Nodes.Where(other => other != node && other.Core.Applied > slot))
-            {
-                // What the others came to, as they tell it to whoever is there.
-                node.HashReported(other.Id, new Checkpoint(slot + 1, 12_345, null));
-            }
-        }
-
-        Slot by = leader.Core.Decided + 1;
-        Assert.Null(leader.Skip(slot));
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.QuarantineReason is null && node.Core.Applied >= by));
-        Assert.Equal(2, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read))));
-        harness.CallLeader(caller.Command(Ledger.Add, 1));
-        harness.HashOfAll();
-
-        Assert.DoesNotContain(told, at => at >= slot && at <= by);
-        Assert.Contains(told, at => at > by);
-        Assert.All(harness.Nodes, node => Assert.Empty(node.Differences));
     }
 
     /// <summary>Somebody pulled the plug three times in a row at the worst moment: the others' word that the slot is harmless brings the replica back.</summary>
@@ -240,43 +173,6 @@ public sealed class PoisonTests
     }
 
     [Fact]
-    public void Skip_RepliesAreComputedMeanwhile_TheyEndWhereTheyStarted()
-    {
-        var harness = new GroupHarness(1);
-        Caller caller = harness.NewCaller();
-        Slot slot = new(harness.CallLeader(caller.Command(Ledger.Add, 1_000)).Slot);
-        var computing = new Attempt(caller.Command(Ledger.AddFrom, 2));
-        HarnessNode node = harness.ElectLeader();
-        node.Submit(computing);
-        harness.Settle();
-
-        Assert.Null(node.Skip(slot));
-        harness.Settle();
-        harness.RunDelegates();
-
-        Assert.Equal(1, harness.DelegatesStarted);
-        Assert.Equal(10_020, Calls.Value(computing.Result));
-        Assert.Equal(10_020, Calls.Value(harness.CallLeader(computing.Call)));
-        Assert.Equal(2, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read))));
-    }
-
-    [Fact]
-    public void Skip_OfACommandThatDeferred_EndsTheWaitWithARejection()
-    {
-        GroupHarness harness = QueueCaller.Harness(1);
-        HarnessNode node = harness.ElectLeader();
-        var waiting = new Attempt(new QueueCaller(harness).Call("Dequeue"));
-        node.Submit(waiting);
-        harness.Settle();
-        Slot slot = node.Core.Applied;
-
-        Assert.Null(node.Skip(slot));
-        harness.Settle();
-
-        Assert.Equal((CallStatus.Rejected, "skipped"), (waiting.Result.Status, waiting.Result.Code));
-    }
-
-    [Fact]
     public void Skip_SlotThatIsNotDecidedOrNotHere_IsRefusedWithTheReason()
     {
         var harness = new GroupHarness(3);
@@ -284,7 +180,7 @@ public sealed class PoisonTests
         harness.HashOfAll();
         HarnessNode follower = harness.Nodes.First(node => node != harness.ElectLeader());
 
-        Assert.Contains("not decided", harness.ElectLeader().Skip(new Slot(1_000)), StringComparison.Ordinal);
+        Assert.Contains("not in quarantine", harness.ElectLeader().Skip(new Slot(1_000)), StringComparison.Ordinal);
         Assert.Contains("does not lead; ask node-", follower.Skip(new Slot(2)), StringComparison.Ordinal);
     }
 
@@ -323,23 +219,11 @@ public sealed class PoisonTests
         return (harness, Kill(harness, harness.Nodes[0], poison), poison);
     }
 
-    /// <summary>A slot that kills this process alone: it dies of it once more on the word of the others, and from then on their reports change nothing.</summary>
-    private static void Convict(GroupHarness harness, HarnessNode node, Slot poison)
-    {
-        Kill(harness, node, poison);
-        node.DiesAt = poison;
-        node.HashReported(harness.ElectLeader().Id, new Checkpoint(poison, 12_345, null));
-        Assert.False(node.IsUp, "the slot was not tried again");
-        harness.Start(node);
-        harness.RunUntil(() => node.Core.QuarantineReason is not null);
-        node.DiesAt = Slot.None;
-    }
-
-    private static void ApplyEverywhere(GroupHarness harness) =>
+    internal static void ApplyEverywhere(GroupHarness harness) =>
         harness.RunUntil(() => harness.Nodes.All(node => node.Core.Applied == harness.Leader?.Core.Applied));
 
     /// <summary>Starts a node until it has found the slot that kills it.</summary>
-    private static HarnessNode Kill(GroupHarness harness, HarnessNode node, Slot poison)
+    internal static HarnessNode Kill(GroupHarness harness, HarnessNode node, Slot poison)
     {
         node.DiesAt = poison;
         if (node.IsUp)

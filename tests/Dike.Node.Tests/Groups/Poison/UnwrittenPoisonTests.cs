@@ -30,9 +30,7 @@ public sealed class UnwrittenPoisonTests
         }
 
         Assert.Contains($"slot {poison}: Ledger.Append on key 'poisoned'", victim.Core.QuarantineReason, StringComparison.Ordinal);
-        Assert.Null(harness.ElectLeader().Skip(new Slot(poison)));
-        harness.RunUntil(() => victim.Core.QuarantineReason is null && victim.Core.Applied == harness.ElectLeader().Core.Applied);
-        harness.HashOfAll();
+        Assert.Contains("has applied", harness.ElectLeader().Skip(new Slot(poison)), StringComparison.Ordinal);
     }
 
     /// <summary>Waiting for the own disk is for the way back alone: a follower that has caught up applies what the others have decided at once.</summary>

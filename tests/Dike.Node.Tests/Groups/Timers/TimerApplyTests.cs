@@ -14,8 +14,7 @@ public sealed class TimerApplyTests
     private readonly GroupOutputs _outputs = new();
     private readonly List<AppliedCommand> _applied = [];
     private readonly Caller _caller = new(Start, 1);
-    private readonly Applier _applier = new(
-        new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)), new MachineType<Ledger>(), Self);
+    private Applier _applier = CreateApplier();
 
     [Fact]
     public void FireTimer_SeveralTimes_RunsItOnce()
@@ -79,7 +78,7 @@ public sealed class TimerApplyTests
         Fire(timer, 5, Self);
         UInt128 ran = _applier.Chain.Value;
 
-        _applier.Reset();
+        _applier = CreateApplier();
         Apply(0, LogEntry.Command(new Caller(Start, 1).Command(Ledger.AppendLater, 9), Other));
         Assert.Equal(before, _applier.Chain.Value);
         Fire(timer, 5, Self);
@@ -109,6 +108,11 @@ public sealed class TimerApplyTests
 
         Assert.Equal(inOrder, timers.DueAt(5));
     }
+
+    private static Applier CreateApplier() => new(
+        new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
+        new MachineType<Ledger>(),
+        Self);
 
     private Ledger State() => (Ledger)_applier.States.Find("somekey")!;
 

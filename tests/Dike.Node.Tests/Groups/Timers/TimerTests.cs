@@ -198,25 +198,6 @@ public sealed class TimerTests
         harness.HashOfAll();
     }
 
-    /// <summary>Its slot counts as rejected like any other: the command has never run, and does not run again.</summary>
-    [Theory]
-    [InlineData(1)]
-    [InlineData(3)]
-    public void Skip_SlotThatHasRunATimer_UndoesItForGood(int nodes)
-    {
-        var harness = new GroupHarness(nodes);
-        Schedule(harness, Ledger.AppendLater, 0);
-        harness.RunUntil(() => Tokens(harness).Length > 0);
-        Slot slot = harness.ElectLeader().Core.Applied;
-
-        Assert.Null(harness.ElectLeader().Skip(slot));
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Applied > slot));
-
-        Pass(harness, 40);
-        Assert.Empty(Tokens(harness));
-        harness.HashOfAll();
-    }
-
     [Fact]
     public void Start_ProcessDiesOfAScheduledCommand_IsQuarantinedWithItsName()
     {
@@ -237,6 +218,7 @@ public sealed class TimerTests
         node.DiesAt = Slot.None;
         Assert.Null(node.Skip(poison));
         harness.RunUntil(() => node.Core.QuarantineReason is null);
+        Pass(harness, 40);
         Assert.Empty(Tokens(harness));
     }
 
