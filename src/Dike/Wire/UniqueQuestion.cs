@@ -21,6 +21,9 @@ internal enum UniqueTopic : byte
 /// <param name="Rule">The name of the rule.</param>
 internal sealed record UniqueQuestion(UniqueTopic Topic, string Rule)
 {
+    /// <summary>The answer to <see cref="UniqueTopic.Progress"/> for an unknown <see cref="RuleId"/>, in every release.</summary>
+    public const string OtherRule = "runs a build that declares the rule differently";
+
     /// <summary>The value that it asks about. For <see cref="UniqueTopic.Values"/>, empty stands for all.</summary>
     public string Hash { get; init; } = "";
 

@@ -12,6 +12,7 @@ public sealed class OlderNodeLookUpTests
 {
     private static readonly MethodContract Read = new(5, "Read", IsQuery: true, Consistency.Linearizable, "() -> int");
     private static readonly KeyedRequest Request = new("Counter", "Counter", Read, Read.Consistency, "*", default, null) { Timeout = Bound.Time };
+    private static readonly UniqueRule Rule = new("Path", "exact _parent:String _name:String");
 
     private readonly ConcurrentQueue<Call> _calls = new();
 
@@ -35,13 +36,26 @@ public sealed class OlderNodeLookUpTests
         await using ScriptedNode node = StartNode();
         await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
         var calls = new UniqueCalls(client.Shell, Bound.Time, TestContext.Current.CancellationToken);
-        var question = new OwnerQuestion("Email", 1, new string('0', UniqueRule.HashLength));
 
-        DikeKeyResult<ReadOnlyMemory<byte>>? owner = await new OwnerLookup(calls, Request, question, runsQuery: true).RunAsync();
+        DikeKeyResult<ReadOnlyMemory<byte>>? owner = await new OwnerLookup(calls, Request, Rule, Rule.HashOf(["a", "b"])!, runsQuery: true).RunAsync();
 
         Assert.Equal(("ann", "ann"), (owner!.Key, Encoding.UTF8.GetString(owner.Value.Span)));
         Assert.DoesNotContain(_calls, call => call.Scan?.Owner is not null);
     }
+
+    [Fact]
+    public async Task WideRule_IsReadyIfTheNarrowOneIs()
+    {
+        await using ScriptedNode node = StartNode();
+        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
+        var calls = new UniqueCalls(client.Shell, Bound.Time, TestContext.Current.CancellationToken);
+
+        await client.Shell.Readiness.WaitAsync(calls, await calls.RingAsync("Counter", "Counter"), Rule.Wide);
+
+        Assert.Equal([Rule.Wide.Id, Rule.Id], _calls.Select(RuleIdOf).Distinct());
+    }
+
+    private static ulong RuleIdOf(Call call) => UniqueQuestion.TryRead(call.Arguments.Span, ScanKind.UniqueOfKey)!.RuleId;
 
     private ScriptedNode StartNode()
     {
@@ -59,7 +73,7 @@ public sealed class OlderNodeLookUpTests
         {
             { Machine: UniqueContract.Name } => MemoryPackSerializer.Serialize(Encoding.UTF8.GetBytes(new ValueClaim("stamp", ["ann"]).Text)),
             { Scan: null } => Encoding.UTF8.GetBytes(call.Key),
-            { Key: "*" } => Payloads.Encode(writer => writer.String("")),
+            { Key: "*" } => Payloads.Encode(writer => writer.String(RuleIdOf(call) == Rule.Id ? "" : UniqueQuestion.OtherRule)),
             _ => Payloads.Encode(new UniqueHolding(HasRule: true, Holds: true, WillHold: true, "", IsInDoubt: false).Write),
         };
     }

@@ -18,6 +18,8 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     /// <summary>Shorter backfills are part of every start, and need no operator.</summary>
     private const int QuietMs = 5_000;
 
+    private readonly UniqueRule[] _wideRules = Array.ConvertAll(applier.Contract.UniqueRules, rule => rule.Wide);
+
     public override bool IsBusy => IsActive && (FindUnclaimed() is not null || Array.Exists(Rules, rule => IsToAudit(rule, Current)));
 
     /// <summary>The next audit, or a change of the cluster's level or rings, may bring work.</summary>
@@ -27,14 +29,18 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     private bool IsActive => Applier.Type.HasUniqueRules && Replica.IsLeader && Applier.Version.Number > 0 && !Applier.IsClosed
         && Math.Max(Applier.Tables.Level, options.ClusterLevel()) >= FeatureLevels.UniqueRules;
 
-    private UniqueRule[] Rules => Applier.Contract.UniqueRules;
+    private UniqueRule[] Rules => Applier.Tables.Level >= FeatureLevels.EmptyMembers ? _wideRules : Applier.Contract.UniqueRules;
+
+    /// <summary>Other partitions rely on the claims of this one, so it must have the same rules even while it is idle.</summary>
+    private bool LacksLevel => Applier.Tables.Level < FeatureLevels.UniqueRules
+        || (options.ClusterLevel() >= FeatureLevels.EmptyMembers && Array.Exists(Rules, static rule => rule != rule.Wide));
 
     /// <summary>0 while this node knows no such ring.</summary>
     private int Registry => options.Routes().Rings.FirstOrDefault(static ring => ring.Name == UniqueContract.Name)?.Origin ?? 0;
 
     /// <summary>An idle group gets its level only for work that is due.</summary>
     public override bool IsDue(in Moment now) => IsActive
-        && (Applier.Tables.Level < FeatureLevels.UniqueRules || (now.MonotonicMs >= Current?.AuditAtMs && Array.Exists(Rules, HasDuplicates)));
+        && (LacksLevel || (now.MonotonicMs >= Current?.AuditAtMs && Array.Exists(Rules, HasDuplicates)));
 
     public override string? FindWarning(long utcTicks)
     {
@@ -130,6 +136,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         {
             term.ToLog = new ClaimedRule(pass.Rule.Id, pass.Registry, pass.HasDuplicates);
             term.Pass = null;
+            term.Warnings.Remove(pass.Rule.Wide.Id);
         }
     }
 
@@ -139,11 +146,11 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         term.AuditAtMs = nowMs + (result.Status == CallStatus.Done ? Math.Max(AuditEveryMs, AuditShare * (nowMs - term.SentAtMs)) : RetryMs);
         if (result is { Status: CallStatus.Done, Message.Length: > 0 })
         {
-            term.Warnings[rule.Id] = result.Message;
+            term.Warnings[rule.Wide.Id] = result.Message;
         }
         else if (result.Status == CallStatus.Done)
         {
-            term.Warnings.Remove(rule.Id);
+            term.Warnings.Remove(rule.Wide.Id);
             term.ToLog = Applier.Tables.ClaimedRules[rule.Id] with { HasDuplicates = false };
         }
     }
@@ -159,13 +166,14 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         int registry = Registry;
         if (term.Pass is not { } pass || pass.Rule != rule || pass.Registry != registry)
         {
-            pass = new Pass(rule, registry, term.NowMs);
+            bool widens = rule != rule.Narrow && Applier.Tables.ClaimedRules.ContainsKey(rule.Narrow.Id);
+            pass = new Pass(rule, registry, term.NowMs) { WidensAfter = widens ? Applier.Applied : Slot.None };
             term.Pass = pass;
         }
 
-        // A part that another build has prepared may still commit a value without a claim.
+        // A part that another build or level has prepared may still commit a value without a claim.
         bool awaitsParts = pass.After.Length == 0
-            && Applier.Transactions.Prepared.Any(one => one.IsInDoubt && one.Slot < Applier.Tables.Revision.Since);
+            && Applier.Transactions.Prepared.Any(one => one.Slot <= pass.WidensAfter || (one.IsInDoubt && one.Slot < Applier.Tables.Revision.Since));
         return registry == 0 || awaitsParts || term.NowMs < pass.DueMs ? null : new(Applier.Description, Applier.Contract.Name, rule, pass.After);
     }
 
@@ -233,6 +241,9 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         public int Registry => registry;
 
         public long SinceMs => sinceMs;
+
+        /// <summary>The applied slot at which it began, if it follows the pass of the narrow rule.</summary>
+        public Slot WidensAfter { get; init; }
 
         public string After { get; set; } = "";
 

@@ -73,7 +73,8 @@ internal sealed class CommandRules(Applier applier, HandlerInvoker handler, Eras
         }
 
         // 4. A unique value must be claimed before the key has it, so the command starts again in rule 7.
-        if (outcome.Result.KeepsChanges && run.IsByItself && _unique?.Gains(entry.Key, isForgotten ? null : kept.Machine) == true)
+        if (outcome.Result.KeepsChanges && run.IsByItself
+            && _unique?.Gains(entry.Key, isForgotten ? null : kept.Machine, applier.Tables.Level) == true)
         {
             outcome = new CommandOutcome(VoteCodec.StartAgain(slot));
         }

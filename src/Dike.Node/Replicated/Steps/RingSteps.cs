@@ -298,7 +298,7 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         ref KeyUndo undo = ref UndoOf(entry.Key, out _);
         ImmutableArray<UniqueValue> earlier = undo.Unique?.Gained ?? [];
         object?[]? members = _type.ReadUniqueMembers(_states.Find(entry.Key));
-        undo.Unique = UniqueChanges.Between(_type.Contract.UniqueRules, entry.Key, undo.UniqueMembers, members);
+        undo.Unique = UniqueChanges.Between(_type.Contract.UniqueRules, Applier.Tables.Level, entry.Key, undo.UniqueMembers, members);
         foreach (UniqueValue gain in undo.Unique.Gained)
         {
             if (!earlier.Contains(gain))

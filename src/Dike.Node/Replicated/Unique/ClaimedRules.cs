@@ -73,7 +73,7 @@ internal sealed class ClaimedRuleRecords() : WholeKind<ClaimedRule>(SnapshotSect
     /// <summary>Whether this build has the rule too, and its conversion of the states cannot change their values.</summary>
     private static bool Survives(ClaimedRule record, RecordTable table)
     {
-        if (Array.Find(table.Type.Contract.UniqueRules, one => one.Id == record.Rule) is not { } rule)
+        if (UniqueRule.Find(table.Type.Contract.UniqueRules, record.Rule) is not { } rule)
         {
             return false;
         }

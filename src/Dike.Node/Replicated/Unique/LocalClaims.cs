@@ -107,7 +107,7 @@ internal static class LocalClaims
 
     private static void Take(StepRunner steps, RingSteps ring, UniqueValue gain, uint method)
     {
-        UniqueRule rule = Array.Find(ring.Applier.Contract.UniqueRules, one => one.Id == gain.RuleId)!;
+        UniqueRule rule = UniqueRule.Find(ring.Applier.Contract.UniqueRules, gain.RuleId)!;
         if (!TryRead(steps, ring, rule, gain.Hash, out RingSteps? registry, out ValueClaim? claim))
         {
             return;
@@ -178,7 +178,7 @@ internal static class LocalClaims
         }
 
         // Until the backfill has ended, a value without a claim may still have a holder.
-        if (!ring.WasEmpty && ring.Applier.Tables.ClaimedRules.GetValueOrDefault(rule.Id)?.Registry != registry.Description.Group.Value)
+        if (!ring.WasEmpty && !UniqueReads.HasEndedBackfill(rule, registry.Description.Group.Value, ring.Applier.Tables))
         {
             string reason = $"the ring '{ring.Applier.Description.Ring}' is still claiming the values of '{rule.Name}'; see 'dike status'";
             steps.Wait(new Obstacle(ObstacleKind.Unready, ring.Applier) { Reason = reason });

@@ -15,7 +15,7 @@ internal static class OwnerReads
         OwnerAnswer answer;
         try
         {
-            answer = Array.Find(applier.Contract.UniqueRules, one => one.Id == scan.Owner!.RuleId) is not { } rule ? new(OwnerFinding.Unsettled)
+            answer = UniqueRule.Find(applier.Contract.UniqueRules, scan.Owner!.RuleId) is not { } rule ? new(OwnerFinding.Unsettled)
                 : scan.ReadsClaim ? FindByClaim(call, rule, applier, utcTicks)
                 : Confirm(call.Key, rule, scan.Owner!.Hash, applier, utcTicks);
         }

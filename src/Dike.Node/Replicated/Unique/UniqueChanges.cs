@@ -8,11 +8,15 @@ internal sealed record UniqueChanges(ImmutableArray<UniqueValue> Gained, Immutab
 {
     public static UniqueChanges None { get; } = new([], []);
 
+    /// <summary>The feature level at which <see cref="Of"/> has found them.</summary>
+    private int Level { get; init; }
+
     /// <param name="rules">The machine's rules.</param>
+    /// <param name="level">The group's feature level.</param>
     /// <param name="key">The key.</param>
     /// <param name="before">The members that the rules name, or null without a state.</param>
     /// <param name="after">Likewise.</param>
-    public static UniqueChanges Between(UniqueRule[] rules, string key, object?[]? before, object?[]? after)
+    public static UniqueChanges Between(UniqueRule[] rules, int level, string key, object?[]? before, object?[]? after)
     {
         UniqueChanges changes = None;
         int first = 0;
@@ -25,12 +29,12 @@ internal sealed record UniqueChanges(ImmutableArray<UniqueValue> Gained, Immutab
                 continue;
             }
 
-            string? old = before is null ? null : rule.HashOf(before.AsSpan(members));
-            string? now = after is null ? null : rule.HashOf(after.AsSpan(members));
+            string? old = before is null ? null : rule.At(level).HashOf(before.AsSpan(members));
+            string? now = after is null ? null : rule.At(level).HashOf(after.AsSpan(members));
             if (old != now)
             {
                 changes = new(
-                    now is null ? changes.Gained : changes.Gained.Add(UniqueValue.Of(key, rule, now)),
+                    now is null ? changes.Gained : changes.Gained.Add(UniqueValue.Of(key, rule.For(after.AsSpan(members)), now)),
                     old is null ? changes.Lost : changes.Lost.Add(UniqueValue.Of(key, rule, old)));
             }
         }
@@ -47,20 +51,22 @@ internal sealed record UniqueChanges(ImmutableArray<UniqueValue> Gained, Immutab
             return None;
         }
 
-        // The keys are locked, so the answer holds until the decision.
-        if (effects.Unique is null)
+        // The keys are locked, so the answer holds until the decision, unless the level rises.
+        int level = applier.Tables.Level;
+        if (effects.Unique?.Level != level)
         {
             UniqueChanges[] all =
             [
                 .. effects.Changes.Select(change => Between(
                     type.Contract.UniqueRules,
+                    level,
                     change.Key,
                     type.ReadUniqueMembers(applier.States.Find(change.Key, caches: false)),
                     type.ReadUniqueMembers(change.Machine))),
             ];
-            effects.Unique = new([.. all.SelectMany(one => one.Gained)], [.. all.SelectMany(one => one.Lost)]);
+            effects.Unique = new([.. all.SelectMany(one => one.Gained)], [.. all.SelectMany(one => one.Lost)]) { Level = level };
         }
 
-        return effects.Unique;
+        return effects.Unique!;
     }
 }

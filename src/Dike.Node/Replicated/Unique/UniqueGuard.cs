@@ -17,9 +17,10 @@ internal sealed class UniqueGuard(MachineType type)
 
     /// <param name="key">The key of the command.</param>
     /// <param name="machine">The machine after the handler, or null if it has forgotten the key.</param>
-    public bool Gains(string key, object? machine)
+    /// <param name="level">The group's feature level.</param>
+    public bool Gains(string key, object? machine, int level)
     {
-        Changes = UniqueChanges.Between(type.Contract.UniqueRules, key, _before, type.ReadUniqueMembers(machine));
+        Changes = UniqueChanges.Between(type.Contract.UniqueRules, level, key, _before, type.ReadUniqueMembers(machine));
         _before = null;
         return !Changes.Gained.IsEmpty;
     }

@@ -48,11 +48,11 @@ internal static class UniqueReads
             return new(HasRule: false, Holds: false, WillHold: false, "", IsInDoubt: false);
         }
 
-        bool holds = HashOf(applier.States.Find(key, caches: false), rule, applier.Type) == hash;
+        bool holds = HashOf(applier.States.Find(key, caches: false), rule, applier) == hash;
         if (applier.Transactions.HolderOf(key) is { } holder)
         {
             object? next = holder.Effects!.Changes.First(change => change.Key == key).Machine;
-            return new(HasRule: true, holds, HashOf(next, rule, applier.Type) == hash, holder.Id.Stamp, holder.IsInDoubt);
+            return new(HasRule: true, holds, HashOf(next, rule, applier) == hash, holder.Id.Stamp, holder.IsInDoubt);
         }
 
         // Queries no longer show an expired key, but only its timer makes that final.
@@ -62,27 +62,37 @@ internal static class UniqueReads
 
     /// <summary>Whether every value of the partition's keys has a claim in that <see cref="UniqueQuestion.Registry"/>.</summary>
     public static bool IsClaimed(UniqueRule rule, int registry, Applier applier) =>
-        applier.States.Count == 0 || applier.Tables.ClaimedRules.GetValueOrDefault(rule.Id)?.Registry == registry;
+        applier.States.Count == 0 || HasEndedBackfill(rule, registry, applier.Tables);
 
-    private static string? HashOf(object? machine, UniqueRule rule, MachineType type)
+    /// <summary>The backfill of a wide rule has claimed the values of the narrow one too.</summary>
+    public static bool HasEndedBackfill(UniqueRule rule, int registry, RecordTable table) =>
+        table.ClaimedRules.GetValueOrDefault(rule.Id)?.Registry == registry
+        || table.ClaimedRules.GetValueOrDefault(rule.At(table.Level).Id)?.Registry == registry;
+
+    private static string? HashOf(object? machine, UniqueRule rule, Applier applier)
     {
-        if (type.ReadUniqueMembers(machine) is not { } members)
+        if (applier.Type.ReadUniqueMembers(machine) is not { } members)
         {
             return null;
         }
 
-        int first = type.Contract.UniqueRules.TakeWhile(earlier => earlier != rule).Sum(earlier => earlier.Members.Length);
-        return rule.HashOf(members.AsSpan(first, rule.Members.Length));
+        int first = applier.Contract.UniqueRules.TakeWhile(earlier => earlier != rule.Narrow).Sum(earlier => earlier.Members.Length);
+        return rule.At(applier.Tables.Level).HashOf(members.AsSpan(first, rule.Members.Length));
     }
 
     private static string DelayOf(UniqueQuestion question, UniqueRule? rule, Applier applier)
     {
-        if (rule?.Id != question.RuleId)
+        if (rule is null)
         {
-            return rule is null ? "runs a build without the rule" : "runs a build that declares the rule differently";
+            return "runs a build without the rule";
         }
 
-        return IsClaimed(rule, question.Registry, applier) ? "" : "is still claiming the values of its keys; see 'dike status'";
+        if (UniqueRule.Find([rule], question.RuleId) is not { } asked)
+        {
+            return UniqueQuestion.OtherRule;
+        }
+
+        return IsClaimed(asked, question.Registry, applier) ? "" : "is still claiming the values of its keys; see 'dike status'";
     }
 
     private static void WriteValues(UniqueQuestion question, UniqueRule rule, Applier applier, WireWriter writer)
@@ -92,7 +102,7 @@ internal static class UniqueReads
         string last = "";
         foreach ((int count, string key) in applier.States.KeysBehind(question.After.Length > 0 ? question.After : null).Index())
         {
-            string? hash = HashOf(applier.States.Find(key, caches: false), rule, applier.Type);
+            string? hash = HashOf(applier.States.Find(key, caches: false), rule, applier);
             if (hash is not null && (question.Hash.Length == 0 || hash == question.Hash))
             {
                 values.Add(UniqueValue.Of(key, rule, hash));

@@ -6,6 +6,9 @@ internal abstract class HandleBase
     private string _name = "";
     private string? _alias;
 
+    // Always empty, so that every alias is a value with an empty member.
+    private string? _realm;
+
     protected abstract int Open { get; }
 
     [Command]
@@ -15,6 +18,7 @@ internal abstract class HandleBase
     public void SetBoth(string name, string? alias)
     {
         _name = name;
+        _realm ??= "";
         _alias = alias;
     }
 
@@ -31,7 +35,7 @@ internal abstract class HandleBase
     public (string Name, string? Alias, int Open) Read() => (_name, _alias, Open);
 }
 
-[StateMachine, DikeUnique("Name", "_name", IgnoreCase = true), DikeUnique("Alias", "_alias")]
+[StateMachine, DikeUnique("Name", "_name", IgnoreCase = true), DikeUnique("Alias", "_realm", "_alias")]
 internal sealed partial class Handle : HandleBase
 {
     private int _open;
@@ -75,7 +79,8 @@ internal sealed partial class BareHandle : HandleBase
 }
 
 /// <summary>Keeps the rules through a migration.</summary>
-[StateMachine(nameof(Handle), ClientName = nameof(WideHandle)), DikeUnique("Name", "_name", IgnoreCase = true), DikeUnique("Alias", "_alias")]
+[StateMachine(nameof(Handle), ClientName = nameof(WideHandle))]
+[DikeUnique("Name", "_name", IgnoreCase = true), DikeUnique("Alias", "_realm", "_alias")]
 internal sealed partial class WideHandle : HandleBase
 {
     private long _open;

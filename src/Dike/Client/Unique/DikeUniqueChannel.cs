@@ -36,7 +36,7 @@ public static class DikeUniqueChannel
         KeyedRequest request = own.RequestOf(Lookup, default);
         var calls = new UniqueCalls(own.Shell, request.Timeout, cancellationToken);
         RingRoute ring = await calls.RingAsync(request.Ring, request.Machine).ConfigureAwait(false);
-        await own.Shell.Readiness.WaitAsync(calls, ring, declared.Name, declared.Id).ConfigureAwait(false);
+        await own.Shell.Readiness.WaitAsync(calls, ring, declared.Wide).ConfigureAwait(false);
         await foreach (string[] keys in new DuplicateSearch(calls, ring, declared.Name).ListAsync().ConfigureAwait(false))
         {
             yield return keys;
@@ -52,13 +52,14 @@ public static class DikeUniqueChannel
             throw new ArgumentException("A DateTime of kind Local depends on the host, so pass one of kind Utc. Nothing was sent.", nameof(values));
         }
 
-        if (rule.HashOf(values) is not { } hash)
+        // At a level at which this is no value, no key has claimed it.
+        if (rule.Wide.HashOf(values) is not { } hash)
         {
             return null;
         }
 
         var calls = new UniqueCalls(shell, request.Timeout, cancellationToken);
-        return await new OwnerLookup(calls, request, new OwnerQuestion(rule.Name, rule.Id, hash), runsQuery).RunAsync().ConfigureAwait(false);
+        return await new OwnerLookup(calls, request, rule.For(values), hash, runsQuery).RunAsync().ConfigureAwait(false);
     }
 
     internal static (KeyChannel Channel, UniqueRule Rule) Find(ICallChannel channel, string rule) => channel is KeyChannel own

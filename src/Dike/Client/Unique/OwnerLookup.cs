@@ -8,9 +8,10 @@ namespace Dike.Client;
 /// </summary>
 /// <param name="calls">They have the deadline.</param>
 /// <param name="request">Names the ring, and the query if it <paramref name="runsQuery"/>.</param>
-/// <param name="question">The value.</param>
+/// <param name="rule">The value's rule.</param>
+/// <param name="hash">The value.</param>
 /// <param name="runsQuery">Whether the caller wants more than the key.</param>
-internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, OwnerQuestion question, bool runsQuery)
+internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, UniqueRule rule, string hash, bool runsQuery)
 {
     /// <summary>Null without an owner. What fails once the owner is known is in the result, because it must not reach every caller.</summary>
     /// <exception cref="CommandRejectedException">Several keys hold the value.</exception>
@@ -22,8 +23,8 @@ internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, Owner
             return found;
         }
 
-        await calls.Shell.Readiness.WaitAsync(calls, ring, question.Rule, question.RuleId).ConfigureAwait(false);
-        var value = new DeclaredValue(calls, ring, new ValueName(ring.Name, question.Rule, question.Hash));
+        await calls.Shell.Readiness.WaitAsync(calls, ring, rule).ConfigureAwait(false);
+        var value = new DeclaredValue(calls, ring, new ValueName(ring.Name, rule.Name, hash));
         while (await value.OwnerAsync().ConfigureAwait(false) is { } owner)
         {
             if ((runsQuery ? await ReadHolderAsync(owner, value).ConfigureAwait(false) : new(owner, default, null)) is { } result)
@@ -31,7 +32,7 @@ internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, Owner
                 return result;
             }
 
-            await calls.PauseAsync($"A value of '{question.Rule}' keeps changing its owner. Try again.").ConfigureAwait(false);
+            await calls.PauseAsync($"A value of '{rule.Name}' keeps changing its owner. Try again.").ConfigureAwait(false);
         }
 
         return null;
@@ -92,7 +93,7 @@ internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, Owner
 
     private async Task<(OwnerFinding Finding, DikeKeyResult<ReadOnlyMemory<byte>>? Owner)> AskAsync(ScanKind kind, string key)
     {
-        var aim = new Aim(new Scan(kind) { Owner = question }, null, null);
+        var aim = new Aim(new Scan(kind) { Owner = new(rule.Name, rule.Id, hash) }, null, null);
         CallResult result = await calls.QueryAsync(request with { Key = key, Aim = aim }).ConfigureAwait(false);
         OwnerAnswer answer = Payloads.Decode(result.Value, OwnerAnswer.Read);
         if (answer.Finding != OwnerFinding.Owned)

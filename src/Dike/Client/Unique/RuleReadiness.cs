@@ -14,9 +14,13 @@ internal sealed class RuleReadiness(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly Dictionary<(int Ring, int Registry, ulong Rule), Knowledge> _known = [];
 
+    /// <summary>Waits for a read. A node of a release without wide rules has no such values to claim.</summary>
+    public ValueTask<int> WaitAsync(UniqueCalls calls, RingRoute ring, UniqueRule rule) =>
+        WaitAsync(calls, ring, rule.Name, rule.Id, rule == rule.Narrow ? null : rule.Narrow.Id);
+
     /// <returns>The <see cref="UniqueQuestion.Registry"/> for which that holds.</returns>
     /// <exception cref="DikeException">It does not hold by the deadline.</exception>
-    public async ValueTask<int> WaitAsync(UniqueCalls calls, RingRoute ring, string rule, ulong ruleId)
+    public async ValueTask<int> WaitAsync(UniqueCalls calls, RingRoute ring, string rule, ulong ruleId, ulong? narrowId = null)
     {
         while (true)
         {
@@ -43,7 +47,7 @@ internal sealed class RuleReadiness(TimeProvider time)
             }
 
             var question = new UniqueQuestion(UniqueTopic.Progress, rule) { RuleId = ruleId, Registry = registry };
-            if (asks && await AskAsync(calls, ring, question, known).ConfigureAwait(false))
+            if (asks && await AskAsync(calls, ring, question, narrowId, known).ConfigureAwait(false))
             {
                 return registry;
             }
@@ -52,7 +56,7 @@ internal sealed class RuleReadiness(TimeProvider time)
         }
     }
 
-    private async Task<bool> AskAsync(UniqueCalls calls, RingRoute ring, UniqueQuestion question, Knowledge known)
+    private async Task<bool> AskAsync(UniqueCalls calls, RingRoute ring, UniqueQuestion question, ulong? narrowId, Knowledge known)
     {
         bool isReady = false;
         try
@@ -80,8 +84,16 @@ internal sealed class RuleReadiness(TimeProvider time)
             }
         }
 
-        async Task<string> DelayOfAsync(UniqueCalls _, int partition) => Payloads.Decode(
-            await calls.AskAsync(ring, "*", question, partition).ConfigureAwait(false), static (ref reader) => reader.String(int.MaxValue));
+        async Task<string> DelayOfAsync(UniqueCalls _, int partition)
+        {
+            string delay = await ReadAsync(question, partition).ConfigureAwait(false);
+            return delay == UniqueQuestion.OtherRule && narrowId is { } id
+                ? await ReadAsync(question with { RuleId = id }, partition).ConfigureAwait(false)
+                : delay;
+        }
+
+        async Task<string> ReadAsync(UniqueQuestion asked, int partition) => Payloads.Decode(
+            await calls.AskAsync(ring, "*", asked, partition).ConfigureAwait(false), static (ref reader) => reader.String(int.MaxValue));
     }
 
     private sealed class Knowledge

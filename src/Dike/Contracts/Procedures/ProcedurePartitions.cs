@@ -31,6 +31,6 @@ public readonly struct ProcedurePartitions<T>
     {
         Calls.RequireUse(Machine, ProcedureUseKind.UniqueRule, rule);
         UniqueRule declared = Machine.UniqueRules.First(one => one.Name == rule);
-        return declared.HashOf(values) is { } hash ? Calls.Host.OwnerOf(Machine, declared, hash) : null;
+        return declared.At(Calls.Host.Level).HashOf(values) is { } hash ? Calls.Host.OwnerOf(Machine, declared.For(values), hash) : null;
     }
 }

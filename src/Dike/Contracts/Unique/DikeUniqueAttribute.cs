@@ -2,7 +2,7 @@ namespace Dike;
 
 /// <summary>
 /// Lets at most one key of a ring hold each value of a stored member. A command that would give a key another key's value is rejected
-/// with <c>unique-taken</c>. Null, an empty string and an empty GUID are no value, unless <see cref="CountEmpty"/> names the member.
+/// with <c>unique-taken</c>. Null is no value. Neither is an empty string or GUID, unless another member of the rule is set.
 /// </summary>
 /// <param name="name">Names the rule in refusals and look-ups: <c>"Email"</c> gives <c>OwnerOfEmailAsync(email)</c>.</param>
 /// <param name="members">One to eight stored members, which are unique together. Write a nested one as <c>"_profile.Email"</c>.</param>
