@@ -37,9 +37,10 @@ public sealed class CommandAttribute : Attribute
     public bool Creates { get; init; }
 
     /// <summary>
-    /// Whether a deferred reply ends when its caller cancels or times out, so that <see cref="CommandContext.Complete{T}"/> returns false.
+    /// Whether a deferred reply ends when its caller cancels, times out, or has been gone for ten seconds, so that
+    /// <see cref="CommandContext.Complete{T}"/> returns false.
     /// Default true for a command that calls <see cref="Reply.Defer{T}"/>. Set it to false to let callers resume under the error's command id.
-    /// A call with an idempotency key, or with a command id of the caller's own, keeps its ticket in both cases.
+    /// A call with an idempotency key keeps its ticket in both cases.
     /// </summary>
     public bool TicketLapses { get; init; } = true;
 }

@@ -70,4 +70,7 @@ internal enum SystemCommandKind : byte
 
     /// <summary>Needs <see cref="FeatureLevels.SavedAttempts"/>.</summary>
     SaveAttempts = 51,
+
+    /// <summary>Needs <see cref="FeatureLevels.LapsedTickets"/>.</summary>
+    LapseTicket = 56,
 }

@@ -24,6 +24,9 @@ public sealed partial class BlockingQueue
         return later;
     }
 
+    [Command(TicketLapses = false)]
+    public Reply<long> DequeuePatiently() => Dequeue();
+
     /// <summary>Defers, then fails: nobody waits, and no ticket is left.</summary>
     [Command]
     public Reply<long> DequeueAndThrow()

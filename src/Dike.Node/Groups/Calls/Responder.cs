@@ -20,11 +20,16 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
     /// <summary>The keys of those commands.</summary>
     public IEnumerable<string> AwaitedKeys => _waits.Commands.Select(command => _waits.Find(command)!.Key);
 
+    /// <summary>Told of each command that defers its reply, and of each caller that begins to wait for one.</summary>
+    public Action<CommandId>? Awaited { get; set; }
+
     /// <summary>How many reply delegates run.</summary>
     public int Computing => _replies.Count;
 
     /// <summary>Who waits for something that was applied.</summary>
     public IEnumerable<CallTicket> Tickets => _replies.Tickets.Concat(_waits.Tickets);
+
+    public bool IsAwaited(CommandId commandId) => _waits.Find(commandId) is not null;
 
     /// <summary>A command was applied.</summary>
     public void Deliver(in AppliedCommand applied, GroupOutputs outputs)
@@ -32,6 +37,11 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
         if (applied is { Admission: Admission.Execute, Result.Reply: not null })
         {
             _replies.Begin(applied.CommandId, applied.Result);
+        }
+
+        if (applied.Result is { Status: CallStatus.Deferred })
+        {
+            Awaited?.Invoke(applied.CommandId);
         }
 
         if (_waits.Count > 0 && applied.Result is { IsDeferred: false } answer && _waits.Find(applied.CommandId) is { } call)
@@ -71,6 +81,7 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
         else if (result.IsDeferred)
         {
             _waits.Add(call, ticket, deadlineMs);
+            Awaited?.Invoke(call.CommandId);
         }
         else
         {
@@ -106,7 +117,7 @@ internal sealed class Responder(PendingCommands commands, Applier applier, Leade
         }
     }
 
-    /// <summary>The state was built anew: waits whose tickets it does not hold any more end with what it holds instead.</summary>
+    /// <summary>A snapshot has replaced the state: waits whose tickets it does not hold any more end with what it holds instead.</summary>
     public void Recheck(GroupOutputs outputs)
     {
         _latency.Forget();

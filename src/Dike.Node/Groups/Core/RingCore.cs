@@ -13,6 +13,7 @@ internal sealed class RingCore
     private readonly LogCore _log;
     private readonly CallAdmission _admission;
     private readonly HostHold _hold;
+    private readonly TicketLapseJob _tickets;
     private Slot? _restsAfter;
 
     /// <param name="log">Its log, which may still be under construction.</param>
@@ -37,6 +38,8 @@ internal sealed class RingCore
         Split = MakeSplit();
         Feed = new FeedJob(replica, applier, proposer, options.FeedOf(applier.Contract.Name), options.ClusterLevel);
         SessionExpiry = new SessionExpiryJob(replica, applier, proposer, options);
+        _tickets = new TicketLapseJob(replica, applier, proposer, Responder, leadership);
+        Responder.Awaited = _tickets.Renew;
         Indexes = new IndexBuild(applier, leadership, log.Deploy, log.Snapshots);
         OutboxLimit = new OutboxLimit(applier, options);
         _admission = MakeAdmission();
@@ -164,6 +167,7 @@ internal sealed class RingCore
         Outbox,
         Feed,
         SessionExpiry,
+        _tickets,
         new BackfillJob(_log.Replica, Applier, Proposer, Options),
         new ReleaseJob(_log.Replica, Applier),
         Drain,

@@ -360,7 +360,7 @@ internal sealed class HandlerInvoker
             return new CommandOutcome(StoredResult.Rejected(slot, code, tail.Message), tail);
         }
 
-        StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot)
+        StoredResult result = tail is { IsDeferred: true } ? StoredResult.Deferred(slot, method, _tables.Level)
             : _scratch.Computation is not null ? StoredResult.Computed(slot, holder)
             : StoredResult.Done(slot, _values.Copy(_scratch.Result));
         return new CommandOutcome(result, tail, _scratch.Computation);

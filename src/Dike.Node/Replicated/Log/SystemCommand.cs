@@ -14,7 +14,7 @@ internal abstract record SystemCommand(SystemCommandKind Kind)
     private static readonly Decoder[] Families =
     [
         TransactionMessage.TryRead, OutboxCommand.TryRead, FeedCommand.TryRead, PlanSchedule.TryRead, PurgeStep.TryRead, ReleaseResults.TryRead,
-        MarkClaimed.TryRead, AttemptCommand.TryRead, SealCommand.TryRead,
+        MarkClaimed.TryRead, AttemptCommand.TryRead, SealCommand.TryRead, LapseTicket.TryRead,
     ];
 
     /// <summary>Reads a command from its first byte on. Returns null if the kind is another family's.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
 using Dike.Wire;
 
@@ -11,7 +12,8 @@ namespace Dike.Node.Replicated;
 /// <param name="Slot">The slot at which it was executed.</param>
 /// <param name="Code">The rejection's code, or the type of what the handler threw; else empty.</param>
 /// <param name="Message">The rejection's message; else empty.</param>
-/// <param name="Value">The serialized value of a command that is done and has one; of a transaction that one of its commands has refused, the name of that.</param>
+/// <param name="Value">The serialized value of a command that is done and has one; of a transaction that one of its commands has refused, the name of that.
+/// Of an open ticket, its <see cref="TicketMethod"/>.</param>
 /// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {
@@ -30,6 +32,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
 
     /// <summary>Whether the caller waits for a later entry: the session holds an open ticket, or a command that waits for a transaction.</summary>
     public bool IsDeferred => Status is CallStatus.Deferred or CallStatus.Waiting;
+
+    /// <summary>The method that has deferred its reply. Null for other results, and before <see cref="FeatureLevels.LapsedTickets"/>.</summary>
+    public uint? TicketMethod => Status == CallStatus.Deferred && !Value.IsEmpty ? BinaryPrimitives.ReadUInt32LittleEndian(Value.Span) : null;
 
     /// <summary>Whether what the handler did to the state is kept.</summary>
     public bool KeepsChanges => Status is CallStatus.Done or CallStatus.Deferred;
@@ -123,6 +128,9 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     public static StoredResult Computed(Dike.Paxos.Slot slot, Holder holder) => new(CallStatus.Done, slot.Value, "", "", default, true) { Holder = holder };
 
     public static StoredResult Deferred(Dike.Paxos.Slot slot) => new(CallStatus.Deferred, slot.Value, "", "", default, false);
+
+    public static StoredResult Deferred(Paxos.Slot slot, uint method, int level) =>
+        level < FeatureLevels.LapsedTickets ? Deferred(slot) : Deferred(slot) with { Value = Payloads.Encode(writer => writer.UInt32(method)) };
 
     public static StoredResult Waiting(Dike.Paxos.Slot slot) => new(CallStatus.Waiting, slot.Value, "", "", default, false);
 

@@ -8,6 +8,7 @@ internal sealed partial class Guestbook
     private const int ReceiptLength = 2_000;
 
     private readonly List<int> _entries = [];
+    private readonly List<Deferred<bool>> _waiting = [];
 
     [Command]
     public string Sign(int entry, CommandContext context) => Add(entry, context.CommandId);
@@ -29,6 +30,18 @@ internal sealed partial class Guestbook
         string receipt = Add(entry, context.CommandId);
         return Reply.From(_ => receipt);
     }
+
+    [Command]
+    public Reply<bool> Wait()
+    {
+        Reply<bool> reply = Reply.Defer(out Deferred<bool> ticket);
+        _waiting.Add(ticket);
+        return reply;
+    }
+
+    /// <returns>How many tickets were open.</returns>
+    [Command]
+    public int Admit(CommandContext context) => _waiting.Count(ticket => context.Complete(ticket, true));
 
     [Query]
     public int[] Entries() => [.. _entries];

@@ -38,6 +38,11 @@ internal sealed class SessionWorkload(int seed) : Workload(seed)
         await run.Cluster.UntilAsync("retired sessions to hold only abandoned results", () => HaveDrained(run)).ConfigureAwait(true);
         await Task.WhenAll(Writes.Select(call => RepeatAsync(run, call))).ConfigureAwait(true);
         await CheckEntriesAsync(run).ConfigureAwait(true);
+        if (isLast && Seed % 2 == 1)
+        {
+            await CheckLapseAsync(run).ConfigureAwait(true);
+        }
+
         if (isLast)
         {
             // Clocks may run slow.
@@ -47,6 +52,26 @@ internal sealed class SessionWorkload(int seed) : Workload(seed)
     }
 
     private static bool HasFewSessions(GroupCore replica) => replica.Applier.Sessions.Bytes < SessionExpiryJob.LeastBytes;
+
+    /// <summary>A client never frees the ticket of an id that its caller has chosen, so that caller leaves like one that is killed.</summary>
+    private static async Task CheckLapseAsync(SimulationContext run)
+    {
+        const string Door = "door";
+        Task<bool> patient = run.Client.Guestbook(Door, new() { MaxWait = TimeSpan.FromMinutes(2) }).WaitAsync();
+        var gone = new DikeCallOptions { CommandId = new CommandId(run.Cluster.Loop.Now.UtcTicks, 1, 1), Timeout = TimeSpan.FromSeconds(1) };
+        try
+        {
+            await run.Client.Guestbook(Door, gone).WaitAsync().ConfigureAwait(true);
+        }
+        catch (DikeException error)
+        {
+            run.Cluster.Note($"The caller that leaves: {error.Message}");
+        }
+
+        await run.Cluster.Loop.DelayAsync(TimeSpan.FromSeconds(20)).ConfigureAwait(true);
+        int open = await run.Client.Guestbook(Door).AdmitAsync().ConfigureAwait(true);
+        run.Require(open == 1 && await patient.ConfigureAwait(true), $"One caller waits, and {open} tickets are open.");
+    }
 
     private static async Task SendFirstAsync(SimulationContext run, GuestbookCall call)
     {
