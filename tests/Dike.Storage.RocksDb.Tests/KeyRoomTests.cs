@@ -10,7 +10,7 @@ public sealed class KeyRoomTests
         await using var cluster = new NoteCluster(1, disk.Location);
         await cluster.BootstrapAsync(new RocksDbOptions());
         await cluster.Client.Note("a", new DikeCallOptions { IdempotencyKey = "k" }).PutAsync([1]);
-        DiskAllowance room = cluster.Nodes[0].Runtime.Member!.Shard.Groups.Find(1)!.Options.IdempotencyOnDisk!;
+        KeyAllowance room = cluster.Nodes[0].Runtime.Member!.Shard.Groups.Find(1)!.Options.IdempotencyRoom!;
 
         await StoreFolder.UntilAsync(() => room.Bytes is > 20 << 20 and < 48 << 20);
         using (disk.Fill(leftBytes: 60 << 20))
@@ -33,6 +33,6 @@ public sealed class KeyRoomTests
 
         await StoreFolder.UntilAsync(() => cluster.Nodes[0].Runtime.Member!.Records.Disk!.FreeBytes > 0);
 
-        Assert.InRange(options.IdempotencyLimit, 256 << 20, DiskAllowance.MostBytes);
+        Assert.InRange(options.IdempotencyLimit, 256 << 20, KeyAllowance.MostBytes);
     }
 }

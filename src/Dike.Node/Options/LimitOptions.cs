@@ -48,7 +48,7 @@ public sealed class LimitOptions
 
     /// <summary>
     /// The memory for one group's idempotency keys, of which each takes about 110 bytes plus its result. Further keys are refused as overloaded.
-    /// The leader's value applies. 4 KiB to 1 GiB. Default: 64 MiB, or 1 GiB for all partitions of a ring from <c>AddRing</c> together.
+    /// The leader's value applies. 4 KiB to 1 GiB. Unless it is set, the keys of all groups of a node may together take a quarter of its heap.
     /// With RocksDB, the keys of a node may instead take a quarter of the disk space that would be free without them.
     /// </summary>
     public int MaxIdempotencyBytes { get => _maxIdempotencyBytes ?? 64 << 20; set => _maxIdempotencyBytes = value; }

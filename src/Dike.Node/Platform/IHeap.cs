@@ -6,6 +6,9 @@ internal interface IHeap
     /// <summary>It can change, unless a setting or a container has fixed it.</summary>
     long Limit { get; }
 
+    /// <summary>Whether the limit follows the memory that other processes leave.</summary>
+    bool IsDerived => false;
+
     /// <summary>What it holds now, with all garbage. Cheap to read.</summary>
     long Allocated { get; }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime;
 
 namespace Dike.Node;
@@ -8,6 +9,8 @@ internal sealed class ProcessHeap : IHeap
     /// <summary>The smallest heap that a node is made for.</summary>
     private const long LeastLimit = 192 << 20;
 
+    private const string ZfsStatistics = "/proc/spl/kstat/zfs/arcstats";
+
     /// <summary>Whether a setting or a container limits the heap. The runtime reports both as the hard limit.</summary>
     private static readonly bool HasHardLimit = GC.GetConfigurationVariables().GetValueOrDefault("GCHeapHardLimit") is not 0L;
 
@@ -17,9 +20,11 @@ internal sealed class ProcessHeap : IHeap
         {
             GCMemoryInfo last = GC.GetGCMemoryInfo();
             long total = last.TotalAvailableMemoryBytes;
-            return HasHardLimit ? total : Derive(total, last.MemoryLoadBytes, last.TotalCommittedBytes);
+            return HasHardLimit ? total : Derive(total, last.MemoryLoadBytes - ReadZfsCache(), last.TotalCommittedBytes);
         }
     }
+
+    public bool IsDerived => !HasHardLimit;
 
     public long Allocated => GC.GetTotalMemory(forceFullCollection: false);
 
@@ -47,6 +52,16 @@ internal sealed class ProcessHeap : IHeap
         return Math.Max(LeastLimit, (machine - others) / 4 * 3);
     }
 
+    /// <summary>The part of its cache that ZFS gives back on demand. Linux counts it as used, unlike its own page cache.</summary>
+    /// <param name="statistics">Lines of a name, a type and a number.</param>
+    public static long SpareZfsCache(string[] statistics)
+    {
+        return Math.Max(0, Read("size") - Read("c_min"));
+
+        long Read(string name) => statistics.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Sum(words => words is [var first, _, var number] && first == name ? long.Parse(number, CultureInfo.InvariantCulture) : 0);
+    }
+
     public void Collect()
     {
         // A collection would end a region in which the host has asked for none.
@@ -64,5 +79,17 @@ internal sealed class ProcessHeap : IHeap
         }
 
         return Allocated;
+    }
+
+    private static long ReadZfsCache()
+    {
+        try
+        {
+            return File.Exists(ZfsStatistics) ? SpareZfsCache(File.ReadAllLines(ZfsStatistics)) : 0;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
     }
 }

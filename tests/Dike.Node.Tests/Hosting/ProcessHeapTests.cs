@@ -13,6 +13,18 @@ public sealed class ProcessHeapTests
     public void Limit_IsThreeQuartersOfWhatOthersLeave(long inUse, long heap, long limit) =>
         Assert.Equal(limit << 20, ProcessHeap.Derive(8_000L << 20, inUse << 20, heap << 20));
 
+    [Theory]
+    [InlineData(5_000, 4_750)]
+    [InlineData(100, 0)]
+    public void ZfsCache_AboveItsMinimum_IsSpare(long size, long spare) => Assert.Equal(spare, ProcessHeap.SpareZfsCache(
+    [
+        "9 1 0x01 147 39984 4290318211 95412358121",
+        "name                            type data",
+        "c_min                           4    250",
+        $"size                            4    {size}",
+        "compressed_size                 4    77",
+    ]));
+
     [Fact]
     public void Meter_RefusesGrowth_WhenOtherProcessesHaveTakenTheRoom()
     {

@@ -64,8 +64,8 @@ public sealed class AddRingTests
         await using var cluster = await DikeTestCluster.StartAsync(
             Options(nodes: 1).AddRing<Page>(ring => ring.Partitions = partitions).AddStateMachine<Bell>(ring => ring.Partitions = 1));
 
-        Assert.Equal((factor << 20, factor * (64L << 20), factor * (64 << 20), factor * (8L << 20)), LimitsOf(cluster, "Page"));
-        Assert.Equal((1 << 20, 64L << 20, 64 << 20, 8L << 20), LimitsOf(cluster, "Bell"));
+        Assert.Equal((factor << 20, factor * (64 << 20), factor * (8L << 20)), LimitsOf(cluster, "Page"));
+        Assert.Equal((1 << 20, 64 << 20, 8L << 20), LimitsOf(cluster, "Bell"));
     }
 
     [Fact]
@@ -75,18 +75,8 @@ public sealed class AddRingTests
             node => node.Limits = new() { MaxTimers = 1 << 20, MaxIdempotencyBytes = 64 << 20, MaxOutboxBytes = 4096 }, nodes: 1);
         await using var cluster = await DikeTestCluster.StartAsync(options.AddRing<Page>(ring => ring.MaxEventBytes = 8 << 20));
 
-        Assert.Equal((1 << 20, 64L << 20, 4096, 8L << 20), LimitsOf(cluster, "Page"));
-    }
-
-    [Fact]
-    public async Task Import_MayFillTheWholeRing()
-    {
-        await using var cluster = await DikeTestCluster.StartAsync(Options(nodes: 1).AddRing<Page>());
-        await cluster.Client.Page("a").AppendAsync("x");
-
-        Wire.NodeLimits limits = Client.ToolChannel.Of(cluster.Client.Admin).Shell.Cluster().Limits;
-
-        Assert.Equal([1L << 30, 256 << 20, 64 << 20], [limits.IdempotencyBytesFor(1), limits.IdempotencyBytesFor(4), limits.IdempotencyBytesFor(64)]);
+        Assert.Equal((1 << 20, 4096, 8L << 20), LimitsOf(cluster, "Page"));
+        Assert.Equal(64 << 20, OptionsOf(cluster, "Page").IdempotencyLimit);
     }
 
     [SlowTheory]
@@ -221,9 +211,9 @@ public sealed class AddRingTests
 
     private static GroupOptions OptionsOf(DikeTestCluster cluster, string ring) => ReplicaOf(cluster, ring).Options;
 
-    private static (int, long, int, long) LimitsOf(DikeTestCluster cluster, string ring)
+    private static (int, int, long) LimitsOf(DikeTestCluster cluster, string ring)
     {
         GroupOptions options = OptionsOf(cluster, ring);
-        return (options.MaxTimers, options.IdempotencyLimit, options.MaxOutboxBytes, ReplicaOf(cluster, ring).Feed.Policy.Retention.Bytes);
+        return (options.MaxTimers, options.MaxOutboxBytes, ReplicaOf(cluster, ring).Feed.Policy.Retention.Bytes);
     }
 }

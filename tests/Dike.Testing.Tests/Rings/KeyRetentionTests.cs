@@ -96,8 +96,8 @@ public sealed class KeyRetentionTests
     [InlineData(100, 32, 400, 3600, 200)]
     [InlineData(900, 0, 900, 100, 899)]
     [InlineData(0, 0, 0, 4_000_000, 65_536)]
-    public void DiskAllowance_IsAQuarterOfTheDisk_ForAllTables(long own, long inMemory, long all, long free, long expected) =>
-        Assert.Equal(expected << 20, DiskAllowance.Share(own << 20, inMemory << 20, 64 << 20, all << 20, free << 20));
+    public void KeyAllowance_IsAQuarterOfTheDisk_ForAllTables(long own, long inMemory, long all, long free, long expected) =>
+        Assert.Equal(expected << 20, KeyAllowance.Share(own << 20, inMemory << 20, 64 << 20, all << 20, free << 20));
 
     private static DikeCallOptions Keyed(string key, TimeSpan? retention) => new() { IdempotencyKey = key, IdempotencyRetention = retention };
 }

@@ -4,8 +4,8 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// Sessions expire only when a batch moves log time. This logs one where none comes: the group may be idle, or its commands may be refused
-/// because of the very memory that its sessions take.
+/// Sessions and idempotency keys expire only when a batch moves log time. This logs one where none comes: the group may be idle, or its
+/// commands may be refused because of the very memory that they take.
 /// </summary>
 internal sealed class SessionExpiryJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options) : LeaderJob
 {
@@ -18,12 +18,23 @@ internal sealed class SessionExpiryJob(Replica replica, Applier applier, Propose
     private Slot _proposed;
 
     /// <summary>Whether it is going to be due unless commands come.</summary>
-    public override bool IsWaiting => applier.Sessions.Bytes >= LeastBytes && replica.IsLeader;
+    public override bool IsWaiting => (applier.Sessions.Bytes >= LeastBytes || KeysTakeSharedRoom) && replica.IsLeader;
+
+    /// <summary>Other groups need the room that expired keys take.</summary>
+    private bool KeysTakeSharedRoom => options.IdempotencyRoom is { IsOnDisk: false } && applier.Sessions.Idempotency.Bytes >= LeastBytes;
 
     public override bool IsDue(in Moment now)
     {
+        if (!IsWaiting)
+        {
+            return false;
+        }
+
         long expiry = options.SessionExpiry.Ticks;
-        return IsWaiting && proposer.LogTimeAt(now) - applier.Sessions.OldestUse > expiry + (expiry / DelayDivisor);
+        long time = proposer.LogTimeAt(now) - (expiry / DelayDivisor);
+        IdempotencyTable keys = applier.Sessions.Idempotency;
+        return (applier.Sessions.Bytes >= LeastBytes && time - applier.Sessions.OldestUse > expiry)
+            || (KeysTakeSharedRoom && time > applier.LogTime && time > keys.HasRoomFrom(keys.Bytes));
     }
 
     public override void AddDue(in Moment now, GroupOutputs outputs)

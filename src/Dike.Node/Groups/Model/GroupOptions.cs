@@ -63,16 +63,19 @@ internal sealed record GroupOptions
     /// <summary>The memory of idempotency keys at which a leader refuses new ones.</summary>
     public int MaxIdempotencyBytes { get; init; } = 64 << 20;
 
-    /// <summary>Null unless the limit on this group's idempotency keys follows the disk.</summary>
-    public DiskAllowance? IdempotencyOnDisk { get; init; }
+    /// <summary>Null unless the limit on this group's idempotency keys follows the heap or the disk.</summary>
+    public KeyAllowance? IdempotencyRoom { get; init; }
 
     /// <summary>The size of the idempotency table at which a leader refuses new keys now.</summary>
-    public long IdempotencyLimit => Math.Max(MaxIdempotencyBytes, IdempotencyOnDisk?.Bytes ?? 0);
+    public long IdempotencyLimit => Math.Max(MaxIdempotencyBytes, IdempotencyRoom?.Bytes ?? 0);
 
     /// <summary>What gives this group's idempotency keys more room.</summary>
-    public string IdempotencyRemedy => (IdempotencyOnDisk is null
-            ? "Raise Dike:Limits:MaxIdempotencyBytes, or use RocksDB without that setting, so that the limit follows the disk."
-            : "Enlarge the disks.")
+    public string IdempotencyRemedy => IdempotencyRoom switch
+        {
+            null => "Raise Dike:Limits:MaxIdempotencyBytes, or remove that setting, so that the limit follows the heap or the disk.",
+            { IsOnDisk: true } => "Enlarge the disks.",
+            _ => "The idempotency keys of a node may take a quarter of its heap. Raise the heap limit, or keep them on disk with UseRocksDb.",
+        }
         + " A shorter IdempotencyRetention, in DikeCallOptions or Dike:Limits, applies only to new keys, so it frees no room now.";
 
     /// <summary>The memory of pending work and dead letters at which a leader refuses clients' commands.</summary>

@@ -40,6 +40,9 @@ internal sealed class HeapMeter(IHeap heap, int fullPercent)
 
     public long Limit { get; private set; } = heap.Limit;
 
+    /// <inheritdoc cref="IHeap.IsDerived"/>
+    public bool IsDerived => heap.IsDerived;
+
     /// <inheritdoc cref="IHeap.Used"/>
     public long Used => heap.Used;
 

@@ -5,7 +5,7 @@ using static System.FormattableString;
 
 namespace Dike.Node.Shards;
 
-/// <summary>Reports the idempotency tables of the groups that a node leads, before they refuse keys. Owned by the shard.</summary>
+/// <summary>Shares the room for idempotency keys among the groups, and reports a table before it refuses any. Owned by the shard.</summary>
 internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
 {
     private const int WarningPercent = 90;
@@ -14,6 +14,7 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
     // By group, until when its table stays nearly full at least. The size alone would not tell, because an idle group keeps its expired keys.
     private readonly Dictionary<GroupId, long> _crowdedUntil = [];
     private Dictionary<GroupHost, FillForecast> _forecasts = [];
+    private long _bytesInMemory;
     private int _ticks;
 
     /// <summary>How full the fullest table is. Safe from any thread.</summary>
@@ -24,6 +25,8 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
     /// <summary>For each ring whose keys come faster than they expire, when it will be full.</summary>
     public IReadOnlyList<string> Warnings { get; private set; } = [];
 
+    private long HeapBytes => setup.Heap?.Limit ?? setup.Budgets.Limit;
+
     public void Tick(in Moment now)
     {
         if (++_ticks % LookTicks != 0)
@@ -31,12 +34,12 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
             return;
         }
 
-        ShareDisk();
+        ShareRoom();
         Forecast(now.MonotonicMs);
         (long most, GroupHost? fullest) = (0, null);
         foreach (GroupHost host in groups.Rings.Where(static host => !host.IsHalted && !host.IsBlocked))
         {
-            long percent = host.Summary is { IsLeader: true } led ? 100 * led.IdempotencyBytes / host.Options.IdempotencyLimit : 0;
+            long percent = host.Summary is { IsLeader: true } led ? 100 * led.IdempotencyBytes / FullAt(host) : 0;
             percent = percent < WarningPercent || IsCrowded(host, now) ? percent : WarningPercent - 1;
             (most, fullest) = percent > most ? (percent, host) : (most, fullest);
         }
@@ -55,21 +58,37 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
         $"The idempotency table of partition {host.Description.Partition} of ring '{host.Description.Ring}' {state}. "
         + $"A full table refuses new keys until older ones expire. {host.Options.IdempotencyRemedy}";
 
-    private void ShareDisk()
+    private void ShareRoom()
     {
-        if (setup.Machines.Disk?.FreeBytes is not (> 0 and long free))
-        {
-            return;
-        }
-
-        GroupHost[] hosts = [.. groups.Rings.Where(static host => !host.IsHalted && host.Options.IdempotencyOnDisk is not null)];
+        GroupHost[] hosts = [.. groups.Rings.Where(static host => !host.IsHalted && host.Options.IdempotencyRoom is not null)];
         long all = hosts.Sum(static host => host.Summary.IdempotencyBytes);
+        _bytesInMemory = hosts.Sum(static host => host.Summary.IdempotencyBytesInMemory);
         foreach (GroupHost host in hosts)
         {
             GroupSummary table = host.Summary;
-            host.Options.IdempotencyOnDisk!.Bytes =
-                DiskAllowance.Share(table.IdempotencyBytes, table.IdempotencyBytesInMemory, host.Options.MaxIdempotencyBytes, all, free);
+            KeyAllowance room = host.Options.IdempotencyRoom!;
+            long inMemory = KeyAllowance.ShareOfHeap(table.IdempotencyBytesInMemory, _bytesInMemory, HeapBytes);
+            if (!room.IsOnDisk)
+            {
+                room.Bytes = inMemory;
+            }
+            else if (setup.Machines.Disk?.FreeBytes is > 0 and long free)
+            {
+                room.Bytes = KeyAllowance.Share(table.IdempotencyBytes, table.IdempotencyBytesInMemory, inMemory, all, free);
+            }
         }
+    }
+
+    /// <summary>The size at which a table is full. Tables that share the heap are taken to grow alike.</summary>
+    private long FullAt(GroupHost host)
+    {
+        if (host.Options.IdempotencyRoom is not { IsOnDisk: false } || _bytesInMemory == 0)
+        {
+            return host.Options.IdempotencyLimit;
+        }
+
+        double part = (double)host.Summary.IdempotencyBytes / _bytesInMemory * HeapBytes / KeyAllowance.HeapDivisor;
+        return (long)Math.Clamp(part, host.Options.MaxIdempotencyBytes, KeyAllowance.MostBytes);
     }
 
     private void Forecast(long nowMs)
@@ -81,7 +100,7 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
         {
             GroupSummary table = host.Summary;
             forecast.Add(new FillSample(nowMs, table.IdempotencyBytes, table.IdempotencyKeys, table.IdempotencyKeySeconds));
-            if (forecast.Forecast(host.Options.IdempotencyLimit) is (TimeSpan fullIn, double keysPerSecond))
+            if (forecast.Forecast(FullAt(host)) is (TimeSpan fullIn, double keysPerSecond))
             {
                 filling.Add((host, fullIn, keysPerSecond));
             }
@@ -105,7 +124,7 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
         }
 
         // As a step, so that a table that cannot be read halts only its replica.
-        long threshold = host.Options.IdempotencyLimit * WarningPercent / 100;
+        long threshold = FullAt(host) * WarningPercent / 100;
         host.Step((core, bytes, _, _) => _crowdedUntil[group] = core.Applier.Sessions.Idempotency.HasRoomFrom(bytes), threshold, now);
         return _crowdedUntil.GetValueOrDefault(group) > now.UtcTicks;
     }

@@ -27,12 +27,16 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
     /// <summary>Null while there is no pressure.</summary>
     public string? Finding => setup.Heap is { Pressure: not MemoryPressure.None } heap
         ? $"Its memory is {(IsFull ? "full" : "nearly full")}: live data takes {heap.Live >> 20} of {heap.Limit >> 20} MiB. "
+            + (heap.IsDerived ? "That limit is 75% of the memory that other processes leave. To fix it, set DOTNET_GCHeapHardLimit. " : "")
+            + (KeyBytes >= heap.Limit / 10 ? $"Idempotency keys take {KeyBytes >> 20} MiB until they expire. " : "")
             + (_overdueLogBytes > 0 ? "That includes a long log, which a restart would load, until a snapshot cuts it. " : "")
             + $"{Refused(Own)} {(IsFull ? "are refused" : $"will be refused from {heap.FullBytes >> 20} MiB")} (Dike:Limits:MaxMemoryPercent). "
             + Remedy
         : null;
 
     private MemoryPressure Own => setup.Heap?.Pressure ?? MemoryPressure.None;
+
+    private long KeyBytes => groups.Rings.Sum(static host => host.IsHalted ? 0 : host.Summary.IdempotencyBytesInMemory);
 
     private bool IsFull => Own >= MemoryPressure.Full;
 

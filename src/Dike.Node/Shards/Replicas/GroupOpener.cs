@@ -204,7 +204,6 @@ internal sealed class GroupOpener
     private GroupHost? Make(GroupDescription known, MachineType machine, DirectoryRing? ring, DirectoryMachine? directory)
     {
         int partitions = ring?.Groups.Count ?? 1;
-        int firstPartitions = directory?.EarlierLayouts(known.Ring).FirstOrDefault()?.Partitions ?? partitions;
         known = known with { Partitions = partitions };
         GroupDescription description = _setup.AddressOf(_setup.Identity.Name) is { Length: > 0 } address ? known with { Address = address } : known;
         RecoveredState recovered = _setup.Recovered.GetValueOrDefault(description.Group) ?? RecoveredState.Empty;
@@ -212,7 +211,7 @@ internal sealed class GroupOpener
         // The limit on commands is the application's. Updates of the layout are cut to fit a batch.
         GroupOptions options = description.Group == GroupId.Directory
             ? _setup.GroupOptions with { MaxCommandBytes = 2 * _setup.TargetFrameBytes }
-            : _setup.RingLimits?.Apply(_setup.GroupOptions, machine.Contract.Name, partitions, firstPartitions) ?? _setup.GroupOptions;
+            : _setup.RingLimits?.Apply(_setup.GroupOptions, machine.Contract.Name, partitions) ?? _setup.GroupOptions;
 
         // The directory has no user code, and admin calls must not wait for any.
         ApplyShard? shard = description.Group == GroupId.Directory || _setup.Shards.IsEmpty

@@ -12,6 +12,9 @@ internal sealed class RingLimits(LimitOptions limits, StateMachineCollection mac
 {
     private const int SharedPartitions = 16;
 
+    /// <summary>A group keeps room for a few idempotency keys while those of other groups fill the heap's share.</summary>
+    private const int LeastIdempotencyBytes = 64 << 10;
+
     /// <summary>What a node's handshake tells an import.</summary>
     public static NodeLimits Announce(DikeNodeOptions options)
     {
@@ -24,23 +27,24 @@ internal sealed class RingLimits(LimitOptions limits, StateMachineCollection mac
 
         if (options.RecordStore is { MovesToMemory: false })
         {
-            return plain with { RingIdempotencyBytes = DiskAllowance.MostBytes };
+            return plain with { RingIdempotencyBytes = KeyAllowance.MostBytes };
         }
 
-        bool hasAddedRing = options.StateMachines.Names.Any(options.StateMachines.IsAddedRing);
-        return hasAddedRing ? plain with { RingIdempotencyBytes = Scale(limits.MaxIdempotencyBytes, partitions: 1) } : plain;
+        long share = Math.Min(options.Platform.MemoryLimit / KeyAllowance.HeapDivisor, KeyAllowance.MostBytes);
+        return plain with { IdempotencyBytes = (int)Math.Min(plain.IdempotencyBytes, share / SharedPartitions), RingIdempotencyBytes = share };
     }
 
     /// <summary>The options of one group of a ring.</summary>
     /// <param name="options">The node's.</param>
     /// <param name="machine">The ring's machine.</param>
     /// <param name="partitions">The ring's count.</param>
-    /// <param name="firstPartitions">Its count before any split. A child gets all idempotency keys of its parent, so it keeps that limit.</param>
-    public GroupOptions Apply(GroupOptions options, string machine, int partitions, int? firstPartitions = null)
+    public GroupOptions Apply(GroupOptions options, string machine, int partitions)
     {
-        if (!limits.SetsMaxIdempotencyBytes && machines.Disk is { MovesToMemory: false })
+        if (!limits.SetsMaxIdempotencyBytes)
         {
-            options = options with { IdempotencyOnDisk = new DiskAllowance() };
+            bool isOnDisk = machines.Disk is { MovesToMemory: false };
+            int least = isOnDisk ? options.MaxIdempotencyBytes : LeastIdempotencyBytes;
+            options = options with { IdempotencyRoom = new KeyAllowance(isOnDisk), MaxIdempotencyBytes = least };
         }
 
         if (!machines.IsAddedRing(machine))
@@ -57,12 +61,11 @@ internal sealed class RingLimits(LimitOptions limits, StateMachineCollection mac
         return options with
         {
             MaxTimers = Choose(options.MaxTimers, limits.SetsMaxTimers),
-            MaxIdempotencyBytes = Choose(options.MaxIdempotencyBytes, limits.SetsMaxIdempotencyBytes, firstPartitions),
             MaxOutboxBytes = Choose(options.MaxOutboxBytes, limits.SetsMaxOutboxBytes),
             FeedOf = name => name == machine ? feed : options.FeedOf(name),
         };
 
-        int Choose(int limit, bool isSet, int? count = null) => isSet ? limit : checked((int)Scale(limit, count ?? partitions));
+        int Choose(int limit, bool isSet) => isSet ? limit : checked((int)Scale(limit, partitions));
     }
 
     private static long Scale(long limit, int partitions) => Math.Max(limit, limit * SharedPartitions / partitions);

@@ -36,11 +36,9 @@ internal sealed class ImportRun(ImportTarget target, RingRoute ring, RowSpool ro
         long needed = _rowsByPartition.Max() * BytesPerRow;
         if (journal is null && needed > target.Limits.IdempotencyBytesFor(ring.Partitions.Length))
         {
-            const int LargestSetting = 1 << 30;
-            string advice = needed <= LargestSetting
-                ? $"Use more partitions, or raise Dike:Limits:MaxIdempotencyBytes on all nodes to {needed}."
-                : "Keep the keys on disk with UseRocksDb, and do not set Dike:Limits:MaxIdempotencyBytes. Or import a part each day.";
-            throw ImportFaults.Refuse($"One partition has no room for the idempotency keys of {_rowsByPartition.Max():N0} rows. {advice}");
+            const string Remedy = "Raise the nodes' heap limit, of which the keys may take a quarter, or keep them on disk with UseRocksDb. "
+                + "If Dike:Limits:MaxIdempotencyBytes is set, remove it. Or import a part each day.";
+            throw ImportFaults.Refuse($"One partition has no room for the idempotency keys of {_rowsByPartition.Max():N0} rows. {Remedy}");
         }
 
         bool mayBeLost = journal is null && !options.NewJournal && !folder.KnowsRing(identity);

@@ -1,10 +1,13 @@
 namespace Dike.Node.Groups;
 
-/// <summary>How many bytes of idempotency keys a group may keep on disk. The loop sets it while the group's shard reads it.</summary>
-internal sealed class DiskAllowance
+/// <summary>How many bytes of idempotency keys a group may keep without a setting. The loop sets it while the group's shard reads it.</summary>
+internal sealed class KeyAllowance(bool isOnDisk)
 {
     /// <summary>It keeps the number of keys within an <see cref="int"/>.</summary>
     public const long MostBytes = 64L << 30;
+
+    /// <summary>The keys of a node may take this fraction of its heap, which leaves room for states and sessions before the heap is full.</summary>
+    public const int HeapDivisor = 4;
 
     /// <summary>The keys of a node may take this fraction of the space that would be free without them.</summary>
     private const int DiskDivisor = 4;
@@ -15,10 +18,15 @@ internal sealed class DiskAllowance
     // An int, which two threads can share without a lock.
     private int _kibibytes = (int)(MostBytes >> 10);
 
-    /// <summary>Generous until the disk is measured, so that a restart refuses no key.</summary>
+    public bool IsOnDisk => isOnDisk;
+
+    /// <summary>Generous until the room is measured, so that a restart refuses no key.</summary>
     public long Bytes { get => (long)_kibibytes << 10; set => _kibibytes = int.CreateSaturating(value >> 10); }
 
-    /// <summary>The limit of one table. All tables of a node share the room that is left.</summary>
+    /// <summary>The limit of one table in memory. All tables of a node share the room that is left.</summary>
+    public static long ShareOfHeap(long own, long all, long heap) => Math.Clamp(own + (heap / HeapDivisor) - all, own - MostExcess, MostBytes);
+
+    /// <summary>The limit of one table on disk. All tables of a node share the room that is left.</summary>
     /// <param name="own">The bytes of this table.</param>
     /// <param name="ownInMemory">The part of them that stays in memory, such as the messages of failures.</param>
     /// <param name="memoryLimit">The limit of that part.</param>
