@@ -14,7 +14,7 @@ internal sealed record DeployedNode(string Host, string Volume, Dictionary<strin
 internal static class DeploymentFiles
 {
     /// <summary>What the operator has put into the Secret, the variable or the environment file.</summary>
-    public const string Secret = "0123456789abcdef0123456789abcdef";
+    public const string Secret = "7f3a91c4e85b06d2f1a7c93e5b80d4f6";
 
     private const string Namespace = "shop";
 

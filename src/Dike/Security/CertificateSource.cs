@@ -12,6 +12,8 @@ namespace Dike.Security;
 internal sealed class CertificateSource(DikeTlsOptions options, ClusterSecret? secret = null, string? node = null) : IDisposable
 {
     private const int MaxFileBytes = 1 << 20;
+    private const string NeedsProfile = "Windows keeps it in the user's profile, so turn on 'Load User Profile' for the IIS application pool, "
+        + "or set WEBSITE_LOAD_USER_PROFILE=1 in Azure App Service";
 
     private readonly string? _path = options.Certificate.Path;
     private readonly string? _keyPath = options.Certificate.KeyPath;
@@ -29,6 +31,9 @@ internal sealed class CertificateSource(DikeTlsOptions options, ClusterSecret? s
 
     /// <summary>Schannel cannot use a key that exists only in memory. An import writes it to a file, which disposal deletes.</summary>
     public bool ImportsKeys { get; init; } = OperatingSystem.IsWindows();
+
+    /// <summary>Does that import. It fails on Windows without a user profile.</summary>
+    public Func<byte[], X509Certificate2> LoadKey { get; init; } = static exported => X509CertificateLoader.LoadPkcs12(exported, null);
 
     /// <summary>Returns the same instance until the content changes. File times would miss a swapped symbolic link.</summary>
     /// <exception cref="TlsException">A setting is missing, or a file cannot be used.</exception>
@@ -136,7 +141,14 @@ internal sealed class CertificateSource(DikeTlsOptions options, ClusterSecret? s
             return own;
         }
 
-        return Track(X509CertificateLoader.LoadPkcs12(exported, null));
+        try
+        {
+            return Track(LoadKey(exported));
+        }
+        catch (CryptographicException error)
+        {
+            throw new TlsException($"the private key cannot be imported ({error.Message.TrimEnd('.')}). {NeedsProfile}", error);
+        }
     }
 
     private void RequireOneSourceEach()
@@ -191,7 +203,8 @@ internal sealed class CertificateSource(DikeTlsOptions options, ClusterSecret? s
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
             throw new TlsException(
-                $"Certificate:Path '{_path}' cannot be loaded as PEM or PFX ({error.Message.TrimEnd('.')}); check the file, KeyPath and Password",
+                $"Certificate:Path '{_path}' cannot be loaded as PEM or PFX ({error.Message.TrimEnd('.')}); check the file, KeyPath and Password"
+                + (ImportsKeys ? $". If they are right, the key may have no place. {NeedsProfile}" : ""),
                 error);
         }
     }

@@ -54,7 +54,7 @@ public sealed class AppHostTests : IDisposable
     [Fact]
     public async Task Secret_ReachesTheNodesAndTheClient_AndGitIgnoresTheData()
     {
-        const string Secret = "0123456789+abcdef/0123456789abcdef01234567=";
+        const string Secret = "Xq7+Zk2vJ9wB4nF8/yH3cM6gR1pD5tKx0LzWj4Qb8Vm=";
         string data = Path.Combine(_data, "new");
         await using IDistributedApplicationTestingBuilder builder = CreateBuilder();
         IResourceBuilder<DikeClusterResource> dike = builder.AddDikeCluster<CounterApp>("dike", 1, _port, data)

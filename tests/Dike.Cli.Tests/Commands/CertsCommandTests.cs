@@ -39,7 +39,7 @@ public sealed class CertsCommandTests : IDisposable
     [SlowFact]
     public async Task Certs_FromTheSecret_GiveLesserRoles_AndWriteNoCaKey()
     {
-        const string Secret = Token + Token;
+        const string Secret = "7f3a91c4e85b06d2f1a7c93e5b80d4f6";
         await File.WriteAllLinesAsync(_cli.PathOf("secret"), [Secret], TestContext.Current.CancellationToken);
         await File.WriteAllLinesAsync(_cli.PathOf("other"), [$"other{Secret}"], TestContext.Current.CancellationToken);
         await File.WriteAllLinesAsync(_cli.PathOf("token"), [Token], TestContext.Current.CancellationToken);

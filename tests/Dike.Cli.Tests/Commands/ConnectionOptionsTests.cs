@@ -36,7 +36,7 @@ public sealed class ConnectionOptionsTests
     [Fact]
     public async Task Secret_ComesFromItsFile_OrElseFromAVariable()
     {
-        const string Secret = "0123456789abcdef0123456789abcdef";
+        const string Secret = "7f3a91c4e85b06d2f1a7c93e5b80d4f6";
         using var cli = new RecordedCommandLine(_ => null);
         await File.WriteAllTextAsync(cli.PathOf("secret"), $"file{Secret}", TestContext.Current.CancellationToken);
         Dictionary<string, string> all = new() { ["DIKE_SECRET"] = Secret, ["Dike__Cluster__Secret"] = $"node{Secret}", ["DIKE_TOKEN"] = "token" };

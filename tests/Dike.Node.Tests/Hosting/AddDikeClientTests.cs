@@ -8,7 +8,7 @@ namespace Dike.Node.Tests.Hosting;
 
 public sealed class AddDikeClientTests
 {
-    private const string Secret = "hidden+0123456789/abcdef0123456789abcdef012=";
+    private const string Secret = "hidden+Xq7/Zk2vJ9wB4nF8yH3cM6gR1pD5tKx0LzWj=";
 
     [SlowFact]
     public async Task Clients_StartBeforeTheirClusters_AndShareIdempotencyKeys()

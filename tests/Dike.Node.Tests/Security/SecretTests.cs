@@ -9,8 +9,8 @@ namespace Dike.Node.Tests.Security;
 /// <summary>Nodes and clients with a cluster's secret, on real sockets.</summary>
 public sealed class SecretTests
 {
-    public const string Old = "hunter2-old-0123456789abcdef0123456789ab";
-    public const string New = "hunter2/new+0123456789abcdef0123456789abcde=";
+    public const string Old = "hunter2-7f3a91c4e85b06d2f1a7c93e5b80d4f6a2c19e73";
+    public const string New = "hunter2/Xq7+Zk2vJ9wB4nF8yH3cM6gR1pD5tKx0LzW=";
 
     [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(Old, Old)]
@@ -139,6 +139,18 @@ public sealed class SecretTests
 
         Assert.True(read.Own!.TargetCertificate.HasPrivateKey);
         Assert.Null(read.RefuseAsNode("node-0"));
+    }
+
+    [Fact]
+    public void Key_WithoutAUserProfile_NamesTheSettingsThatLoadOne()
+    {
+        using var source = new CertificateSource(new DikeTlsOptions(), new ClusterSecret(Old))
+        {
+            ImportsKeys = true,
+            LoadKey = _ => throw new CryptographicException("The system cannot find the file specified."),
+        };
+
+        Assert.Matches("cannot find the file.*Load User Profile.*WEBSITE_LOAD_USER_PROFILE=1", Assert.Throws<TlsException>(source.Read).Message);
     }
 
     internal static DikeClientOptions With(string? secret) => new() { Timeout = TestCluster.Bound, Secret = secret };
