@@ -17,7 +17,7 @@ internal sealed class ClusterHost : IAsyncDisposable
     // Twice the default: five nodes share this process, and a busy machine is no reason to call a quorum missing.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ImmutableArray<Member> _seeds;
+    private ImmutableArray<Member> _seeds;
     private readonly string _joinerDirectory;
     private readonly ILoggerFactory _loggerFactory;
     private ImmutableArray<Member> _members;
@@ -77,11 +77,20 @@ internal sealed class ClusterHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts one more node. Its seeds name the others but not itself, which makes it join them.</summary>
+    /// <summary>Starts one more node. Its seeds lead to a running cluster, which makes it join.</summary>
     public async Task JoinAsync(CancellationToken cancellationToken)
     {
         DikeListener listener = DikeListener.Bind("127.0.0.1:0");
         _members = _members.Add(new Member(Joiner, listener.Address, _joinerDirectory));
+        if (_seeds is [Member { Node: { } running } first])
+        {
+            // A node whose seeds name no other node lets none join.
+            _seeds = _members;
+            first.Node = null;
+            await running.DisposeAsync();
+            await StartMemberAsync(first, DikeListener.Bind(first.Address), cancellationToken);
+        }
+
         await StartMemberAsync(_members[^1], listener, cancellationToken);
         await WaitUntilReadyAsync([_members[^1]], cancellationToken);
     }

@@ -9,6 +9,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("dike-test-").FullName;
     private readonly List<DikeNode> _nodes = [];
+    private readonly DikeListener[] _first = [DikeListener.Bind("127.0.0.1:0"), DikeListener.Bind("127.0.0.1:0")];
     private int _deposits = SingleNodeData.Deposits;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -51,6 +52,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        Array.ForEach(_first, listener => listener.Dispose());
         Directory.Delete(_directory, recursive: true);
     }
 
@@ -67,8 +69,8 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
     private async Task AddNodeAsync(ProblemLog log)
     {
         string directory = Path.Combine(_directory, ProcessCluster.NameOf(_nodes.Count));
-        IEnumerable<string> seeds = _nodes.Take(1).Select(node => node.Address);
-        _nodes.Add(await DikeNode.StartAsync(NodeHost.Options(directory, DikeListener.Bind("127.0.0.1:0"), seeds, log), Token));
+        DikeListener listener = _first.ElementAtOrDefault(_nodes.Count) ?? DikeListener.Bind("127.0.0.1:0");
+        _nodes.Add(await DikeNode.StartAsync(NodeHost.Options(directory, listener, _first.Select(one => one.Address), log), Token));
         await _nodes[^1].Ready.WaitAsync(Expect.Timeout, Token);
     }
 }

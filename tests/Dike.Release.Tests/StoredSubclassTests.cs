@@ -50,8 +50,9 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     public async Task Join_ReplaysTheLogLikeTheRelease_AndRemembersIt(string archive, int balance)
     {
         await ExtractAsync(archive);
-        IDikeClient client = await AddNodeAsync(loggedLevel: 3);
-        await AddNodeAsync(loggedLevel: 3);
+        using DikeListener second = DikeListener.Bind("127.0.0.1:0");
+        IDikeClient client = await AddNodeAsync(loggedLevel: 3, next: second);
+        await AddNodeAsync(loggedLevel: 3, listener: second);
         await AddNodeAsync(loggedLevel: 3);
         await client.Admin.Cluster.SetReplicasAsync(nameof(Wallet), 3, Token);
         await client.Admin.Cluster.WaitAsync(cancellationToken: Token).WaitAsync(Expect.Timeout, Token);
@@ -114,10 +115,13 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     private Task ExtractAsync(string archive) =>
         ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);
 
-    private async Task<IDikeClient> AddNodeAsync(int? loggedLevel = null, string? loggedBy = null)
+    private async Task<IDikeClient> AddNodeAsync(
+        int? loggedLevel = null, string? loggedBy = null, DikeListener? listener = null, DikeListener? next = null)
     {
         string directory = Path.Combine(_directory, ProcessCluster.NameOf(_nodes.Count));
-        DikeNodeOptions options = NodeHost.Options(directory, DikeListener.Bind("127.0.0.1:0"), _nodes.Take(1).Select(node => node.Address), _log);
+        listener ??= DikeListener.Bind("127.0.0.1:0");
+        IEnumerable<string> seeds = next is null ? _nodes.Take(1).Select(node => node.Address) : [listener.Address, next.Address];
+        DikeNodeOptions options = NodeHost.Options(directory, listener, seeds, _log);
         options.LogAt(loggedLevel ?? Levels.Newest);
         options.StateMachines.OptionsOf(nameof(Wallet)).LoggedBy = loggedBy;
         _nodes.Add(await DikeNode.StartAsync(options, Token));

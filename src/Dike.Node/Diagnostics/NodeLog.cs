@@ -184,7 +184,7 @@ internal static partial class NodeLog
     public static partial void RestoredCopyDiffers(ILogger logger, string node, string machine, string command, string key, Slot slot, string difference);
 
     [LoggerMessage(2416, LogLevel.Warning, "Node {Node} is a cluster of one, so ring {Ring} has 1 replica instead of {Replicas}. "
-        + "To replicate it, start more nodes with this node's address in Dike:Cluster:Seeds")]
+        + "To replicate it, list three nodes in Dike:Cluster:Seeds, restart this one, and start the others with the same list")]
     public static partial void RingNotReplicated(ILogger logger, string node, string ring, int replicas);
 
     [LoggerMessage(2417, LogLevel.Warning, "Node {Node} cannot create the declared ring {Ring} yet and keeps trying: {Reason}")]

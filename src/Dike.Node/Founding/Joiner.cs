@@ -18,10 +18,10 @@ internal sealed class Joiner(LocalNode local, SeedPoll seeds)
         MapExchange?[] answers = await Task.WhenAll(
             seeds.Addresses.Select(address => exchanger.AskAsync(address, cluster.ClusterId, self.Address.Length > 0, cancellationToken)))
             .ConfigureAwait(false);
+        string? obstacle = answers.Select(answer => answer?.Obstacle).FirstOrDefault(text => text?.Length > 0);
         if (exchanger.Maps.Of(cluster.ClusterId) is not { Layout: var layout })
         {
             // Before the first map, a founder's place is fixed, and there are no others.
-            string? obstacle = answers.Select(answer => answer?.Obstacle).FirstOrDefault(text => text?.Length > 0);
             return obstacle is not null && cluster.IndexOf(self.Name) >= 0 ? null : obstacle ?? "waiting for the cluster map";
         }
 
@@ -39,7 +39,7 @@ internal sealed class Joiner(LocalNode local, SeedPoll seeds)
 
         refusal ??= self.Address.Length == 0 ? "it listens on all interfaces, and the others need one address. Set Dike:Node:Advertise" : null;
         return refusal is null
-            ? "waiting for the directory to admit it, which needs a quorum"
+            ? obstacle ?? "waiting for the directory to admit it, which needs a quorum"
             : throw Refusal.Configuration($"Node '{self.Name}' cannot join cluster '{cluster.ClusterName}': {refusal}.");
     }
 }

@@ -18,6 +18,8 @@ internal static class DevSettings
             return;
         }
 
+        // The tool adds nodes to a running one, in any environment.
+        options.GrowsWithoutSeeds = true;
         (string Path, string? Value)[] settings =
         [
             ("Dike:Node:Name", options.Node.Name),

@@ -13,6 +13,8 @@ namespace Dike.Node.Network;
 internal sealed class MapExchanger(
     LocalNode local, NodeOptions options, MapStore maps, MemberAddresses addresses, ShardQueue queue, TransportLimits limits)
 {
+    private const string NoMap = "the cluster has no map until its directory has had a quorum";
+
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
 
     private volatile MapExchange? _joinRequest;
@@ -22,6 +24,9 @@ internal sealed class MapExchanger(
 
     /// <summary>Copies that ran by themselves have maps of a different history, and their addresses would draw clients to them.</summary>
     public required Func<PeerStart, bool> MayBeCopy { get; init; }
+
+    /// <inheritdoc cref="DikeNodeOptions.GrowsWithoutSeeds"/>
+    public bool GrowsWithoutSeeds { get; init; }
 
     /// <summary>The address of the member that last dialed this node while it joins. It may be the only live one that the node knows.</summary>
     public string[] Callers => _lastCaller is { } address ? [address] : [];
@@ -75,7 +80,8 @@ internal sealed class MapExchanger(
         }
 
         bool isTwin = asking.Incarnation == local.Identity.Incarnation && asking.StartId != local.Identity.StartId;
-        if (!isTwin && !MayBeCopy(asking))
+        string? refusal = claim.IsJoining ? RefuseJoiner(claim.Name, maps.Of(cluster)) : null;
+        if (!isTwin && !MayBeCopy(asking) && refusal is null)
         {
             Take(question, cluster);
         }
@@ -85,8 +91,22 @@ internal sealed class MapExchanger(
         return new MapExchange(cluster, Claim(), map?.Version ?? 0)
         {
             Map = map?.Version > question.Version ? IfItFits(map) : null,
-            Obstacle = local.Features.Reached < FeatureLevels.Layout ? "the cluster has no map until its directory has had a quorum" : "",
+            Obstacle = refusal ?? (local.Features.Reached < FeatureLevels.Layout ? NoMap : ""),
         };
+    }
+
+    /// <summary>A single seed of a cluster of one is that node itself, however it is spelled.</summary>
+    private string? RefuseJoiner(string name, ClusterMap? map)
+    {
+        bool isMember = map is null ? local.Membership?.IndexOf(name) >= 0 : map.Layout.FindNode(name) is not null;
+        bool namesOthers = local.Seeds.Length > 1 || (local.Seeds is [var only] && map?.Layout.Nodes.Length > 1 && only != Claim().Address);
+        if (isMember || namesOthers || GrowsWithoutSeeds)
+        {
+            return null;
+        }
+
+        return $"node '{local.Identity.Name}' lets no node join, because its Dike:Cluster:Seeds names no other node. After a lost disk, it would "
+            + "bootstrap a second, empty cluster. List the addresses of all nodes in its seeds, and restart it";
     }
 
     private void Take(MapExchange question, Guid cluster)

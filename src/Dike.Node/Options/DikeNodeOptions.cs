@@ -171,6 +171,9 @@ public sealed class DikeNodeOptions
     /// <summary>Whether groups take snapshots when they go quiet and at a clean stop. Tests of the log turn it off.</summary>
     internal bool SavesAtRest { get; set; } = true;
 
+    /// <summary>Whether others may join although the seeds name no other node: in a local cluster for development, and in the test kit.</summary>
+    internal bool GrowsWithoutSeeds { get => field || IsLocalDevelopment; set; }
+
     /// <summary>The feature level that leaders log in place of the cluster's. Tests set it to write the logs of old releases.</summary>
     internal int? LoggedLevel { get; set; }
 

@@ -24,10 +24,6 @@ internal sealed class NodeDiagnosis(NodeParts parts)
 
     private bool HasNoSeeds => Local.Seeds.All(seed => seed == parts.Addresses.Find(Local.Identity.Name));
 
-    private string? Seedless => HasNoSeeds && Local.NodeNames.Count() > 1
-        ? "Dike:Cluster:Seeds names no other node, so with an empty data directory it would bootstrap a second cluster. Add the other nodes."
-        : null;
-
     /// <summary>A node that has just started has yet to learn the level, so it says nothing at first.</summary>
     private string? Following => Local.Features.AwaitsFloor && parts.Options.Platform.Time.GetElapsedTime(_start) >= Patience
         ? $"It leads no partition, because its peers of release 0.5 have not reached feature level {FeatureLevels.Floor}. "
@@ -39,7 +35,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
     public NodeNotices Read()
     {
         string?[] findings = [Exclusion, parts.Rings.Obstacle, MissingRings()];
-        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, parts.Backups?.Warning, Seedless, .. Refusals(), .. PostponedRings()];
+        string?[] warnings = [parts.Options.Certificates?.ExpiryWarning, parts.Backups?.Warning, .. Refusals(), .. PostponedRings()];
         warnings = [.. warnings, .. HeldPeers, Following, SecurityCheck.OpenPortWarning(parts.Options)];
         return new NodeNotices([.. findings.OfType<string>()], [.. warnings.Except(findings).OfType<string>()]) { Backup = parts.Backups?.Status };
     }
@@ -51,7 +47,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
         while (true)
         {
             string[] postponed = [.. PostponedRings()];
-            string?[] now = [Stranded, Seedless, parts.Rings.Obstacle, .. HeldPeers, Following, .. postponed];
+            string?[] now = [Stranded, parts.Rings.Obstacle, .. HeldPeers, Following, .. postponed];
             foreach (string notice in now.Except(before).OfType<string>())
             {
                 // Every rollout that adds a machine postpones its ring.

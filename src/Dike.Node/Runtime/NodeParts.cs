@@ -71,7 +71,11 @@ internal sealed class NodeParts
             Gate = new(options, Logger, routes),
             MaxConnectionInFlightBytes = options.Limits.MaxConnectionInFlightBytes,
         };
-        Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits) { MayBeCopy = Acceptor.MayBeCopy };
+        Local.Exchanger = new MapExchanger(Local, options.Node, Maps, Addresses, Queue, Limits)
+        {
+            MayBeCopy = Acceptor.MayBeCopy,
+            GrowsWithoutSeeds = options.GrowsWithoutSeeds,
+        };
         FollowPeerIndexes();
         Backups = options.Backups.IsEnabled ? new BackupCondition(options.Backups.Every, options.Platform.Time) : null;
         Diagnosis = new NodeDiagnosis(this);

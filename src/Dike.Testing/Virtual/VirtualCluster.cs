@@ -138,6 +138,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         options.Insecure = true;
         options.Node = new NodeOptions { Name = node.Name, Listen = node.Address, DataDirectory = "in-memory", Zone = node.Zone };
         (options.LoggerFactory, options.DiskProbeInterval, options.CollectionPause) = (_problems, TimeSpan.Zero, TimeSpan.Zero);
+        options.GrowsWithoutSeeds = true;
         options.Cluster.Seeds.Clear();
         foreach (string seed in node.Seeds ?? _founders)
         {

@@ -263,6 +263,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
             Node = { Name = name, Listen = "127.0.0.1:0", DataDirectory = Path.Combine(_directory, name) },
             Client = { Timeout = Bound },
             OpenStore = SmallJournal.Open,
+            GrowsWithoutSeeds = true,
         };
         _nodes.ForEach(node => options.Cluster.Seeds.Add(node.Address));
         options.StateMachines.Add<SimulatedMachine>();

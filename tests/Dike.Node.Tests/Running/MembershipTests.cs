@@ -148,6 +148,7 @@ public sealed class MembershipTests
 
     internal static TestCluster Make(int founders, int nodes) => TestCluster.Make(nodes, (_, options) =>
     {
+        options.GrowsWithoutSeeds = true;
         while (options.Cluster.Seeds.Count > founders)
         {
             options.Cluster.Seeds.RemoveAt(founders);

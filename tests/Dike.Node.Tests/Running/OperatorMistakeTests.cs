@@ -9,28 +9,46 @@ namespace Dike.Node.Tests.Running;
 /// <summary>Ordinary mistakes cost no data, and status and health checks name them.</summary>
 public sealed class OperatorMistakeTests
 {
-    [SlowFact]
-    public async Task SecondNode_GetsNoOnlyCopy_OfARingThatDeclaresThree_AndTheSeedlessFounderWarns()
+    [SlowTheory]
+    [InlineData(null)]
+    [InlineData("127.0.0.1")]
+    [InlineData("localhost")]
+    public async Task SecondNode_JoinsOnlyOnceTheFirstHasSeeds_AndGetsNoOnlyCopy(string? ownHost)
     {
+        bool hasSeeds = false;
         await using TestCluster cluster = TestCluster.Make(3, (node, options) =>
         {
-            string founder = options.Cluster.Seeds[0];
-            options.Cluster.Seeds.Clear();
-            Array.ForEach<string>(node == 0 ? [] : [founder], options.Cluster.Seeds.Add);
+            if (node == 0 && !hasSeeds)
+            {
+                string[] seeds = ownHost is null ? [] : [options.Cluster.Seeds[0].Replace("127.0.0.1", ownHost, StringComparison.Ordinal)];
+                options.Cluster.Seeds.Clear();
+                Array.ForEach(seeds, options.Cluster.Seeds.Add);
+            }
+
             options.StateMachines.OptionsOf("Tally").Partitions = 4;
             options.StateMachines.OptionsOf("Tally").Replicas = 3;
         });
         await cluster.StartNodeAsync(0);
         await cluster.Client.Tally("k").AddAsync(1);
         Assert.Empty((await cluster.Client.Admin.GetStatusAsync())[0].Warnings);
-        Assert.Contains("start more nodes with this node's address", cluster.Logs[0].Single(2416).Text, StringComparison.Ordinal);
+        Assert.Contains("list three nodes in Dike:Cluster:Seeds", cluster.Logs[0].Single(2416).Text, StringComparison.Ordinal);
 
-        await cluster.StartNodeAsync(1);
+        await UntilAsync(ReadyHealthCheck.Judge, await cluster.StartNodeAsync(1), HealthStatus.Unhealthy, "'node-0' lets no node join.*restart it");
+        Assert.Single((await cluster.Client.Admin.Cluster.GetStatusAsync()).Nodes);
+
+        await cluster.StopNodeAsync(0);
+        hasSeeds = true;
+        await cluster.StartNodeAsync(0);
         Assert.Equal([4, 0], await ReplicasAsync());
-        Assert.Contains("second cluster", Assert.Single((await cluster.Client.Admin.GetStatusAsync())[0].Warnings), StringComparison.Ordinal);
-        await Eventually.TrueAsync(() => cluster.Logs[0].Lines.Any(line => line.EventId == 2607), "the warning");
         await cluster.StartNodeAsync(2);
         Assert.Equal([4, 4, 4], await ReplicasAsync());
+
+        // A cluster that has grown under an earlier release still opens.
+        await cluster.StopNodeAsync(0);
+        hasSeeds = false;
+        await cluster.StartNodeAsync(0);
+        Assert.Equal([4, 4, 4], await ReplicasAsync());
+        Assert.Equal(1, await cluster.Client.Tally("k").ReadAsync());
 
         async Task<IEnumerable<int>> ReplicasAsync()
         {

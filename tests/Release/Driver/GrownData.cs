@@ -57,6 +57,8 @@ internal static class GrownData
         }
 
         await FillAsync(client, first: 0);
+        await cluster.StopAsync(0, kill: false);
+        await cluster.StartAsync(0, AppContext.BaseDirectory);
         await cluster.StartAsync(1, AppContext.BaseDirectory, seeds: 1);
         await cluster.StartAsync(2, AppContext.BaseDirectory, seeds: 1);
         await admin.WaitAsync(status => status.Directory.Members.Length == ProcessCluster.Size).WaitAsync(Expect.Timeout);
