@@ -57,7 +57,7 @@ internal sealed class NodeParts
         Routes = routes;
         Maps = new MapStore(files.Directory);
         Read(MapStore.DocumentName, () => Maps.Load(path => NodeLog.DocumentIgnored(Logger, files.Identity.Name, path)));
-        Maps.Watch(_ => Local.Features.AtLeast(FeatureLevels.Layout));
+        Maps.Watch(map => Local.Features.AtLeast(map.Directory.HasSharedLogs ? FeatureLevels.SharedLogs : FeatureLevels.Layout));
         Addresses = new MemberAddresses(Maps, seeds, files.Identity.Name);
         Boots = Read(PeerBoots.DocumentName, () => new PeerBoots(files.Directory)) ?? new PeerBoots(files.Directory, document: null);
         if (NodeFiles.MissingOf(files.Directory, files.Membership) is { } missing)

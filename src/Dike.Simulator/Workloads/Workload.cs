@@ -9,9 +9,6 @@ internal abstract class Workload
 {
     private const int Callers = 4;
 
-    /// <summary>The feature level from which some seeds upgrade.</summary>
-    private const int HeldLevel = FeatureLevels.Floor;
-
     private readonly DeterministicRandom _random;
     private readonly int _partitions;
     private bool _isWorking;
@@ -62,13 +59,16 @@ internal abstract class Workload
     /// <summary>Whether each start of a node draws its store, whatever the seed.</summary>
     protected virtual bool MixesStores => false;
 
+    /// <summary>The feature level from which some seeds upgrade: the lowest that has their layout.</summary>
+    private int HeldLevel => SharesLog ? FeatureLevels.SharedLogs : FeatureLevels.Floor;
+
     /// <exception cref="DikeTestException">The seed has failed.</exception>
     public virtual async Task RunAsync()
     {
         DikeTestClusterOptions options = DrawCluster(((int[])[1, 3, 3, 3, 5])[_random.Next(5)]);
         options.ChangesMembership = ChangesMembership;
         options.OnDecided = OnDecided;
-        (_isHeld, _isCalm) = (_isHeld && UpgradesDike && !SharesLog, options.IsCalm);
+        (_isHeld, _isCalm) = (_isHeld && UpgradesDike, options.IsCalm);
         BeganAtOldLevel = _isHeld;
         int checks = 0;
         Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, CheckAllAsync).ConfigureAwait(false));

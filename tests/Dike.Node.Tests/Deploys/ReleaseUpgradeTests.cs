@@ -46,6 +46,29 @@ public sealed class ReleaseUpgradeTests
         await RiseAsync(run);
     });
 
+    /// <summary>At the floor, it would refuse peers of another culture, and give a new ring a log of its own.</summary>
+    [Fact]
+    public Task Restart_WithinTheDay_KnowsTheLevelOfSharedLogs_BeforeAnyPeerTellsIt() => DeployScript.RunAsync(
+        3,
+        async run =>
+        {
+            VirtualNode fourth = run.Cluster.AddNode();
+            await run.Cluster.StartAsync([fourth]);
+            await run.Cluster.UntilAsync("the map", () => fourth.Runtime!.Parts.Maps.Current is { Directory.HasSharedLogs: true });
+            Assert.Null(fourth.ReplicaOf(0));
+            await run.StopAllAsync();
+
+            run.Configure = (_, options) => options.StateMachines.AddRing<Kitty>();
+            await fourth.StartAsync();
+
+            Assert.Equal(FeatureLevels.SharedLogs, LevelOf(fourth).Active);
+        },
+        configure: (node, options) =>
+        {
+            Earlier(node, options);
+            options.StateMachines.AddRing<Kitty>();
+        });
+
     [Fact]
     public Task NewCluster_DoesNotWait() => DeployScript.RunAsync(3, async run =>
     {

@@ -12,7 +12,7 @@ namespace Dike.Node.Groups;
 internal sealed class EarlySignalHold(Replica replica, Applier applier, GroupOptions options) : LeaderJob
 {
     private const string WayOut =
-        "The cluster reaches level 8 a day after its upgrade. To end that wait, set Dike:Cluster:MaxFeatureLevel to 8 on every node.";
+        "The cluster leaves level 7 a day after its upgrade. To end that wait, set Dike:Cluster:MaxFeatureLevel to 8 on every node.";
 
     /// <summary>A command is applied a little later than it is admitted.</summary>
     private const long MarginTicks = 2 * TimeSpan.TicksPerSecond;

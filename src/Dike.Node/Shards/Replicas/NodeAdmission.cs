@@ -24,9 +24,10 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
         if (call.Call is { Group: not 0, IsQuery: false } && call.Applier.Version.Number == 0)
         {
             bool isNew = setup.Identity.Boot == 1 && call.Now.MonotonicMs - node.StartedAtMs < ConnectMs;
-            if (setup.Features.IsAboutToReach(FeatureLevels.Newest, expectsAbsent: isNew))
+            int next = setup.Features.Active + 1;
+            if (setup.Features.IsAboutToReach(next, expectsAbsent: isNew))
             {
-                return call.RetryLater(setup.Features.Refuse(FeatureLevels.Newest));
+                return call.RetryLater(setup.Features.Refuse(next));
             }
         }
 
