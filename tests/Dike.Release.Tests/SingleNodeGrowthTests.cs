@@ -20,6 +20,7 @@ public sealed class SingleNodeGrowthTests : IAsyncDisposable
     [InlineData("ed5e1bf-single.zip")]
     [InlineData("3a05a94-single.zip")]
     [InlineData("61086c1-single.zip")]
+    [InlineData("7b06f86-single.zip")]
     public async Task Grow_ToThreeAndFiveNodes_KeepsTheDataWithoutTheFirstNode(string archive)
     {
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(AppContext.BaseDirectory, "Data", archive), _directory, Token);

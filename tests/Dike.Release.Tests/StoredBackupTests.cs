@@ -12,6 +12,7 @@ public sealed class StoredBackupTests
     [InlineData("ed5e1bf-backup.dikebak")]
     [InlineData("3a05a94-backup.dikebak")]
     [InlineData("61086c1-backup.dikebak")]
+    [InlineData("7b06f86-backup.dikebak")]
     public async Task Restore_BackupOfARelease_KeepsStatesTimersAndFirstResults(string file)
     {
         byte[] backup = await File.ReadAllBytesAsync(Path.Combine(AppContext.BaseDirectory, "Data", file), Token);

@@ -17,6 +17,12 @@ public sealed class StoredClubsTests : IDisposable
     [InlineData("61086c1-clubs-disk-killed.zip")]
     [InlineData("61086c1-clubs-backup.dikebak")]
     [InlineData("61086c1-level6-clubs-memory-killed.zip")]
+    [InlineData("7b06f86-clubs-memory-stopped.zip")]
+    [InlineData("7b06f86-clubs-memory-killed.zip")]
+    [InlineData("7b06f86-clubs-disk-stopped.zip")]
+    [InlineData("7b06f86-clubs-disk-killed.zip")]
+    [InlineData("7b06f86-clubs-backup.dikebak")]
+    [InlineData("7b06f86-level7-clubs-memory-killed.zip")]
     public async Task Open_DataOfARelease_KeepsWhatItDrewAndReachesItsRecordedEnd(string name)
     {
         string file = PathOf(name);

@@ -27,6 +27,9 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("61086c1-killed.zip")]
     [InlineData("61086c1-level3-killed.zip")]
     [InlineData("61086c1-level4-killed.zip")]
+    [InlineData("7b06f86-stopped.zip")]
+    [InlineData("7b06f86-killed.zip")]
+    [InlineData("7b06f86-level7-killed.zip")]
     public Task Start_DataOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, ServeAsync, AssertDataAsync);
 
     [SampledTheory]
@@ -38,6 +41,8 @@ public sealed class StoredDataTests : IAsyncDisposable
     [InlineData("3a05a94-grown-killed.zip")]
     [InlineData("61086c1-grown-stopped.zip")]
     [InlineData("61086c1-grown-killed.zip")]
+    [InlineData("7b06f86-grown-stopped.zip")]
+    [InlineData("7b06f86-grown-killed.zip")]
     public Task Start_GrownClusterOfARelease_OpensWhole(string archive) => OpenTwiceAsync(archive, TwoOfThree.ServeAsync, AssertGrownAsync);
 
     public async ValueTask DisposeAsync()

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.IO.Compression;
 using System.Runtime.CompilerServices;
 using Dike.Node;
@@ -14,7 +13,8 @@ public sealed class StoredFairsTests : IAsyncDisposable
     private readonly TaskCompletionSource _problem = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ProblemLog _log;
     private NodeSetup _setup = NodeSetup.Fairs;
-    private TimeProvider _clock = TimeProvider.System;
+    private ResumedClock _clock = new(DateTimeOffset.UtcNow);
+    private bool _isOfLevel7;
 
     public StoredFairsTests() => _log = NodeHost.LogOf(NodeSetup.Fairs, NoteProblem);
 
@@ -27,6 +27,10 @@ public sealed class StoredFairsTests : IAsyncDisposable
     [InlineData("61086c1-fairs-memory-killed.zip", nameof(NodeSetup.None))]
     [InlineData("61086c1-fairs-disk-killed.zip", nameof(NodeSetup.RocksDb))]
     [InlineData("61086c1-fairs-lmdb-killed.zip", nameof(NodeSetup.Lmdb))]
+    [InlineData("7b06f86-fairs-memory-stopped.zip", nameof(NodeSetup.None))]
+    [InlineData("7b06f86-fairs-memory-killed.zip", nameof(NodeSetup.None))]
+    [InlineData("7b06f86-fairs-disk-killed.zip", nameof(NodeSetup.RocksDb))]
+    [InlineData("7b06f86-fairs-lmdb-killed.zip", nameof(NodeSetup.Lmdb))]
     public async Task Start_DataOfARelease_KeepsItsResultsAndContinuesAtTheNewestLevel(string archive, string store)
     {
         _setup |= Enum.Parse<NodeSetup>(store);
@@ -45,16 +49,17 @@ public sealed class StoredFairsTests : IAsyncDisposable
         await WatchAsync(StartAsync(Levels.Newest));
         await WatchAsync(Levels.ReachNewestAsync(Client));
         await WatchAsync(AssertReportAsync(report));
-        await WatchAsync(FairStage.ServeAsync(Client.Booth(FairStage.All[1].Later)));
+        await WatchAsync(FairStage.ServeAsync(Client.Booth(FairStage.All[1].Later), levelOfCallers: _isOfLevel7 ? 7 : 8));
         await WatchAsync(FinishAsync());
     }
 
     [SlowTheory]
-    [InlineData("61086c1-fairs-backup.dikebak")]
-    public async Task Restore_BackupOfARelease_KeepsItsResultsAndContinuesAtTheNewestLevel(string file)
+    [InlineData("61086c1-fairs-backup.dikebak", 5)]
+    [InlineData("7b06f86-fairs-backup.dikebak", 6)]
+    public async Task Restore_BackupOfARelease_KeepsItsResultsAndContinuesAtTheNewestLevel(string file, byte format)
     {
         byte[] backup = await File.ReadAllBytesAsync(PathOf(file), Token);
-        Assert.Equal("DIKEBAK\x05"u8.ToArray(), backup[..8]);
+        Assert.Equal([.. "DIKEBAK"u8, format], backup[..8]);
         string[] report = await LoadReportAsync(file);
         await WatchAsync(StartAsync(Levels.Newest));
         await WatchAsync(Levels.ReachNewestAsync(Client));
@@ -117,7 +122,8 @@ public sealed class StoredFairsTests : IAsyncDisposable
     private async Task<string[]> LoadReportAsync(string name)
     {
         string[] lines = await File.ReadAllLinesAsync(ClubData.ReportOf(PathOf(name)), Token);
-        _clock = new ResumedClock(DateTimeOffset.Parse(lines[0], CultureInfo.InvariantCulture).AddMinutes(1));
+        _clock = ResumedClock.After(lines[0]);
+        _isOfLevel7 = name.StartsWith("61086c1", StringComparison.Ordinal);
         return lines[1..];
     }
 
@@ -135,15 +141,17 @@ public sealed class StoredFairsTests : IAsyncDisposable
         foreach (FairStage stage in FairStage.All)
         {
             await FinishStallsAsync(stage);
-            await FinishWorkflowsAsync(stage);
+            await FinishShowAsync(stage);
+            await (_isOfLevel7 ? FinishEarlySignalsAsync(stage) : FinishUnreadSignalAsync(stage));
             await Client.Lamp(stage.Key).ConnectAsync(Token);
         }
 
-        // Of 40 equal timers, the release has kept 32.
+        // Of 40 equal timers, level 7 has kept 32.
+        int flashes = _isOfLevel7 ? 1_032 : 1_040;
         await Client.Admin.RetryAllOutboxEntriesAsync(new OutboxFilter(OutboxParts.DeadLetters) { Ring = nameof(Lamp) }, Token);
         foreach (FairStage stage in FairStage.All)
         {
-            await Expect.EventuallyAsync(async () => await Client.Lamp(stage.Key).FlashesAsync(Token) == 1_032, "the retried timers");
+            await Expect.EventuallyAsync(async () => await Client.Lamp(stage.Key).FlashesAsync(Token) == flashes, "the retried timers");
         }
 
         await Task.WhenAll((await Client.Admin.GetRoutingTableAsync(Token)).Rings.Select(ring => Expect.EqualReplicasAsync(Client, ring)));
@@ -167,19 +175,31 @@ public sealed class StoredFairsTests : IAsyncDisposable
         bool IsLateLabel(DikeOutboxEntry entry) => entry.Key == stage.Erased && entry.LastError!.Contains("was erased", StringComparison.Ordinal);
     }
 
-    private async Task FinishWorkflowsAsync(FairStage stage)
+    private async Task FinishShowAsync(FairStage stage)
     {
         IShow show = Client.Show(stage.Key);
         await show.SignalAsync(new Cue(), Token);
         Assert.Equal(5, await show.UpdateAsync(new Booking(3), Token));
-        Assert.Equal($"{(await show.StatusAsync(Token)).Progress} from plank 7 of release 0.5", await show.WaitForStageAsync(Token));
+        string release = _isOfLevel7 ? "0.5" : "0.6";
+        Assert.Equal($"{(await show.StatusAsync(Token)).Progress} from plank 7 of release {release}", await show.WaitForStageAsync(Token));
+    }
 
+    private async Task FinishEarlySignalsAsync(FairStage stage)
+    {
         await Client.Tab(stage.Early).StartRunAsync(Token);
         await Client.Tab(stage.Early).SignalAsync(new Cue(), Token);
         Assert.Equal(100, (await Client.Tab(stage.Early).ResultAsync(Token)).Item2);
         await Client.KeptTab(stage.Early).StartRunAsync(Token);
         await Client.KeptTab(stage.Early).SignalAsync(new Cue(), Token);
         Assert.Equal(100, (await Client.KeptTab(stage.Early).ResultAsync(Token)).Item2);
+    }
+
+    /// <summary>The unread coin of 5 has started the next instance.</summary>
+    private async Task FinishUnreadSignalAsync(FairStage stage)
+    {
+        await Client.Tab(stage.UnreadCoin).SignalAsync(new Coin(6), Token);
+        await Client.Tab(stage.UnreadCoin).SignalAsync(new Cue(), Token);
+        Assert.Equal(11, (await Client.Tab(stage.UnreadCoin).ResultAsync(Token)).Item2);
     }
 
     private void NoteProblem(string line)
@@ -206,8 +226,7 @@ public sealed class StoredFairsTests : IAsyncDisposable
 
             // A replay must take the release's rent from the log.
             FairNodes.SetRent(options, "5.50");
-            Type platform = typeof(DikeNode).Assembly.GetType("Dike.Node.NodePlatform", throwOnError: true)!;
-            NodeHost.SetInternal(options, "Platform", Activator.CreateInstance(platform, _clock)!);
+            _clock.Install(options);
             _nodes.Add(await DikeNode.StartAsync(options, Token));
         }
 
@@ -220,12 +239,5 @@ public sealed class StoredFairsTests : IAsyncDisposable
     {
         await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
         _nodes.Clear();
-    }
-
-    private sealed class ResumedClock(DateTimeOffset start) : TimeProvider
-    {
-        private readonly TimeSpan _behind = System.GetUtcNow() - start;
-
-        public override DateTimeOffset GetUtcNow() => System.GetUtcNow() - _behind;
     }
 }

@@ -23,6 +23,10 @@ public sealed class StoredShopsTests : IAsyncDisposable
     [InlineData("61086c1-shops-disk-killed.zip", true)]
     [InlineData("61086c1-shops-memory-killed.zip", false)]
     [InlineData("61086c1-level5-shops-memory-killed.zip", false)]
+    [InlineData("7b06f86-shops-disk-stopped.zip", true)]
+    [InlineData("7b06f86-shops-disk-killed.zip", true)]
+    [InlineData("7b06f86-shops-memory-killed.zip", false)]
+    [InlineData("7b06f86-level7-shops-disk-killed.zip", true)]
     public async Task Start_DataOfARelease_OpensWholeAndDoesItsPendingWork(string archive, bool isOnDisk)
     {
         await ZipFile.ExtractToDirectoryAsync(PathOf(archive), _directory, Token);
@@ -47,6 +51,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
     [InlineData("ed5e1bf-shops-backup.dikebak", 3)]
     [InlineData("3a05a94-shops-backup.dikebak", 3)]
     [InlineData("61086c1-shops-backup.dikebak", 5)]
+    [InlineData("7b06f86-shops-backup.dikebak", 5)]
     public async Task Restore_BackupOfARelease_KeepsFirstResultsAndDoesItsPendingWork(string file, byte format)
     {
         byte[] header = [.. "DIKEBAK"u8, format];
@@ -71,6 +76,7 @@ public sealed class StoredShopsTests : IAsyncDisposable
     [InlineData("ed5e1bf-former-backup.dikebak")]
     [InlineData("3a05a94-former-backup.dikebak")]
     [InlineData("61086c1-former-backup.dikebak")]
+    [InlineData("7b06f86-former-backup.dikebak")]
     public async Task Restore_BackupOfFormerMachines_MigratesAsTheReleaseDid(string file)
     {
         await using DikeTestCluster cluster = await DikeTestCluster.StartFromBackupAsync(

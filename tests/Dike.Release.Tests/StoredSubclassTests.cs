@@ -28,6 +28,8 @@ public sealed class StoredSubclassTests : IAsyncDisposable
     [InlineData("3a05a94-subclass-killed.zip", BalanceIfStored)]
     [InlineData("61086c1-subclass-stopped.zip", BalanceIfStored)]
     [InlineData("61086c1-subclass-killed.zip", BalanceIfStored)]
+    [InlineData("7b06f86-subclass-stopped.zip", BalanceIfStored)]
+    [InlineData("7b06f86-subclass-killed.zip", BalanceIfStored)]
     public async Task Start_LogOfARelease_KeepsItsResultsAndTakesNewSubclasses(string archive, int balance)
     {
         await ExtractAsync(archive);

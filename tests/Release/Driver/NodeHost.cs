@@ -18,6 +18,9 @@ internal static class NodeHost
     /// <summary>Also an erasure that has dropped a dead letter.</summary>
     private static readonly int[] FairEvents = [.. ClubEvents, 2515];
 
+    /// <summary>Also a ring whose machine the build lacks.</summary>
+    private static readonly int[] DormantEvents = [.. FairEvents, 2401];
+
     /// <summary>The version of Dike in this process, and the one that compiled the machine library.</summary>
     public static string Versions =>
         $"Dike {typeof(DikeClient).Assembly.GetName().Version}, " +
@@ -57,10 +60,21 @@ internal static class NodeHost
 #endif
 #if FAIRS
         // Without the setting, an upgraded node keeps its level for a day.
-        options.Cluster.MaxFeatureLevel = Levels.Held ?? Levels.Newest;
+        options.Cluster.MaxFeatureLevel = setup.HasFlag(NodeSetup.KeepsWayBack) ? null : Levels.Held ?? Levels.Newest;
+        if (setup.HasFlag(NodeSetup.Lmdb))
+        {
+            options.UseLmdbStorage();
+        }
+
         if (setup.HasFlag(NodeSetup.Fairs))
         {
             FairNodes.Configure(options, setup);
+        }
+#endif
+#if MARKETS
+        if (setup.HasFlag(NodeSetup.Markets))
+        {
+            MarketNodes.Configure(options, setup);
         }
 #endif
 
@@ -72,7 +86,8 @@ internal static class NodeHost
 
     public static ProblemLog LogOf(NodeSetup setup, Action<string> report) => setup switch
     {
-        _ when setup.HasFlag(NodeSetup.Fairs) => new(report, FairEvents),
+        _ when setup.HasFlag(NodeSetup.Tallies) => new(report, DormantEvents),
+        _ when setup.HasFlag(NodeSetup.Fairs) || setup.HasFlag(NodeSetup.Markets) => new(report, FairEvents),
         _ when setup.HasFlag(NodeSetup.Clubs) => new(report, ClubEvents),
         _ when setup.HasFlag(NodeSetup.Shops) => new(report, OutboxEvents),
         _ => new(report),

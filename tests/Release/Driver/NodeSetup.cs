@@ -23,6 +23,18 @@ internal enum NodeSetup
     /// <summary>Also runs Stall, Lamp, Booth, Show and the tabs, in the German culture. Needs release 0.5.</summary>
     Fairs = 32,
 
-    /// <summary>Keeps the log in LMDB. Only together with <see cref="Fairs"/>.</summary>
+    /// <summary>Keeps the log in LMDB. Needs release 0.5.</summary>
     Lmdb = 64,
+
+    /// <summary>Also runs Ware, Receipt, Purse, Voucher, Folder, Seating and Loan in a shared log. Needs release 0.6.</summary>
+    Markets = 128,
+
+    /// <summary>The log of the <see cref="Markets"/> also has Lamp, and the former build of Tally.</summary>
+    FormerTallies = 256,
+
+    /// <summary>The log of the <see cref="Markets"/> also has Tally.</summary>
+    Tallies = 512,
+
+    /// <summary>Keeps its feature level for a day after an upgrade, as by default.</summary>
+    KeepsWayBack = 1024,
 }

@@ -42,12 +42,22 @@ try
         ["write", "fairs-backup", string directory, string file] => FairData.WriteBackupAsync(directory, file),
         ["write", "fair-hashes", _, string file] => File.WriteAllTextAsync(file, FairTexts.CodeHashes),
         ["write", "fair-schemas", _, string file] => File.WriteAllTextAsync(file, FairTexts.Schemas),
-        ["upgrade", string directory, string oldBuild, string newBuild] => RollingUpgrade.RunAsync(directory, oldBuild, newBuild),
         ["upgrade-held", string directory, string oldBuild, string newBuild] => HeldUpgrade.RunAsync(directory, oldBuild, newBuild),
+#endif
+#if MARKETS
+        ["write", "markets-memory-stopped" or "markets-memory-killed", string directory, string archive] =>
+            MarketData.WriteAsync(directory, archive, NodeSetup.None, kill: args[1] == "markets-memory-killed"),
+        ["write", "markets-disk-stopped" or "markets-disk-killed", string directory, string archive] =>
+            MarketData.WriteAsync(directory, archive, NodeSetup.RocksDb, kill: args[1] == "markets-disk-killed"),
+        ["write", "markets-lmdb-killed", string directory, string archive] => MarketData.WriteAsync(directory, archive, NodeSetup.Lmdb, kill: true),
+        ["write", "markets-backup", string directory, string file] => MarketData.WriteBackupAsync(directory, file),
+        ["write", "market-hashes", _, string file] => File.WriteAllTextAsync(file, MarketTexts.CodeHashes),
+        ["write", "market-schemas", _, string file] => File.WriteAllTextAsync(file, MarketTexts.Schemas),
+        ["upgrade", string directory, string first, .. string[] later] => RollingUpgrade.RunAsync(directory, first, later),
 #endif
         _ => throw new ArgumentException(
             "Usage: node SETUP DIR ADDRESS SEED... | write KIND DIR FILE, with a kind that write-data names"
-            + " | record-end DIR FILE | upgrade[-held] DIR OLD_BUILD NEW_BUILD"),
+            + " | record-end DIR FILE | upgrade DIR BUILD... | upgrade-held DIR OLD_BUILD NEW_BUILD"),
     });
     return 0;
 }

@@ -65,7 +65,7 @@ internal static class FairData
     private static async Task WriteSecondStageAsync(DikeClient client)
     {
         await FairStage.All[1].WriteAsync(client);
-        await FairStage.ServeAsync(client.Booth(FairStage.All[0].Later));
+        await FairStage.ServeAsync(client.Booth(FairStage.All[0].Later), Levels.Newest);
     }
 
     private static async Task WriteReportAsync(DikeClient client, string file)

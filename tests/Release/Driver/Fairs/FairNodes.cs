@@ -4,7 +4,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Dike.Release;
 
-/// <summary>Applies <see cref="NodeSetup.Fairs"/> and <see cref="NodeSetup.Lmdb"/>, which need the API of release 0.5.</summary>
+/// <summary>Applies <see cref="NodeSetup.Fairs"/>, which needs the API of release 0.5.</summary>
 internal static class FairNodes
 {
     private static readonly string[] Rings =
@@ -17,11 +17,6 @@ internal static class FairNodes
 
     public static void Configure(DikeNodeOptions options, NodeSetup setup)
     {
-        if (setup.HasFlag(NodeSetup.Lmdb))
-        {
-            options.UseLmdbStorage();
-        }
-
         if (!setup.HasFlag(NodeSetup.Clubs))
         {
             ClubNodes.ConfigureShared(options, setup);

@@ -22,6 +22,15 @@ internal static class FairReport
         return [.. lines.Order(StringComparer.Ordinal)];
     }
 
+    public static async Task<IEnumerable<string>> DeadLettersAsync(IDikeClient client, string? ring = null)
+    {
+        var filter = new OutboxFilter(OutboxParts.DeadLetters) { Ring = ring };
+        OutboxReport? outbox = null;
+        await Expect.EventuallyAsync(
+            async () => (outbox = await client.Admin.GetOutboxAsync(filter, maxEntries: 1_000)).Problems.IsEmpty, "all outboxes");
+        return outbox!.Entries.CountBy(entry => $"{entry.Ring} {entry.Key} {entry.Kind}").Select(kind => $"dead letters of {kind.Key}: {kind.Value}");
+    }
+
     private static async Task<List<string>> StallsAsync(IDikeClient client, FairStage stage)
     {
         List<string> sellers = await client.StallPartitions().ByGoods(stage.Key.ToUpperInvariant()).KeysAsync().ToListAsync();
@@ -46,14 +55,5 @@ internal static class FairReport
         }
 
         return lines;
-    }
-
-    private static async Task<IEnumerable<string>> DeadLettersAsync(IDikeClient client)
-    {
-        OutboxReport? outbox = null;
-        await Expect.EventuallyAsync(
-            async () => (outbox = await client.Admin.GetOutboxAsync(new OutboxFilter(OutboxParts.DeadLetters), maxEntries: 1_000)).Problems.IsEmpty,
-            "all outboxes");
-        return outbox!.Entries.CountBy(entry => $"{entry.Ring} {entry.Key} {entry.Kind}").Select(kind => $"dead letters of {kind.Key}: {kind.Value}");
     }
 }

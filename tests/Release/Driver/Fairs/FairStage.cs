@@ -1,5 +1,3 @@
-using Dike.Workflows;
-
 namespace Dike.Release;
 
 /// <summary>The keys of one stage of <see cref="FairData"/>, and the commands that write them.</summary>
@@ -16,7 +14,7 @@ internal sealed record FairStage(string Key)
     /// <summary>A booth whose callers have given up. The next stage, or else the next build, serves them.</summary>
     public string Later => $"{Key}-later";
 
-    /// <summary>A key without an instance. Tab and KeptTab keep coins of 30 and 70 for it. In the hasty tabs, its coin has expired.</summary>
+    /// <summary>A key without an instance. In 0.5, Tab and KeptTab keep its coins of 30 and 70. In the hasty tabs, its coin has expired.</summary>
     public string Early => $"{Key}-early";
 
     /// <summary>A tab that has ended with an unread signal that can start an instance.</summary>
@@ -37,11 +35,16 @@ internal sealed record FairStage(string Key)
         await Expect.EventuallyAsync(async () => await lamp.FlashesAsync() > 0, "the timers");
     }
 
-    public static async Task ServeAsync(IBooth booth)
+    /// <summary>Up to level 7, the callers' client has released only the ticket that says so.</summary>
+    public static async Task ServeAsync(IBooth booth, int levelOfCallers)
     {
         await booth.ServeAsync();
-        Expect.Equal("[open][lapsed]", await booth.ServedAsync(), "Tickets of callers who gave up");
+        Expect.Equal(levelOfCallers <= 7 ? "[open][lapsed]" : "[lapsed][lapsed]", await booth.ServedAsync(), "Tickets of callers who gave up");
     }
+
+    public static Task EntryAsync(IDikeClient client, string ring, Func<DikeOutboxEntry, bool> match) => Expect.EventuallyAsync(
+        async () => (await client.Admin.GetOutboxAsync(new OutboxFilter(OutboxParts.All) { Ring = ring })).Entries.Any(match),
+        $"an entry in the outbox of {ring}");
 
     public async Task WriteAsync(IDikeClient client)
     {
@@ -53,7 +56,7 @@ internal sealed record FairStage(string Key)
         await WriteTabsAsync(client);
 
         // By now, the client has released the tickets that lapse.
-        await ServeAsync(client.Booth(Key));
+        await ServeAsync(client.Booth(Key), Levels.Newest);
     }
 
     private static async Task GiveUpAsync(IBooth booth)
@@ -66,10 +69,6 @@ internal sealed record FairStage(string Key)
         await patience.CancelAsync();
         await Task.WhenAll(first, second).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
-
-    private static Task EntryAsync(IDikeClient client, string ring, Func<DikeOutboxEntry, bool> match) => Expect.EventuallyAsync(
-        async () => (await client.Admin.GetOutboxAsync(new OutboxFilter(OutboxParts.All) { Ring = ring })).Entries.Any(match),
-        $"an entry in the outbox of {ring}");
 
     private async Task WriteShowAsync(IDikeClient client)
     {
@@ -91,6 +90,11 @@ internal sealed record FairStage(string Key)
 
         await client.Stall(Stalls[0]).PayAsync(Erased);
         await EntryAsync(client, nameof(Stall), entry => entry.IsDeadLetter && entry.Key == Erased);
+#if MARKETS
+        // From release 0.6, the rejected payment would stop the erasure.
+        string letter = (await client.Admin.GetOutboxAsync(new(OutboxParts.DeadLetters))).Entries.Single(entry => entry.Key == Erased).Id;
+        await client.Admin.DiscardOutboxEntryAsync(letter);
+#endif
         await client.Stall(Erased).CloseAsync();
         await client.Stall(Stalls[1]).PayAsync(Erased);
         await EntryAsync(client, nameof(Stall), entry => entry.IsDeadLetter && entry.Key == Erased);
@@ -98,6 +102,19 @@ internal sealed record FairStage(string Key)
 
     private async Task WriteTabsAsync(IDikeClient client)
     {
+#if MARKETS
+        // From release 0.6, these tabs take no early signals, and an unread coin starts the next instance.
+        foreach (Coin coin in (Coin[])[new(30), new(70), new(5)])
+        {
+            await client.Tab(UnreadCoin).SignalOrStartAsync(coin);
+        }
+
+        await client.Tab(UnreadCoin).SignalAsync(new Cue());
+        await client.Tab(UnreadCue).SignalOrStartAsync(new Coin(30));
+        await client.Tab(UnreadCue).SignalAsync(new Cue());
+        await client.Tab(UnreadCue).SignalAsync(new Cue());
+        await client.Tab(UnreadCue).SignalAsync(new Coin(70));
+#else
         foreach (Coin coin in (Coin[])[new(30), new(70)])
         {
             await client.Tab(Early).SignalAsync(coin);
@@ -109,7 +126,8 @@ internal sealed record FairStage(string Key)
 
         await client.Tab(UnreadCoin).SignalOrStartAsync(new Coin(5));
         await client.Tab(UnreadCoin).SignalAsync(new Cue());
-        Expect.Equal(WorkflowPhase.Completed, (await client.Tab(UnreadCoin).StatusAsync()).Phase, "The phase of a tab");
+        Expect.Equal(Workflows.WorkflowPhase.Completed, (await client.Tab(UnreadCoin).StatusAsync()).Phase, "The phase of a tab");
+#endif
 
         await client.HastyTab(Early).SignalAsync(new Coin(30));
         await client.HastyKeptTab(Early).SignalAsync(new Coin(30));

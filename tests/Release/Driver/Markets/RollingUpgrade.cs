@@ -8,29 +8,31 @@ internal static class RollingUpgrade
     /// <summary>Enough for several snapshots, so that a restarted node fetches one from a peer.</summary>
     private const int TransfersPerStep = 30;
 
-    public static async Task RunAsync(string directory, string oldBuild, string newBuild)
+    private const NodeSetup Setup = NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.Fairs | NodeSetup.Markets | NodeSetup.RocksDb;
+
+    /// <summary>Rolls out the later builds in turn. Only the last one may raise the feature level, so the release can be among them.</summary>
+    public static async Task RunAsync(string directory, string release, string[] later)
     {
         Console.WriteLine($"client: {NodeHost.Versions}");
-        using var cluster = new ProcessCluster(directory) { Setup = NodeSetup.Shops | NodeSetup.Clubs | NodeSetup.Fairs | NodeSetup.RocksDb };
-        await using DikeClient client = await cluster.BootstrapAsync(oldBuild);
-        RingRoute ring = (await client.Admin.CreateRingAsync("Account", partitions: 3, replicas: 3)).Rings.Single(one => one.Name == "Account");
+        using var cluster = new ProcessCluster(directory) { Setup = Setup };
+        await using DikeClient client = await cluster.BootstrapAsync(release);
+        await client.Admin.CreateRingAsync(nameof(Account), partitions: 3, replicas: 3);
 
         using var stop = new CancellationTokenSource();
         Caller[] accounts = [.. Enumerable.Range(0, Callers).Select(id => new Caller(client, id))];
-        ICaller[] callers = [.. accounts, .. await FairCaller.CreateAsync(client)];
+        ICaller[] callers = [.. accounts, .. await MarketCaller.CreateAsync(client)];
         Task[] load = [.. callers.Select(caller => caller.RunAsync(() => stop.IsCancellationRequested))];
         await ProgressAsync(callers, load);
-        for (int node = 0; node < ProcessCluster.Size; node++)
+        int? level = await LevelAsync(client);
+        foreach ((int step, string build) in later.Index())
         {
-            // While the second node is down, every quorum needs both an old node and a new one.
-            await cluster.StopAsync(node, kill: node == 1);
-            await ProgressAsync(callers, load);
-            await cluster.StartAsync(node, newBuild);
-            await await Task.WhenAny(cluster.Problem, cluster.CaughtUpAsync(node));
-            await await Task.WhenAny(cluster.Problem, Expect.EqualReplicasAsync(client, ring));
-            await ProgressAsync(callers, load);
+            Expect.Equal(level, await LevelAsync(client), "The feature level before a rollout");
+            cluster.Setup = step < later.Length - 1 ? Setup | NodeSetup.KeepsWayBack : Setup;
+            await RollOutAsync(cluster, client, build, () => ProgressAsync(callers, load));
         }
 
+        await Levels.ReachNewestAsync(client);
+        await ProgressAsync(callers, load);
         await stop.CancelAsync();
         await Task.WhenAll(load);
         await Task.WhenAll(callers.Select(caller => caller.CheckTotalsAsync()));
@@ -40,6 +42,23 @@ internal static class RollingUpgrade
         long rounds = accounts.Sum(caller => caller.Rounds);
         Console.WriteLine($"Applied exactly once: {rounds} deposits, {rounds} timers, {accounts.Sum(caller => caller.Transfers)} transactions.");
     }
+
+    private static async Task RollOutAsync(ProcessCluster cluster, DikeClient client, string build, Func<Task> progress)
+    {
+        RingRoute[] rings = [.. (await client.Admin.GetRoutingTableAsync()).Rings.Where(ring => ring.Name is nameof(Account) or nameof(Receipt))];
+        for (int node = 0; node < ProcessCluster.Size; node++)
+        {
+            // While the second node is down, every quorum needs both an old node and a new one.
+            await cluster.StopAsync(node, kill: node == 1);
+            await progress();
+            await cluster.StartAsync(node, build);
+            await await Task.WhenAny(cluster.Problem, cluster.CaughtUpAsync(node));
+            await await Task.WhenAny(cluster.Problem, Task.WhenAll(rings.Select(ring => Expect.EqualReplicasAsync(client, ring))));
+            await progress();
+        }
+    }
+
+    private static async Task<int?> LevelAsync(DikeClient client) => (await client.Admin.GetStatusAsync()).Max(node => node.FeatureLevel?.Active);
 
     private static Task ProgressAsync(ICaller[] callers, Task[] load)
     {
