@@ -34,6 +34,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0143_RejectionCaught.Descriptor, DIKE0144_LookUpCutShort.Descriptor,
         DIKE0100_WorkflowInvalid.Descriptor, DIKE0101_ForeignAwait.Descriptor, DIKE0102_LifetimeInvalid.Descriptor,
         DIKE0103_CompensationSkipped.Descriptor, DIKE0104_RaceLoserGoesOn.Descriptor, DIKE0106_CancelSwallowed.Descriptor,
+        DIKE0107_RefusalSwallowed.Descriptor,
     ];
 
     /// <inheritdoc/>

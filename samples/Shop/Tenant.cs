@@ -41,6 +41,7 @@ public sealed partial class Tenant
             return Reply.Reject("unpaid", "Pay the open invoices first.");
         }
 
+        context.CancelAllEffects();
         context.Erase();
         return Reply.Done;
     }

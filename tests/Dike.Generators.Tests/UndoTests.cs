@@ -23,7 +23,7 @@ public sealed class UndoTests
                 context.After(this, TimeSpan.FromDays(1)).Do(what);
                 if (what % 2 == 1 && waiting.TryPeek(out Deferred<long> first) && !context.Complete(first, 1)) waiting.Dequeue();
                 if (what == 2) { Reply<long> later = Reply.Defer<long>(out Deferred<long> ticket); waiting.Enqueue(ticket); return later; }
-                if (what == 4) context.Forget();
+                if (what == 4) context.Forget(dropWork: true);
                 return what == 5 ? Reply.Reject<long>("no") : what == 7 ? throw new InvalidOperationException() : seen[^1];
             }
 

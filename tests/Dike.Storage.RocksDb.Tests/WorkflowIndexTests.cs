@@ -12,7 +12,7 @@ internal sealed record Verdict(bool IsGood);
 internal sealed partial class Review
 {
     [Command]
-    public void Delete(CommandContext context) => context.Forget();
+    public void Delete(CommandContext context) => context.Forget(dropWork: true);
 
     [Workflow]
     private static async WorkflowTask Run(WorkflowContext<Review> flow)

@@ -90,8 +90,8 @@ internal static class LanguageFaults
             return;
         }
 
-        // A workflow's catch that swallows a cancel has a diagnostic of its own.
-        if (DIKE0106_CancelSwallowed.Swallows(clause))
+        // A workflow's catch that swallows a cancel or a refusal has a diagnostic of its own.
+        if (DIKE0106_CancelSwallowed.Swallows(clause) || DIKE0107_RefusalSwallowed.Swallows(clause))
         {
             return;
         }

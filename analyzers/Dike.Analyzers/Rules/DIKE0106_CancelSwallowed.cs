@@ -29,17 +29,21 @@ internal static class DIKE0106_CancelSwallowed
         Swallows(clause) ? Diagnostic.Create(Descriptor, ((CatchClauseSyntax)clause.Syntax).CatchKeyword.GetLocation()) : null;
 
     public static bool Swallows(ICatchClauseOperation clause) =>
-        clause.Parent is ITryOperation statement && IsBroad(clause.ExceptionType) && MayBeCancelled(statement)
-        && !statement.Catches.TakeWhile(other => other != clause).Any(other => other is { ExceptionType.Name: Cancel, Filter: null })
-        && (clause.Filter is null || (!NamesCancel(clause.Filter) && MayBe(clause.Filter, wanted: true, MostHelpers)))
-        && Continues(clause);
+        clause.Parent is ITryOperation statement && TakesUnnamed(clause, Cancel) && MayBeCancelled(statement);
+
+    /// <summary>Whether a clause takes an exception without naming its type, and the workflow then continues.</summary>
+    public static bool TakesUnnamed(ICatchClauseOperation clause, string thrown) =>
+        clause.Parent is ITryOperation statement && IsBroad(clause.ExceptionType)
+        && !statement.Catches.TakeWhile(other => other != clause).Any(other => other.Filter is null && other.ExceptionType?.Name == thrown)
+        && (clause.Filter is null || (!Names(clause.Filter, thrown) && MayBe(clause.Filter, thrown, wanted: true, MostHelpers)))
+        && Continues(clause, thrown);
 
     private static bool IsBroad(ITypeSymbol? type) => type?.SpecialType == SpecialType.System_Object || type.Is("System.Exception");
 
-    /// <summary>Such a filter takes or leaves a cancel on purpose.</summary>
-    private static bool NamesCancel(IOperation filter) => filter.Syntax.DescendantTokens().Any(token => token.ValueText == Cancel);
+    /// <summary>Such a filter takes or leaves that exception on purpose.</summary>
+    private static bool Names(IOperation filter, string thrown) => filter.Syntax.DescendantTokens().Any(token => token.ValueText == thrown);
 
-    private static bool Matches(ITypeSymbol? type) => IsBroad(type) || type?.Name == Cancel;
+    private static bool Matches(ITypeSymbol? type, string thrown) => IsBroad(type) || type?.Name == thrown;
 
     /// <summary>A cancel interrupts no <c>finally</c>, and no workflow that has switched cancels off.</summary>
     private static bool MayBeCancelled(ITryOperation statement) =>
@@ -49,10 +53,10 @@ internal static class DIKE0106_CancelSwallowed
             .LastOrDefault(set => set.Target.Symbol()?.Name == "IsCancellable" && set.Syntax.SpanStart < statement.Syntax.SpanStart)
             is not { Value.ConstantValue.Value: false };
 
-    private static bool Continues(ICatchClauseOperation clause)
+    private static bool Continues(ICatchClauseOperation clause, string thrown)
     {
         SemanticModel model = clause.SemanticModel!;
-        if (clause.Handler.Operations.OfType<IConditionalOperation>().Any(RethrowsCancel)
+        if (clause.Handler.Operations.OfType<IConditionalOperation>().Any(test => Rethrows(test, thrown))
             || model.AnalyzeControlFlow(((CatchClauseSyntax)clause.Syntax).Block) is not { Succeeded: true } flow)
         {
             return false;
@@ -63,36 +67,36 @@ internal static class DIKE0106_CancelSwallowed
         return flow.EndPointIsReachable || flow.ExitPoints.Any(exit => !(returnEnds && exit is ReturnStatementSyntax));
     }
 
-    private static bool RethrowsCancel(IConditionalOperation test) =>
+    private static bool Rethrows(IConditionalOperation test, string thrown) =>
         test.WhenTrue.DescendantsAndSelf().Any(step => step is IThrowOperation) && IsAboutException(test.Condition)
-        && !MayBe(test.Condition, wanted: false, MostHelpers);
+        && !MayBe(test.Condition, thrown, wanted: false, MostHelpers);
 
     private static bool IsAboutException(IOperation value) => value.DescendantsAndSelf().Any(IsException);
 
     private static bool IsException(IOperation value) =>
         value.Unconverted() is ILocalReferenceOperation or IParameterReferenceOperation && value.Unconverted().Type.Is("System.Exception");
 
-    /// <summary>Whether a condition can have that value for a cancel. One that asks the exception in an unknown way is taken to be right.</summary>
-    private static bool MayBe(IOperation condition, bool wanted, int helpers) => condition switch
+    /// <summary>Whether a condition can have that value for the exception. One that asks it in an unknown way is taken to be right.</summary>
+    private static bool MayBe(IOperation condition, string thrown, bool wanted, int helpers) => condition switch
     {
         { ConstantValue.Value: bool value } => value == wanted,
-        IUnaryOperation { OperatorKind: UnaryOperatorKind.Not } negated => MayBe(negated.Operand, !wanted, helpers),
+        IUnaryOperation { OperatorKind: UnaryOperatorKind.Not } negated => MayBe(negated.Operand, thrown, !wanted, helpers),
         IBinaryOperation { OperatorKind: BinaryOperatorKind.ConditionalAnd or BinaryOperatorKind.ConditionalOr } both =>
-            Combine(both, both.OperatorKind == BinaryOperatorKind.ConditionalAnd, wanted, helpers),
-        IIsTypeOperation test when IsException(test.ValueOperand) => Matches(test.TypeOperand) == wanted,
-        IIsPatternOperation test when IsException(test.Value) => MayBe(test.Pattern, wanted, helpers),
-        INegatedPatternOperation negated => MayBe(negated.Pattern, !wanted, helpers),
-        IBinaryPatternOperation both => Combine(both, both.OperatorKind == BinaryOperatorKind.And, wanted, helpers),
+            Combine(both, both.OperatorKind == BinaryOperatorKind.ConditionalAnd, thrown, wanted, helpers),
+        IIsTypeOperation test when IsException(test.ValueOperand) => Matches(test.TypeOperand, thrown) == wanted,
+        IIsPatternOperation test when IsException(test.Value) => MayBe(test.Pattern, thrown, wanted, helpers),
+        INegatedPatternOperation negated => MayBe(negated.Pattern, thrown, !wanted, helpers),
+        IBinaryPatternOperation both => Combine(both, both.OperatorKind == BinaryOperatorKind.And, thrown, wanted, helpers),
         IConstantPatternOperation => !wanted,
-        IPatternOperation pattern => Matches(pattern.NarrowedType) == wanted,
+        IPatternOperation pattern => Matches(pattern.NarrowedType, thrown) == wanted,
         IInvocationOperation call when helpers > 0 && IsAboutException(call) && BodyOf(call) is { } body =>
-            body.Returns().Any(exit => exit.ReturnedValue is { } result && MayBe(result, wanted, helpers - 1)),
+            body.Returns().Any(exit => exit.ReturnedValue is { } result && MayBe(result, thrown, wanted, helpers - 1)),
         _ => !IsAboutException(condition),
     };
 
-    private static bool Combine(IOperation both, bool isAnd, bool wanted, int helpers) => isAnd == wanted
-        ? both.ChildOperations.All(part => MayBe(part, wanted, helpers))
-        : both.ChildOperations.Any(part => MayBe(part, wanted, helpers));
+    private static bool Combine(IOperation both, bool isAnd, string thrown, bool wanted, int helpers) => isAnd == wanted
+        ? both.ChildOperations.All(part => MayBe(part, thrown, wanted, helpers))
+        : both.ChildOperations.Any(part => MayBe(part, thrown, wanted, helpers));
 
     private static IOperation? BodyOf(IInvocationOperation call) =>
         call.TargetMethod.DeclaringSyntaxReferences.FirstOrDefault(one => one.SyntaxTree == call.Syntax.SyntaxTree) is { } declared

@@ -57,7 +57,8 @@ internal static class WorkflowRules
         InvocationExpressionSyntax race when race.Expression.DescendantTokens().Any(token => token.ValueText == "WhenAny")
             && model.GetOperation(node, cancellation) is IInvocationOperation { TargetMethod.Name: "WhenAny" } call =>
             [DIKE0104_RaceLoserGoesOn.Check(call)],
-        CatchClauseSyntax when model.GetOperation(node, cancellation) is ICatchClauseOperation clause => [DIKE0106_CancelSwallowed.Check(clause)],
+        CatchClauseSyntax when model.GetOperation(node, cancellation) is ICatchClauseOperation clause =>
+            [DIKE0106_CancelSwallowed.Check(clause) ?? DIKE0107_RefusalSwallowed.Check(clause)],
         AwaitExpressionSyntax when model.GetOperation(node, cancellation) is IAwaitOperation awaiting
             && model.GetEnclosingSymbol(node.SpanStart, cancellation) is IMethodSymbol within =>
             [DIKE0101_ForeignAwait.Check(awaiting, within), DIKE0103_CompensationSkipped.Check(awaiting, within)],

@@ -93,7 +93,7 @@ internal sealed partial class SimulatedMachine
             context.Complete(timed.Ticket, timed.Value);
         }
 
-        context.Forget();
+        context.Forget(dropWork: true);
         return Reply.With(unchecked(_value + n));
     }
 

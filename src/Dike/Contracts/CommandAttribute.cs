@@ -32,7 +32,7 @@ public sealed class CommandAttribute : Attribute
     /// <summary>
     /// Lets the command create its key. Once any command of a machine says so, its other commands and its queries reject a key that has no state,
     /// with the code <c>not-found</c>. The command also runs on a key that exists.
-    /// A command that calls <see cref="CommandContext.Erase"/> needs no state, so that it can erase a forgotten key.
+    /// A command that calls <see cref="CommandContext.Erase()"/> needs no state, so that it can erase a forgotten key.
     /// </summary>
     public bool Creates { get; init; }
 

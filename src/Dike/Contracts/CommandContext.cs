@@ -65,6 +65,9 @@ public sealed partial class CommandContext
 
     internal bool IsForgotten { get; private set; }
 
+    /// <summary>Whether the command deletes its key even if that owes work.</summary>
+    internal bool DropsWork { get; private set; }
+
     /// <summary>The timers that this command sets, in its order.</summary>
     internal IReadOnlyList<TimerRequest> Timers => _timers ?? (IReadOnlyList<TimerRequest>)[];
 
@@ -101,9 +104,11 @@ public sealed partial class CommandContext
     }
 
     /// <summary>
-    /// Drops the key's state after this command; the next command on the key starts from the initial state. Commands that were scheduled on the key do not run any more, also those that
-    /// this command schedules. With one state per partition they do.
+    /// Drops the key's state after this command, and ends its schedules. The next command on the key starts from the initial state.
+    /// The command is rejected with the code <c>owed-work</c> if the key has a timer, a request or a workflow that has neither ended nor been
+    /// cancelled. Its messages and effects still run, and the result of an effect becomes a dead letter.
     /// </summary>
+    /// <remarks>With one state per partition, all pending work continues, and nothing is rejected.</remarks>
     /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
     public void Forget()
     {
@@ -113,6 +118,15 @@ public sealed partial class CommandContext
         }
 
         IsForgotten = true;
+    }
+
+    /// <summary>As <see cref="Forget()"/>, and can delete a key that still owes work.</summary>
+    /// <param name="dropWork">Whether to drop the key's timers, its waits for replies, and its workflow without compensation.</param>
+    /// <exception cref="InvalidOperationException">The command has already been applied.</exception>
+    public void Forget(bool dropWork)
+    {
+        Forget();
+        DropsWork |= dropWork;
     }
 
     /// <summary>

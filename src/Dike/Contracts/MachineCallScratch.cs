@@ -50,8 +50,8 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
     /// <summary>Whether the running command is another key's request.</summary>
     public bool IsAsked { get; set; }
 
-    /// <summary>Asked when a command has called <see cref="CommandContext.Erase"/> and is about to succeed.</summary>
-    public Func<bool>? RefusesErasure { get; init; }
+    /// <summary>Called when a command has deleted its key and is about to succeed. It may throw a <see cref="DeletionRefusedException"/>.</summary>
+    public Action<CommandContext>? CheckDeletion { get; init; }
 
     public bool IsUnknownMethod { get; set; }
 
@@ -97,9 +97,9 @@ internal sealed class MachineCallScratch(bool hasPackables = true) : IDisposable
             throw new OutboxNotActiveException();
         }
 
-        if (_context is { IsErased: true } && tail?.Code is null && RefusesErasure?.Invoke() == true)
+        if (_context is { IsForgotten: true } && tail?.Code is null)
         {
-            throw new ErasureRefusedException();
+            CheckDeletion?.Invoke(_context);
         }
 
         if (IsAsked && tail is { IsDeferred: true })

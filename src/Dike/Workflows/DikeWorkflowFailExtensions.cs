@@ -25,6 +25,8 @@ public static class DikeWorkflowFailExtensions
         }
 
         flow.Replay.HasControlledStep = true;
-        throw new DikeWorkflowFailException(code, string.IsNullOrEmpty(message) ? code : message);
+        var failure = new DikeWorkflowFailException(code, string.IsNullOrEmpty(message) ? code : message);
+        TaskRunner.Current?.Running?.Unwinding ??= failure;
+        throw failure;
     }
 }

@@ -59,5 +59,6 @@ public sealed class DikeWorkflowSaga
 
     private static bool MayHaveHappened(Exception end) => end is WorkflowStepException { MayHaveHappened: true }
         or WorkflowCancelledException { MayHaveHappened: true }
+        or DikeWorkflowRefusedException { MayHaveHappened: true }
         or DikeWorkflowTimeoutException { MayHaveHappened: true };
 }

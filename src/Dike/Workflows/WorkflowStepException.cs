@@ -1,6 +1,6 @@
 namespace Dike.Workflows;
 
-/// <summary>Thrown inside a workflow when an effect gives up, a command or another workflow rejects or fails, or Dike refuses its state.</summary>
+/// <summary>Thrown inside a workflow when an effect gives up, or a command or another workflow rejects or fails.</summary>
 public sealed class WorkflowStepException : Exception
 {
     internal WorkflowStepException(StoredStep step, string? message = null)

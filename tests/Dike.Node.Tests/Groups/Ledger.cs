@@ -83,7 +83,7 @@ internal sealed class Ledger : IStateMachine<Ledger>
                 return;
             case Forget:
                 call.EndOfArguments();
-                call.Context.Forget();
+                call.Context.Forget(dropWork: true);
                 call.Complete();
                 return;
             case TellVersion:
@@ -141,7 +141,7 @@ internal sealed class Ledger : IStateMachine<Ledger>
                 call.Complete(Reply.Reject("refused"));
                 return;
             case AppendLaterThenForget:
-                call.Context.Forget();
+                call.Context.Forget(dropWork: true);
                 call.Complete();
                 return;
             default:

@@ -75,7 +75,7 @@ public sealed partial class Witness
     }
 
     [Command]
-    public void Vanish(CommandContext context) => context.Forget();
+    public void Vanish(CommandContext context) => context.Forget(dropWork: true);
 
     [Command]
     public void Erase(int number, CommandContext context)

@@ -38,7 +38,7 @@ public sealed partial class Plan
     {
         if (forgets)
         {
-            context.Forget();
+            context.Forget(dropWork: true);
         }
         else
         {

@@ -16,7 +16,7 @@ public sealed partial class Note
     public void Delete(CommandContext context)
     {
         _text = "";
-        context.Forget();
+        context.Forget(dropWork: true);
     }
 
     [Command]

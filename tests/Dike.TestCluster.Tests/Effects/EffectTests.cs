@@ -139,7 +139,7 @@ public sealed class EffectTests : PurchaseCluster
     }
 
     [Fact]
-    public async Task Forget_LetsTheEffectRun_AndDropsItsResult()
+    public async Task Forget_LetsTheEffectRun_AndKeepsItsResultFromTheNewState()
     {
         await StartAsync(effect => Calls.Count == 1 ? Down(effect) : Task.FromResult($"{effect.Id}"));
         Guid before = await Order.PayAsync(Way.Card);

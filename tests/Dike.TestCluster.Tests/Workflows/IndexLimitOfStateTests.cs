@@ -14,7 +14,7 @@ public sealed class IndexLimitOfStateTests : Background.BackgroundCluster<Taggin
         await tagging.StartRunAsync(100_001);
         await WaitAsync(5);
 
-        Assert.Equal("index-too-large, with 1 tag", (await tagging.ResultAsync()).Value);
+        Assert.Equal("index-too-large, with 2 tags", (await tagging.ResultAsync()).Value);
         Assert.Empty(await EntriesAsync());
     }
 }
@@ -36,9 +36,10 @@ public sealed partial class Tagging
             await flow.Delay(TimeSpan.FromSeconds(1));
             return "stored";
         }
-        catch (WorkflowStepException refusal)
+        catch (DikeWorkflowRefusedException refusal)
         {
-            return $"{refusal.Code}, with {flow.State.Length} tag";
+            flow.State = [.. flow.State, 1];
+            return $"{refusal.Code}, with {flow.State.Length} tags";
         }
     }
 }

@@ -132,7 +132,7 @@ public sealed partial class Berth
                 await flow.Delay(TimeSpan.Zero);
                 return;
             }
-            catch (WorkflowStepException refusal) when (refusal.Code == "unique-taken")
+            catch (DikeWorkflowRefusedException refusal) when (refusal.Code == "unique-taken")
             {
                 flow.Progress = $"The state is back at '{flow.State}'.";
             }

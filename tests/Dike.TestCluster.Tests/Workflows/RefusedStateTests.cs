@@ -9,6 +9,9 @@ public enum Grab
     ThroughAnEarlierRead,
     BesideAnotherHelper,
     BeforeAnOptionalStep,
+    BesideAFailedStep,
+    CaughtAtAStep,
+    CaughtAtTheAssignment,
 }
 
 public sealed class LockerTag
@@ -44,10 +47,22 @@ public sealed partial class Cloakroom
                 WorkflowTask pause = flow.Delay(TimeSpan.FromSeconds(1));
                 await WorkflowTask.WhenAll(TakeAfter(pause, flow), TryToMailAfter(pause, flow));
             }
-            else
+            else if (grab == Grab.BeforeAnOptionalStep)
             {
                 flow.State = new() { Number = "7" };
                 await TryToMailAfter(flow.Delay(TimeSpan.Zero), flow);
+                await flow.Delay(TimeSpan.FromHours(1));
+            }
+            else if (grab == Grab.BesideAFailedStep)
+            {
+                WorkflowTask deposit = flow.Ask<Purse>("closed").Deposit(1);
+                await flow.Delay(TimeSpan.FromSeconds(1));
+                flow.State = new() { Number = "7" };
+                await TryToMailAfter(WorkflowTask.WhenAll(deposit, flow.Delay(TimeSpan.Zero)), flow);
+            }
+            else
+            {
+                await TakeAndIgnore(waits: grab == Grab.CaughtAtAStep, flow);
             }
 
             isDone = true;
@@ -65,6 +80,22 @@ public sealed partial class Cloakroom
     {
         await pause;
         flow.State = new() { Number = "7" };
+    }
+
+    private static async WorkflowTask TakeAndIgnore(bool waits, WorkflowContext<Cloakroom> flow)
+    {
+        try
+        {
+            flow.State = new() { Number = "7" };
+            if (waits)
+            {
+                await flow.Delay(TimeSpan.Zero);
+            }
+        }
+        catch (DikeWorkflowRefusedException)
+        {
+            flow.Progress = "no locker";
+        }
     }
 
     private static async WorkflowTask TryToMailAfter(WorkflowTask pause, WorkflowContext<Cloakroom> flow)
@@ -85,29 +116,64 @@ public sealed partial class Cloakroom
 }
 
 /// <summary>Ann has locker 7, and Bob's workflow asks for it.</summary>
-public sealed class RefusedStateTests
+public sealed class RefusedStateTests : IAsyncDisposable
 {
+    private DikeTestCluster _cluster = null!;
+    private int? _level;
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
     [Theory]
-    [InlineData(Grab.InPlace, WorkflowPhase.Failed, 0)]
-    [InlineData(Grab.ThroughAnEarlierRead, WorkflowPhase.Failed, 100)]
-    [InlineData(Grab.BesideAnotherHelper, WorkflowPhase.Failed, 0)]
-    [InlineData(Grab.BeforeAnOptionalStep, WorkflowPhase.Completed, 100)]
-    public async Task Refusal_ReachesTheMethodThatSetTheState_AndTheStatus(Grab grab, WorkflowPhase phase, int paid)
+    [InlineData(Grab.InPlace, 0)]
+    [InlineData(Grab.ThroughAnEarlierRead, 100)]
+    [InlineData(Grab.BesideAnotherHelper, 0)]
+    [InlineData(Grab.BeforeAnOptionalStep, 0)]
+    [InlineData(Grab.BesideAFailedStep, 0)]
+    [InlineData(Grab.CaughtAtAStep, 100)]
+    [InlineData(Grab.CaughtAtTheAssignment, 100)]
+    public async Task Refusal_FailsTheInstance_WhichPaysBack_OrSaysThatItHasNot(Grab grab, int paid)
     {
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }
+        await RentAsync(grab);
+
+        await AssertEndAsync(WorkflowPhase.Failed, paid, isOpen: paid > 0);
+    }
+
+    [Theory]
+    [InlineData(8, WorkflowPhase.Completed)]
+    [InlineData(9, WorkflowPhase.Failed)]
+    public async Task RefusalThatLevel8HasSwallowed_StillReplays_AndDoesNotCompleteAtLevel9(int level, WorkflowPhase end)
+    {
+        _level = 8;
+        await RentAsync(Grab.BeforeAnOptionalStep);
+        _level = level;
+        await _cluster.Nodes[0].RestartAsync();
+
+        await _cluster.AdvanceTimeAsync(TimeSpan.FromHours(2));
+
+        await AssertEndAsync(end, paid: 100, isOpen: end == WorkflowPhase.Failed);
+        Assert.Equal("no mail", (await _cluster.Client.Cloakroom("bob").StatusAsync()).Progress);
+    }
+
+    private async Task RentAsync(Grab grab)
+    {
+        _cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }
             .AddStateMachine<Cloakroom>(ring => ring.Partitions = 1).AddStateMachine<Cashbox>(ring => ring.Partitions = 1)
-            .AddUniqueValues(ring => ring.Partitions = 1));
+            .AddStateMachine<Purse>(ring => ring.Partitions = 1).AddUniqueValues(ring => ring.Partitions = 1)
+            .Configure(node => node.Cluster.MaxFeatureLevel = _level));
         foreach (string key in (string[])["ann", "bob"])
         {
-            await cluster.Client.Cloakroom(key).StartRentAsync(grab);
-            await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+            await _cluster.Client.Cloakroom(key).StartRentAsync(grab);
+            await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
         }
+    }
 
-        WorkflowStatus status = await cluster.Client.Cloakroom("bob").StatusAsync();
-        Assert.Equal((phase, paid), (status.Phase, await cluster.Client.Cashbox("bob").CentsAsync()));
+    private async Task AssertEndAsync(WorkflowPhase phase, int paid, bool isOpen)
+    {
+        WorkflowStatus status = await _cluster.Client.Cloakroom("bob").StatusAsync();
+        Assert.Equal((phase, paid), (status.Phase, await _cluster.Client.Cashbox("bob").CentsAsync()));
         Assert.Contains("unique-taken", status.Error, StringComparison.Ordinal);
-        Assert.Equal(grab == Grab.ThroughAnEarlierRead, status.Error!.Contains("compensation is open", StringComparison.Ordinal));
-        Assert.Empty((await cluster.Client.Cloakroom("bob").StateAsync()).Number);
-        Assert.Equal("7", (await cluster.Client.Cloakroom("ann").StateAsync()).Number);
+        Assert.Equal(isOpen, status.Error!.Contains("compensation is open", StringComparison.Ordinal));
+        Assert.Empty((await _cluster.Client.Cloakroom("bob").StateAsync()).Number);
+        Assert.Equal("7", (await _cluster.Client.Cloakroom("ann").StateAsync()).Number);
     }
 }

@@ -14,12 +14,12 @@ public sealed partial class Meter
     internal void Print(string slip) => _slips.Add(slip);
 
     [Command]
-    public void Drop(CommandContext context) => context.Forget();
+    public void Drop(CommandContext context) => context.Forget(dropWork: true);
 
     [Command]
     public Reply Scrap(CommandContext context)
     {
-        context.Erase();
+        context.Erase(dropWork: true);
         return Cancel(context, WorkflowCancelMode.Terminate);
     }
 

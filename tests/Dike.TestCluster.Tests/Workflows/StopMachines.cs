@@ -61,18 +61,18 @@ public sealed partial class Job
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     [Command]
-    public void Erase(CommandContext context) => context.Erase();
+    public void Erase(CommandContext context) => context.Erase(dropWork: true);
 
     [Command]
     public Reply Restart(bool forgetsFirst, CommandContext context)
     {
         if (forgetsFirst)
         {
-            context.Forget();
+            context.Forget(dropWork: true);
         }
 
         Reply reply = StartRun(context, Plot.Charge);
-        context.Forget();
+        context.Forget(dropWork: true);
         return reply;
     }
 

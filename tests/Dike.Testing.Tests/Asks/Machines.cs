@@ -69,7 +69,7 @@ internal sealed partial class Buyer : Diary
         }
         else if (errand == Errand.Forgotten)
         {
-            context.Forget();
+            context.Forget(dropWork: true);
         }
 
         AskTarget<Shelf> To(string reply) => context.Ask<Shelf>("key", reply, timeout, ring);

@@ -38,7 +38,7 @@ internal sealed partial class Tally
     [Command]
     public int Leave(CommandContext context)
     {
-        context.Erase();
+        context.Erase(dropWork: true);
         return _total;
     }
 }
@@ -63,7 +63,7 @@ internal sealed partial class WideTally
     [Command]
     public long Leave(CommandContext context)
     {
-        context.Erase();
+        context.Erase(dropWork: true);
         return _total;
     }
 }

@@ -151,7 +151,14 @@ internal static class Features
     {
         foreach (string key in (string[])["k01", "k02", "k08"])
         {
-            await harbour.Dike.Berth(key).LeaveAsync();
+            bool owes = harbour.Model.Owes(key);
+            if (owes)
+            {
+                var refusal = await Assert.ThrowsAsync<CommandRejectedException>(() => harbour.Dike.Berth(key).LeaveAsync(dropWork: false));
+                Assert.Equal("owed-work", refusal.RejectionCode);
+            }
+
+            await harbour.Dike.Berth(key).LeaveAsync(dropWork: owes);
             harbour.Model.Erase(key);
         }
 

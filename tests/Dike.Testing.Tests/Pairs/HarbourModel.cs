@@ -59,6 +59,9 @@ internal sealed class HarbourModel(DateTimeOffset now)
         _pending.Add(new(_now.AddMinutes(Renaming.DelayMinutes), key, name, IsWorkflow: true));
     }
 
+    /// <summary>Whether the key has a timer, or the dead letter of one.</summary>
+    public bool Owes(string key) => _withFailedTimer.Contains(key) || _pending.Exists(one => one.IsTimerOf(key));
+
     public void Erase(string key)
     {
         Forget(key);
@@ -73,7 +76,7 @@ internal sealed class HarbourModel(DateTimeOffset now)
             Pending? next = _pending.Where(one => one.Due <= time).MinBy(one => one.Due);
             DateTimeOffset until = next?.Due ?? time;
             string[] expired = [.. Berths.Where(berth => berth.Value.UsedAt + IdleTime <= until).Select(berth => berth.Key)];
-            Array.ForEach([.. expired.Except(_withFailedTimer)], Forget);
+            Array.ForEach([.. expired.Where(key => !Owes(key))], Forget);
             if (next is null)
             {
                 _now = time;
@@ -117,7 +120,7 @@ internal sealed class HarbourModel(DateTimeOffset now)
     {
         Berths.Remove(key);
         _withFailedTimer.Remove(key);
-        _pending.RemoveAll(one => one.Key == key && !one.IsWorkflow && !one.IsOfPilot);
+        _pending.RemoveAll(one => one.IsTimerOf(key));
     }
 
     internal sealed record Row(string Name, int Renames, DateTimeOffset UsedAt);
@@ -126,5 +129,7 @@ internal sealed class HarbourModel(DateTimeOffset now)
     {
         /// <summary>Whether it is a timer of another key, so that it outlives its berth.</summary>
         public bool IsOfPilot { get; init; }
+
+        public bool IsTimerOf(string key) => Key == key && !IsWorkflow && !IsOfPilot;
     }
 }

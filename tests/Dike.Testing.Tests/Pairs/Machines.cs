@@ -17,7 +17,7 @@ internal sealed partial class Berth
     public void RenameAfter(string name, TimeSpan delay, CommandContext context) => context.After(this, delay).Rename(name);
 
     [Command]
-    public void Leave(CommandContext context) => context.Erase();
+    public void Leave(bool dropWork, CommandContext context) => context.Erase(dropWork);
 
     [Query]
     public string Read() => $"{_name}/{_renames}";
@@ -39,7 +39,7 @@ internal sealed partial class NextBerth
     public void RenameAfter(string name, TimeSpan delay, CommandContext context) => context.After(this, delay).Rename(name);
 
     [Command]
-    public void Leave(CommandContext context) => context.Erase();
+    public void Leave(bool dropWork, CommandContext context) => context.Erase(dropWork);
 
     [Query]
     public string Read() => $"{_name}/{_renames}";

@@ -27,7 +27,7 @@ internal sealed partial class Pouch
     public void AddLater(long cents, CommandContext context) => context.After(this, TimeSpan.FromMinutes(1)).Add(cents);
 
     [Command]
-    public void Close(CommandContext context) => context.Forget();
+    public void Close(CommandContext context) => context.Forget(dropWork: true);
 
     [Command]
     public void Erase(CommandContext context) => context.Erase();

@@ -104,7 +104,7 @@ internal sealed partial class Tally
     }
 
     [Command]
-    public void Erase(CommandContext context) => context.Erase();
+    public void Erase(CommandContext context) => context.Erase(dropWork: true);
 
     [Workflow]
     private static async WorkflowTask<int> Count(int steps, int localBytes, WorkflowContext<Tally> flow)

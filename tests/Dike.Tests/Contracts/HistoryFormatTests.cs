@@ -49,6 +49,18 @@ public sealed class HistoryFormatTests
     }
 
     [Fact]
+    public void RulesOfOwnRefusals_NeedLevel9()
+    {
+        WorkflowHistory history = RunningAtLevel8();
+        history.AdoptOwnRefusals();
+
+        byte[] golden = AssertBytes($"02 04 {RulesOfLevel8[2..]} 01 {Head} {Update}", history);
+        Assert.Equal(9, HistoryCodec.LevelOf([.. golden]));
+        history.Events.Add(new StoredRefusal(RefusalKind.Rollback, "x").ToEvent(8, 1));
+        Assert.Equal(9, HistoryCodec.LevelOf(HistoryCodec.Write(history)));
+    }
+
+    [Fact]
     public void Status_PrintsWhatItWaitsFor()
     {
         var status = new WorkflowStatus(WorkflowPhase.Running, null, ["delay", "effect Ship"], null, false, "a", null, null);

@@ -65,7 +65,7 @@ public sealed class DikeExceptionTests
             .Append(nameof(PermanentEffectException)) // An effect throws it to Dike, so it has no outcome or command id.
             .Append(nameof(RetryEffectException))
             .Concat(["WorkflowCancelledException", "WorkflowFailedException", "WorkflowStepException"]) // These tell of a workflow, not of a call.
-            .Concat(["DikeWorkflowTimeoutException", "DikeWorkflowFailException"])
+            .Concat(["DikeWorkflowTimeoutException", "DikeWorkflowFailException", "DikeWorkflowRefusedException"])
             .Order(StringComparer.Ordinal));
 
     [Fact]

@@ -27,6 +27,9 @@ internal sealed record CommandOutput(
             ? None
             : Collect(context, context.IsForgotten && scope == StateScope.Key, at, firstTimer);
 
+    /// <summary>What a command that deletes its key would leave if the key stayed.</summary>
+    public static CommandOutput WithoutDeletion(CommandContext context, in Occasion at) => Collect(context, dropsTimers: false, at, firstTimer: 0);
+
     /// <summary>Reads what <see cref="Write"/> wrote.</summary>
     /// <exception cref="InvalidFrameException">The bytes are no output.</exception>
     public static CommandOutput Read(ref WireReader reader, ImmutableArray<string> forgotten)
@@ -152,6 +155,11 @@ internal sealed record CommandOutput(
             case WorkKind.Erasure:
                 OutboxRules.CancelEffects(item, table.Outbox, table.Type.Contract.Scope);
                 ErasureRules.Commit(item, table);
+                if (draft.DroppedWork is [_, ..] dropped)
+                {
+                    table.ErasureWarnings.Add($"An erasure has dropped {string.Join(", ", dropped)}. Check whether that work needs a refund.");
+                }
+
                 break;
             case WorkKind.EffectStop:
                 OutboxRules.StopEffect(item, table.Outbox, table.Type.Contract.Scope);

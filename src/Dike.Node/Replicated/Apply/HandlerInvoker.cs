@@ -22,6 +22,7 @@ internal sealed class HandlerInvoker
     private readonly SubclassGuard _subclasses;
     private readonly ResultValues _values = new();
     private readonly Func<string, bool> _hasPendingWork;
+    private readonly Func<string, bool> _delaysExpiry;
 
     // The first slot of each level at which a command has asked for its context. A rollback must run that command under the same rules.
     private readonly List<(Slot First, int Level)> _levels = [];
@@ -32,6 +33,10 @@ internal sealed class HandlerInvoker
     private CommandId _commandId;
     private Occasion _at;
     private HeldCommand? _held;
+
+    // Set while a handler runs.
+    private object? _machine;
+    private uint _method;
 
     // Set while the command or query of a StepRunner runs. No rollback runs it again, and a query is replicated code then.
     private bool _isStep;
@@ -51,9 +56,11 @@ internal sealed class HandlerInvoker
         _subclasses = new SubclassGuard(_type);
         _makeContext = MakeContext;
         _hasPendingWork = key => _tables.Timers.Of(key).Any() || _tables.Outbox.OwnedBy(key).Length > 0;
+        Owed = new OwedWork(applier);
+        _delaysExpiry = Owed.DelaysExpiry;
         _scratch = new MachineCallScratch(_type.Contract.HasPackables)
         {
-            RefusesErasure = () => erasure.Refuses(_key, _at.Header),
+            CheckDeletion = CheckDeletion,
             OwnSettings = () => _isStep ? _stepSettings : applier.OwnSettings?.Invoke(),
             FindHeldOutcomes = key => _isStep ? [] : HeldOutcomes.Of(key, applier),
         };
@@ -61,6 +68,8 @@ internal sealed class HandlerInvoker
     }
 
     public GroupTickets Tickets { get; }
+
+    public OwedWork Owed { get; }
 
     /// <summary>The key of the command that is under way.</summary>
     public string Key => _key;
@@ -260,7 +269,18 @@ internal sealed class HandlerInvoker
         Handover = Handover,
         WasErased = _type.HasWorkflow && _erasure.WasErased(_key),
         HasPendingWork = _hasPendingWork,
+        DelaysExpiry = _delaysExpiry,
     };
+
+    private void CheckDeletion(CommandContext context)
+    {
+        if (context is { IsErased: true, DropsWork: false } && _erasure.Refuses(_key, _at.Header))
+        {
+            throw ErasureGuard.Unsettled();
+        }
+
+        Owed.Check(_machine, _method, context, _at);
+    }
 
     /// <summary>A workflow that hears of a refusal needs timers to compensate and to fail, also if the limit was the cause.</summary>
     private int TimersLeft() => _held is OutboxItem { Refusals: not null } ? int.MaxValue : Math.Max(0, _at.Header.MaxTimers - _tables.Timers.Count);
@@ -325,15 +345,17 @@ internal sealed class HandlerInvoker
             var call = new MachineCall(method, arguments, _scratch);
             DeferralScope.Enter(slot.Value, _commandId);
             _scratch.IsAsked = _held is OutboxItem { Ask: not null } && _held.Method == method;
+            _machine = machine;
+            _method = method;
             _type.Invoke(machine, ref call);
         }
         catch (OutboxNotActiveException)
         {
             return new CommandOutcome(StoredResult.TooEarly(slot));
         }
-        catch (ErasureRefusedException)
+        catch (DeletionRefusedException refusal)
         {
-            return new CommandOutcome(ErasureGuard.Unsettled(slot));
+            return new CommandOutcome(StoredResult.Rejected(slot, refusal.Code, refusal.Message));
         }
         catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
         {
@@ -347,6 +369,7 @@ internal sealed class HandlerInvoker
         finally
         {
             _scratch.IsAsked = false;
+            _machine = null;
             _lines = _scratch.Lines;
             DeferralScope.Leave();
         }

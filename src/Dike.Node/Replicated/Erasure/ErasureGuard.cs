@@ -11,8 +11,7 @@ internal sealed class ErasureGuard(RecordTable table, string ring)
     public static StoredResult LateMessage(Slot slot) =>
         StoredResult.Rejected(slot, ErasureCodes.Erased, "This key was erased. Only a client's command can create it again.");
 
-    public static StoredResult Unsettled(Slot slot) => StoredResult.Rejected(
-        slot,
+    public static DeletionRefusedException Unsettled() => new(
         ErasureCodes.DeadLetters,
         "This key was not erased, because that would delete messages or results that it has rejected. "
         + "Retry or discard these dead letters first; see 'dike outbox list --dead-letters'.");

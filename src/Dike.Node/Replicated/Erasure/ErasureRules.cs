@@ -4,7 +4,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>What <see cref="CommandContext.Erase"/> removes besides the state, timers, effects and waits for replies.</summary>
+/// <summary>What <see cref="CommandContext.Erase()"/> removes besides the state, timers, effects and waits for replies.</summary>
 internal static class ErasureRules
 {
     private const int MostNamed = 20;

@@ -24,12 +24,17 @@ internal sealed class KeyExpiry
     private static readonly byte[] Final = [1];
 
     private readonly Applier _applier;
+    private readonly OwedWork _owed;
     private readonly MachineCallScratch _scratch;
 
     private KeyExpiry(Applier applier, uint method)
     {
         _applier = applier;
-        _scratch = new MachineCallScratch(applier.Contract.HasPackables);
+        _owed = new OwedWork(applier);
+        _scratch = new MachineCallScratch(applier.Contract.HasPackables)
+        {
+            CheckDeletion = context => _owed.Check(machine: null, method, context, default),
+        };
         Method = method;
     }
 
@@ -79,12 +84,13 @@ internal sealed class KeyExpiry
         return keys.Length > MostPerScan ? null : keys.Distinct(StringComparer.Ordinal).Count(key => IsGone(key, time));
     }
 
-    /// <summary>Until when a due expiry timer is put off because its key waits for work or a late timer, or null if it runs now.</summary>
+    /// <summary>Until when a due expiry timer is put off because its key waits for work or a timer, or null if it runs now.</summary>
     public long? FindPostponement(string key, long time)
     {
-        OutboxItem? awaited = FindAwaited(key);
+        OutboxItem? awaited = _owed.FindAwaitedItem(key);
         long? lateDue = FindLateTimer(key, time);
-        if ((awaited is null && lateDue is null) || _applier.States.Find(key, caches: false) is not { } machine)
+        long? owedDue = _owed.FindAwaitedTimer(key)?.Id.Due;
+        if ((awaited is null && lateDue is null && owedDue is null) || _applier.States.Find(key, caches: false) is not { } machine)
         {
             return null;
         }
@@ -98,22 +104,12 @@ internal sealed class KeyExpiry
         if (awaited is null)
         {
             // The expiry timer was set before the key's last use, so it can come before a timer that was due while the key lived.
-            return lateDue <= deadline ? lateDue : null;
+            return lateDue <= deadline ? lateDue : owedDue;
         }
 
         // Work that has waited for long is looked at less often, because an outage may hold up many keys.
         return time + Math.Clamp(time - awaited.Since, ShortestWaitTicks, LongestWaitTicks);
     }
-
-    /// <summary>The key's oldest effect, wait or result that is under way, or its oldest failed timer; or null.</summary>
-    /// <remarks>Effects without a result command count too, because builds of one revision may differ in an effect's options.</remarks>
-    private OutboxItem? FindAwaited(string key) => _applier.Tables.Level >= FeatureLevels.PatientExpiry
-        ? Array.Find(_applier.Outbox.OwnedBy(key), IsAwaited)
-        : null;
-
-    /// <summary>An expiry would delete a failed timer. A failed expiry does not count, because it must run again.</summary>
-    private bool IsAwaited(OutboxItem item) =>
-        item.Kind == WorkKind.FailedTimer ? _applier.Outbox.KeepsTimers && item.Method != Method : item is { IsOrphan: false, Failure: null };
 
     /// <summary>When the first of the key's own timers was due, if that has passed; or null.</summary>
     private long? FindLateTimer(string key, long time) => _applier.Tables.Level >= FeatureLevels.PromptExpiry
@@ -136,7 +132,7 @@ internal sealed class KeyExpiry
         hasCommand = false;
 
         // A transaction has found a locked key alive, and may renew it.
-        if (!HasDueTimer(key, time) || _applier.Transactions.IsLocked(key) || FindAwaited(key) is not null
+        if (!HasDueTimer(key, time) || _applier.Transactions.IsLocked(key) || _owed.DelaysExpiry(key)
             || _applier.States.Find(key, caches: false) is not { } found)
         {
             return false;

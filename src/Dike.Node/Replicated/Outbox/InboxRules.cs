@@ -5,13 +5,16 @@ namespace Dike.Node.Replicated;
 /// <summary>Applies a <see cref="LogEntryKind.Receive"/> entry. A refused item becomes a dead letter, because no caller hears of it.</summary>
 internal static class InboxRules
 {
+    private const string KeyDeleted =
+        "key-deleted: The key was deleted before this result could run, so no retry can run it. Act on it yourself, and discard the dead letter.";
+
     public static void Receive(in LogEntry entry, in SystemContext context)
     {
         Applier applier = context.Applier;
         OutboxTable table = applier.Outbox;
         ExpiryRules.Expire(entry.Key, entry.Holder, context);
-        if (applier.IsClosed || applier.Transactions.IsLocked(entry.Key) || table.Take(entry.Key) is not { IsOrphan: false } item
-            || SetsAside(item, applier))
+        if (applier.IsClosed || applier.Transactions.IsLocked(entry.Key) || table.Take(entry.Key) is not { } item
+            || SetsAsideOrphan(item, entry.Holder, context) || SetsAside(item, applier))
         {
             applier.Chain.Advance(context.At.Slot, entry.Kind, 0);
             return;
@@ -57,10 +60,29 @@ internal static class InboxRules
         {
             string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
             table.AddDeadLetter(item, reason);
-            if (isHolder)
-            {
-                context.Outputs.FailedWork.Add(new($"{applier.Contract.Name}.{applier.Contract.Find(item.Method)?.Name}", item.Key, reason));
-            }
+            Report(item, reason, isHolder, context);
+        }
+    }
+
+    /// <summary>A result must not reach a state that did not start its effect. It may be the only trace of a payment, so it stays.</summary>
+    private static bool SetsAsideOrphan(OutboxItem item, Holder holder, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        if (item.IsOrphan && applier.Tables.Level >= FeatureLevels.OwedWork)
+        {
+            applier.Outbox.AddDeadLetter(item, KeyDeleted);
+            Report(item, KeyDeleted, applier.Holds(holder), context);
+        }
+
+        return item.IsOrphan;
+    }
+
+    private static void Report(OutboxItem letter, string reason, bool isHolder, in SystemContext context)
+    {
+        if (isHolder)
+        {
+            MachineContract machine = context.Applier.Contract;
+            context.Outputs.FailedWork.Add(new($"{machine.Name}.{machine.Find(letter.Method)?.Name}", letter.Key, reason));
         }
     }
 

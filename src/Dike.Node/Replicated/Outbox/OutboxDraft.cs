@@ -9,6 +9,9 @@ namespace Dike.Node.Replicated;
 /// <param name="IsOwn">Whether the method is of the group's own machine, so that all replicas must have the same arguments. Not stored.</param>
 internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signature, bool IsOwn = false)
 {
+    /// <summary>Of an erasure, the <see cref="CommandContext.DroppedWork"/>. Not stored.</summary>
+    public string[]? DroppedWork { get; init; }
+
     public static OutboxDraft Of(CommandRequest request, CommandContext context, bool isForgotten, IdSecret? origin = null)
     {
         Signature? signature = request.Kind == RequestKind.Message ? Signature.Of(request.Machine!, request.Method) : null;
@@ -29,7 +32,10 @@ internal readonly record struct OutboxDraft(OutboxItem Item, Signature? Signatur
             Origin = context.CommandId,
             IdOrigin = origin,
         };
-        return new OutboxDraft(item, signature, request.Machine?.Name == context.Kind);
+        return new OutboxDraft(item, signature, request.Machine?.Name == context.Kind)
+        {
+            DroppedWork = kind == WorkKind.Erasure ? context.DroppedWork : null,
+        };
     }
 
     /// <summary>A dead letter that the key leaves itself. A retry runs it as a message from that key.</summary>

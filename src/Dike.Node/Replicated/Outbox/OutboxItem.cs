@@ -37,7 +37,7 @@ internal sealed record OutboxItem(WorkKind Kind, string Key, uint Method, ReadOn
     /// <summary>The log time at which a <see cref="WorkKind.ParkedEvent"/> was published.</summary>
     public long Time { get; init; }
 
-    /// <summary>Whether the key was forgotten since it started this effect, so that the result is dropped.</summary>
+    /// <summary>Whether the key was forgotten since it started this effect, so that the result must not run.</summary>
     public bool IsOrphan { get; init; }
 
     /// <summary>How far its key has stopped this effect, or this call of a workflow. Needs <see cref="FeatureLevels.StoppedEffects"/>.</summary>

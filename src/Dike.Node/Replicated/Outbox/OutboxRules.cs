@@ -49,10 +49,12 @@ internal static class OutboxRules
             table.Cancelled?.Add(item.Sequence);
         }
 
-        bool Matches(OutboxItem item) =>
-            item is { Kind: WorkKind.Effect or WorkKind.Wait } or { Kind: WorkKind.Result, Failure: null }
-            && (isAll || item.EffectId == request.EffectId);
+        bool Matches(OutboxItem item) => IsCancelledBy(request, item);
     }
+
+    public static bool IsCancelledBy(OutboxItem request, OutboxItem item) =>
+        item is { Kind: WorkKind.Effect or WorkKind.Wait } or { Kind: WorkKind.Result, Failure: null }
+        && (request.EffectId == Guid.Empty || item.EffectId == request.EffectId);
 
     /// <summary>Marks an effect, so that no leader begins another attempt. A dead letter is marked too, or its retry would begin one.</summary>
     public static void StopEffect(OutboxItem request, OutboxTable table, StateScope scope)

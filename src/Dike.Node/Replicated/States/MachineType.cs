@@ -152,6 +152,9 @@ internal abstract class MachineType
     /// <summary>The feature level that a state from a backup needs, in this build's layout. Only a workflow's history needs one.</summary>
     public virtual int LevelOf(ReadOnlySpan<byte> state) => FeatureLevels.Initial;
 
+    /// <summary>Names what a command's deletion of its key would drop of the workflow, or null.</summary>
+    public virtual string? FindOwedByWorkflow(object machine, CommandContext context) => null;
+
     /// <summary>See <see cref="IStateMachine{TSelf}.ReadUniqueMembers"/>. Null for a key without a machine.</summary>
     public virtual object?[]? ReadUniqueMembers(object? machine) => null;
 
@@ -337,6 +340,9 @@ internal sealed class MachineType<T> : MachineType
     }
 
     public override bool HasOverdueSignal(object machine, long time) => _workflow?.HasOverdueSignal((T)machine, time) == true;
+
+    public override string? FindOwedByWorkflow(object machine, CommandContext context) =>
+        _workflow is null ? null : WorkflowLifetime<T>.FindOwed(_workflow, (T)machine, context);
 
     public override int LevelOf(ReadOnlySpan<byte> state)
     {

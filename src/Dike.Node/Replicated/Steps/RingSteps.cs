@@ -89,6 +89,7 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         }
 
         var output = CommandOutput.Of(context, _type.Contract.Scope, _at, _timersSet);
+        runner.Handler.Owed.NoteUncommitted(applier.Transactions.PlaceOf(entry.Key), output);
         _timersSet += context?.Timers.Count ?? 0;
         foreach ((CommandId answered, _) in output.Answers)
         {
@@ -149,6 +150,11 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         IsWriting = false;
         _log?.Clear();
         _gainers = null;
+        foreach (string place in _places.Keys)
+        {
+            runner.Handler.Owed.DropUncommitted(place);
+        }
+
         _places.Clear();
         _undos.Clear();
         _saved.ResetWrittenCount();

@@ -80,12 +80,17 @@ internal static class TimerRules
             IdOrigin = timer.OriginOfRun(),
         };
 
-    /// <summary>A rejection is the machine's own decision, so only an exception leaves a dead letter.</summary>
+    private static bool IsRefusedDeletion(StoredResult result, Applier applier) =>
+        result is { Status: CallStatus.Rejected, Code: ErasureCodes.OwedWork or ErasureCodes.DeadLetters }
+        && applier.Tables.Level >= FeatureLevels.OwedWork;
+
+    /// <summary>A rejection is the machine's own decision, so only an exception or a refused deletion leaves a dead letter.</summary>
     private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)
     {
         Applier applier = context.Applier;
         string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}";
-        bool isKept = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
+        bool isKept = (result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background)
+            || IsRefusedDeletion(result, applier);
         bool merges = isKept && Repeats(timer, applier) && FailedTimerRules.Merges(timer, applier.Outbox);
         if (isKept && !merges)
         {

@@ -91,6 +91,11 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
 
         _pending.ForEach(static pending => pending.Log.Undo());
         runner.Handler.Tickets.Promised.Clear();
+        foreach (TransactionStep step in steps)
+        {
+            runner.Handler.Owed.DropUncommitted(step.Key);
+        }
+
         if (refusal is null)
         {
             effects = new TransactionEffects([.. _changes.Values], _output)
@@ -238,6 +243,7 @@ internal sealed class PartRunner(Applier applier, CommandRunner runner)
         _changes[place] = new KeyChange(place, isForgotten ? null : machine, state.ToArray()) { Pending = isForgotten ? null : pending };
         var output = CommandOutput.Of(context, applier.Contract.Scope, _at, _timersSet);
         _output = _output.Then(output, applier.Timers.Calls);
+        runner.Handler.Owed.NoteUncommitted(key, output);
         _timersSet += context?.Timers.Count ?? 0;
         foreach ((CommandId answered, _) in output.Answers)
         {

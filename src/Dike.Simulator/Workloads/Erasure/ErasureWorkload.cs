@@ -4,7 +4,7 @@ namespace Dike.Testing.Workloads;
 
 /// <summary>
 /// Keys come and are erased while an operator purges. No disk may hold one after a purge, no late request may bring one back, and the other
-/// keys must lose nothing.
+/// keys must lose nothing. No deletion may drop a timer unless it says so.
 /// </summary>
 internal sealed class ErasureWorkload(int seed) : Workload(seed)
 {
@@ -32,11 +32,21 @@ internal sealed class ErasureWorkload(int seed) : Workload(seed)
         await TransactAsync(run, $"visit {key}", tx => (tx.Patient(other).Note(other), tx.Patient(key).Note(key))).ConfigureAwait(true);
         await PauseAsync(run, 100 * _keys).ConfigureAwait(true);
         int fate = run.Random.Next(3);
-        if (fate == 1)
+        if (fate == 0)
+        {
+            await RequireOwedAsync(run, key, () => run.Client.Patient(key).SlipAsync()).ConfigureAwait(true);
+            await RequireOwedAsync(run, key, () => run.Client.TransactAsync(tx =>
+            {
+                tx.Patient(other).Inherit();
+                tx.Patient($"twin of {key}").Note("");
+                tx.Patient($"twin of {key}").Slip();
+            })).ConfigureAwait(true);
+        }
+        else if (fate == 1)
         {
             await RetryAsync(run, _ => UnlessErasedAsync(run.Client.Patient(key, Once("leave")).LeaveAsync(Heir))).ConfigureAwait(true);
         }
-        else if (fate == 2)
+        else
         {
             await TransactAsync(run, $"leave {key}", tx => (tx.Patient(other).Note(other), tx.Patient(key).Leave(Heir))).ConfigureAwait(true);
         }
@@ -102,6 +112,23 @@ internal sealed class ErasureWorkload(int seed) : Workload(seed)
         {
             return default;
         }
+    }
+
+    private static async Task RequireOwedAsync(SimulationContext run, string key, Func<Task> delete)
+    {
+        bool isRejected = await RetryAsync(run, async _ =>
+        {
+            try
+            {
+                await delete().ConfigureAwait(true);
+                return false;
+            }
+            catch (CommandRejectedException refusal) when (refusal.RejectionCode == ErasureCodes.OwedWork)
+            {
+                return true;
+            }
+        }).ConfigureAwait(true);
+        run.Require(isRejected, $"A deletion has dropped a timer of {key}, or of its twin.");
     }
 
     private static async Task<int> CoinsAsync(SimulationContext run, string key) =>

@@ -41,9 +41,13 @@ internal sealed partial class Patient
     public string Leave(string heir, CommandContext context)
     {
         context.Send<Patient>(heir).Inherit();
-        context.Erase();
+        context.Erase(dropWork: true);
         return _note;
     }
+
+    /// <summary>The timer of a note rejects it.</summary>
+    [Command]
+    public void Slip(CommandContext context) => context.Forget();
 
     [Query]
     public (string Note, int Coins) Read() => (_note, _coins);

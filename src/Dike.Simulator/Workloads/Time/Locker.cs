@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Testing.Workloads;
 
 /// <summary>Holds coins until it expires, and then sends them to the office. It also tells the office of each broken promise that it sees.</summary>
@@ -16,7 +18,9 @@ internal sealed partial class Locker
     private int _alarm;
     private int _coins;
 
-    /// <summary>Adds a coin, and moves the alarm. About half of the alarms are due after the key's period.</summary>
+    private bool HasSchedule => _alarm % 3 == 0;
+
+    /// <summary>Adds a coin, and moves the alarm. About half of the alarms are due after the key's period, and a third are schedules.</summary>
     [Command]
     public void Put(int entry, CommandContext context)
     {
@@ -25,8 +29,16 @@ internal sealed partial class Locker
         context.Send<Locker>(Office).Note(0, context.NewGuid(), "");
         context.Cancel(this).Ring(_alarm * 1.00m);
         _alarm = entry;
-        _alarmAt = context.Time + TimeSpan.FromMilliseconds(entry * 37 % 800);
-        context.At(this, _alarmAt.Value).Ring(entry);
+        var delay = TimeSpan.FromMilliseconds(1 + (entry * 37 % 800));
+        _alarmAt = context.Time + delay;
+        if (HasSchedule)
+        {
+            context.Every(this, delay, perArguments: true).Ring(entry);
+        }
+        else
+        {
+            context.At(this, _alarmAt.Value).Ring(entry);
+        }
     }
 
     [Command]
@@ -52,6 +64,7 @@ internal sealed partial class Locker
         Require(alarm == _alarm, "has run a cancelled timer", context);
         Require(alarm != _alarm || context.DueAt == _alarmAt, "has run a timer with another due time", context);
         _alarmAt = null;
+        context.Cancel(this).Ring(alarm);
     }
 
     [Command(Internal = true)]
@@ -77,7 +90,7 @@ internal sealed partial class Locker
         }
 
         Require(context.Time >= _usedAt + Period, "has expired early", context);
-        Require(!HasEarlyAlarm(), "has lost a timer that was due while it lived", context);
+        Require(!IsKeptByAlarm(context), "has lost a timer", context);
         context.Send<Locker>(Office).Note(_coins, context.NewGuid(), "");
         return Reply.Done;
     }
@@ -93,11 +106,12 @@ internal sealed partial class Locker
         }
     }
 
-    private bool HasEarlyAlarm() => _alarmAt <= _usedAt + Period;
+    private bool IsKeptByAlarm(CommandContext context) =>
+        _alarmAt <= _usedAt + Period || (_alarmAt is not null && !HasSchedule && context.Level >= FeatureLevels.OwedWork);
 
     private void Use(CommandContext context)
     {
-        Require(_usedAt is null || context.Time < _usedAt + Period || HasEarlyAlarm(), "was revived", context);
+        Require(_usedAt is null || context.Time < _usedAt + Period || IsKeptByAlarm(context), "was revived", context);
         Require($"{-1.5m}" == "-1.5", "has formatted a number in the culture of its host", context);
         _usedAt = context.Time;
     }

@@ -25,7 +25,7 @@ internal sealed partial class Cabin
     private string _berth = "";
 
     [Workflow]
-    private static async WorkflowTask Book(string berth, bool waitsBefore, bool waitsAfter, WorkflowContext<Cabin> flow)
+    private static async WorkflowTask Book(string berth, bool waitsBefore, bool waitsAfter, bool isOptional, WorkflowContext<Cabin> flow)
     {
         await flow.Ask<Purser>(flow.Key).Add(Price);
         bool isBooked = false;
@@ -39,7 +39,7 @@ internal sealed partial class Cabin
             flow.State = berth;
             if (waitsAfter)
             {
-                await flow.Delay(TimeSpan.FromMilliseconds(100));
+                await PauseAsync(isOptional, flow);
             }
 
             isBooked = true;
@@ -50,6 +50,19 @@ internal sealed partial class Cabin
             {
                 await flow.Ask<Purser>(flow.Key).Add(-Price);
             }
+        }
+    }
+
+    /// <summary>The <c>catch</c> of an optional step must not take the refusal of the berth.</summary>
+    private static async WorkflowTask PauseAsync(bool isOptional, WorkflowContext<Cabin> flow)
+    {
+        try
+        {
+            await flow.Delay(TimeSpan.FromMilliseconds(100));
+        }
+        catch (WorkflowStepException) when (isOptional)
+        {
+            flow.Progress = "no pause";
         }
     }
 }

@@ -1,3 +1,4 @@
+using Dike.Wire;
 using Dike.Workflows;
 
 namespace Dike.Testing.Workloads;
@@ -14,9 +15,12 @@ internal sealed class Steward
     public async Task BookAsync(SimulationContext run)
     {
         int number = _cabins++;
+
+        // At an older level, a refusal is the failure of a step.
+        bool isOptional = run.Cluster.Nodes.All(node => node.Runtime?.Parts.Local.Features.Active >= FeatureLevels.OwedWork);
         try
         {
-            await run.Client.Cabin(KeyOf(number)).StartBookAsync(BerthOf(number), run.Random.Next(2) == 0, run.Random.Next(2) == 0)
+            await run.Client.Cabin(KeyOf(number)).StartBookAsync(BerthOf(number), run.Random.Next(2) == 0, run.Random.Next(2) == 0, isOptional)
                 .ConfigureAwait(true);
         }
         catch (DikeException error) when (error is not CommandFailedException)

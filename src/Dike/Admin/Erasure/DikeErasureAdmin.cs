@@ -6,7 +6,7 @@ namespace Dike;
 public static class DikeErasureAdmin
 {
     /// <summary>
-    /// Returns once no node's files hold what <see cref="CommandContext.Erase"/> has removed before this call. Every node rewrites its files,
+    /// Returns once no node's files hold what <see cref="CommandContext.Erase()"/> has removed before this call. Every node rewrites its files,
     /// and deletes the damaged ones that it has set aside. Commands continue meanwhile. It is safe to call again.
     /// </summary>
     /// <param name="admin">The cluster.</param>

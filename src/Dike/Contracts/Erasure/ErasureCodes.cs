@@ -1,6 +1,6 @@
 namespace Dike;
 
-/// <summary>The rejection codes about erasure. Stored results and histories keep them.</summary>
+/// <summary>The rejection codes about deletions. Stored results and histories keep them.</summary>
 internal static class ErasureCodes
 {
     /// <summary>A message, request or signal would have created a key that was erased.</summary>
@@ -8,4 +8,7 @@ internal static class ErasureCodes
 
     /// <summary>An erasure would have deleted what its key has rejected.</summary>
     public const string DeadLetters = "dead-letters";
+
+    /// <summary>A deletion would have dropped work that its key owes.</summary>
+    public const string OwedWork = "owed-work";
 }

@@ -135,6 +135,7 @@ internal static class HistoryCodec
     /// <summary>The feature level from which nodes can read these bytes.</summary>
     public static int LevelOf(ImmutableArray<byte> bytes) => bytes switch
     {
+        [>= FormatWithRules and <= FormatWithRefusals, ..] when ReadHead(bytes.AsSpan()).Rules >= WorkflowRules.OwnRefusals => FeatureLevels.OwedWork,
         [FormatWithRefusals, ..] => FeatureLevels.HeardRefusals,
         [FormatWithStarts, ..] or [FormatWithRules, >= (byte)WorkflowRules.YieldingLosers, ..] => FeatureLevels.KeptSignals,
         [FormatWithRules, ..] => FeatureLevels.KeyedIds,

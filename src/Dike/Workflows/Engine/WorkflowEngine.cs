@@ -47,7 +47,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
         if (context.WasErased)
         {
             calls.AnswerParent(context, caller, new AskResult(step, AskOutcome.Rejected, WorkflowCodes.Forgotten, "Its key was erased."), null);
-            context.Forget();
+            context.Forget(dropWork: true);
             return Reply.Done;
         }
 
@@ -125,7 +125,7 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
     {
         if (context.WasErased)
         {
-            context.Forget();
+            context.Forget(dropWork: true);
             return Reply.Done;
         }
 
@@ -342,7 +342,11 @@ public sealed partial class WorkflowEngine<T>(WorkflowCatalog catalog, WorkflowC
     }
 
     private WorkflowRecovery<T> RecoveryOf(T machine, CommandContext context) =>
-        new(this, machine, context.Key, context.HasScopes) { MayRaiseLimit = context.HasScopes && context.Level >= FeatureLevels.HeardRefusals };
+        new(this, machine, context.Key, context.HasScopes)
+        {
+            MayRaiseLimit = context.HasScopes && context.Level >= FeatureLevels.HeardRefusals,
+            KeepsOwedWork = context.Level >= FeatureLevels.OwedWork,
+        };
 
     private WorkflowInstance<T> Open(T machine, CommandContext context) => new(this, machine, context, Code.Read(machine));
 

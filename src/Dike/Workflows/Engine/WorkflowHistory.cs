@@ -83,6 +83,15 @@ internal sealed class WorkflowHistory
         Events.Add(new StoredEvent(time, step, "", value, IsUnread: false));
     }
 
+    /// <summary>Call it before a refusal is written. A round that has had one must replay it as the exception that its code has caught.</summary>
+    public void AdoptOwnRefusals()
+    {
+        if (Rules == WorkflowRules.YieldingLosers && !Events.Exists(one => one.Refusal is { Kind: not RefusalKind.Deadlock }))
+        {
+            Rules = WorkflowRules.OwnRefusals;
+        }
+    }
+
     /// <summary>Takes back the failures that have ended the workflow. The steps keep their ids, which services use to spot a repeat.</summary>
     public WorkflowHistory ReopenCauses()
     {

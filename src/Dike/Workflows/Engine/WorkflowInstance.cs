@@ -31,6 +31,8 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
 
     private bool UsesCheckedBlocks => context.Level >= FeatureLevels.CheckedBlocks;
 
+    private bool KeepsOwedWork => context.Level >= FeatureLevels.OwedWork;
+
     private long Now => context.Time.UtcTicks;
 
     private StepActions<T> Actions => field ??= new(engine.Calls, machine, context, history, HasScopes);
@@ -275,6 +277,11 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
     private void Run(WorkflowMethod<T> method)
     {
         history.CanRecordPatches = HasScopes;
+        if (context.Refusals is not null && KeepsOwedWork)
+        {
+            history.AdoptOwnRefusals();
+        }
+
         var live = new LiveCommand(context, _storedEvents, IsFirstRun: history.Pin.Length == 0, Updates);
         RefusedRun<T>? refused = context.Refusals is { } refusals ? new(engine, machine, history, live, refusals) : null;
         refused?.RefuseAssignments(method);
@@ -339,7 +346,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
             return;
         }
 
-        if (WorkflowFailure.Of(replay, UsesCheckedBlocks) is { } failure)
+        if (WorkflowFailure.Of(replay, KeepsOwedWork, UsesCheckedBlocks) is { } failure)
         {
             failure.Causes.ForEach(step => step.IsCause = true);
             history.Open = failure.Open;
@@ -392,6 +399,7 @@ internal sealed class WorkflowInstance<T>(WorkflowEngine<T> engine, T machine, C
         }
         else if (replay.Root.HasEnded)
         {
+            // From level 9, only a class without a state gets here.
             if (replay.Refusals.Standing is { } caught)
             {
                 history.Error = $"Dike has refused and rolled back its state ({caught.Code}). The workflow has caught that, and has continued.";

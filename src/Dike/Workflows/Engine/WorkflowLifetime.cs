@@ -1,4 +1,5 @@
 using Dike.Compatibility;
+using Dike.Wire;
 
 namespace Dike.Workflows;
 
@@ -6,11 +7,34 @@ namespace Dike.Workflows;
 internal static class WorkflowLifetime<T>
     where T : class, IStateMachine<T>
 {
+    private const long ShortestWaitTicks = TimeSpan.TicksPerSecond;
+    private const long LongestWaitTicks = TimeSpan.TicksPerHour;
+
     private static bool HasOwnCommands => T.Contract.Methods.Any(method =>
         method is { IsQuery: false, IsEffect: false, IsProcedure: false }
         && !method.Name.StartsWith(GeneratedCommands.WorkflowPrefix, StringComparison.Ordinal));
 
-    /// <summary>Follows a command that has forgotten or erased the key. The parent and the children would wait for its instance for ever.</summary>
+    /// <summary>Names what a command's deletion of its key would drop of the workflow, or null.</summary>
+    /// <exception cref="InvalidOperationException">As for <see cref="FollowForget"/>, which comes too late to roll back the fields.</exception>
+    public static string? FindOwed(WorkflowEngine<T> engine, T machine, CommandContext context)
+    {
+        WorkflowHistory history = engine.Code.Read(machine);
+        if (history.Phase is not (WorkflowPhase.Running or WorkflowPhase.Failed))
+        {
+            // Forget leaves them as dead letters.
+            bool hasSignals = context.HasLeftSignals || history.Events.Exists(one => one.IsUnread);
+            return context.IsErased && hasSignals ? "signals that its workflow has not read" : null;
+        }
+
+        if (context.DropsWork)
+        {
+            RefuseStartedStep(context);
+        }
+
+        return history.Phase == WorkflowPhase.Running ? "its running workflow" : "its failed workflow";
+    }
+
+    /// <summary>Follows a deletion that drops early signals or an instance, whose callers, parent and children would wait for ever.</summary>
     /// <exception cref="InvalidOperationException">The same command has started a step, whose outcome would find no instance.</exception>
     public static void FollowForget(WorkflowEngine<T> engine, T machine, CommandContext context)
     {
@@ -19,12 +43,7 @@ internal static class WorkflowLifetime<T>
             return;
         }
 
-        if (context.HasStartedWorkflowStep)
-        {
-            throw new InvalidOperationException(
-                "A command cannot both forget its key and start a step of its workflow. Forget the key, and send it the start as a message.");
-        }
-
+        RefuseStartedStep(context);
         new UpdateCallers(engine.Catalog, machine, context, history).EndRound(WorkflowPhase.Completed);
         if (context.KeepsSignals && !context.IsErased)
         {
@@ -49,7 +68,7 @@ internal static class WorkflowLifetime<T>
         if (instance is { HasScopes: true, History: { Phase: WorkflowPhase.NotStarted, Events.Count: 0 } }
             && (context.WasErased || !HasOwnCommands || IsUnused(engine, machine, context)))
         {
-            context.Forget();
+            context.Forget(dropWork: true);
         }
 
         return Reply.Done;
@@ -81,6 +100,15 @@ internal static class WorkflowLifetime<T>
         return step == WorkflowCatalog.RetentionStep ? Reply.Reject("not-ended", "This key has no workflow that has ended.") : Reply.Done;
     }
 
+    private static void RefuseStartedStep(CommandContext context)
+    {
+        if (context.HasStartedWorkflowStep)
+        {
+            throw new InvalidOperationException(
+                "A command cannot both forget its key and start a step of its workflow. Forget the key, and send it the start as a message.");
+        }
+    }
+
     /// <summary>Whether the class's own commands have left nothing on a key without an instance. A key that one of them must create stays.</summary>
     private static bool IsUnused(WorkflowEngine<T> engine, T machine, CommandContext context)
     {
@@ -106,6 +134,13 @@ internal static class WorkflowLifetime<T>
         }
 
         long left = history.ChangedAt + time.Ticks - context.Time.UtcTicks;
+
+        // A rollback repeats only commands that have kept their key. The longer work has delayed the expiry, the less often it is looked at.
+        if (left <= 0 && context.Level >= FeatureLevels.OwedWork && context.DelaysExpiry?.Invoke(context.Key) != false)
+        {
+            left = Math.Clamp(-left, ShortestWaitTicks, LongestWaitTicks);
+        }
+
         if (left > 0)
         {
             engine.Calls.Timer(context.After(machine, TimeSpan.FromTicks(left)), WorkflowCatalog.ExpiryStep);

@@ -7,6 +7,9 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
     /// <summary>False in a command below <see cref="Wire.FeatureLevels.HeardRefusals"/>.</summary>
     public bool MayRaiseLimit { get; init; } = true;
 
+    /// <summary>False in a command below <see cref="Wire.FeatureLevels.OwedWork"/>.</summary>
+    public bool KeepsOwedWork { get; init; } = true;
+
     private WorkflowHistory History => field ??= engine.Code.Read(machine);
 
     private IEnumerable<WorkflowMethod<T>> Methods => engine.Code.Claiming(History, hasScopes).Prepend(engine.Code.Current).Distinct();
@@ -25,7 +28,7 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
 
         if (hasScopes && FindUnwinding() is { Replay: var replay })
         {
-            return WorkflowFailure.Of(replay)?.Open ?? OpenWork.Method;
+            return WorkflowFailure.Of(replay, KeepsOwedWork)?.Open ?? OpenWork.Method;
         }
 
         return FindNamedCompensation() is null ? OpenWork.None : OpenWork.Compensation;
@@ -155,7 +158,7 @@ internal sealed class WorkflowRecovery<T>(WorkflowEngine<T> engine, T machine, s
         }
 
         // Compensation that runs again is progress, even if the method's own failure stays.
-        return WorkflowFailure.Of(trial) is not { } failure
+        return WorkflowFailure.Of(trial, KeepsOwedWork) is not { } failure
             || (reopens && failure.Open != OpenWork.Compensation && FindOpenWork() == OpenWork.Compensation);
     }
 }

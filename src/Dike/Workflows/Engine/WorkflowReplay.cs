@@ -112,7 +112,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
 
     /// <summary>Whether an exception has left the method, and no cancel makes that the instance's end.</summary>
     public bool HasFailed => Root.Failure is not (null or WorkflowCancelledException) && !history.IsFailureDismissed
-        && !(history.Cancel is not null && Context.IsCancellable && Root.Failure is WorkflowStepException);
+        && !(history.Cancel is not null && Context.IsCancellable && Root.Failure is WorkflowStepException or DikeWorkflowRefusedException);
 
     /// <summary>The rules for the steps that are open now. A method that has returned was too quick for a cancel.</summary>
     public CancelRules RulesWithCancel => new(
@@ -422,7 +422,8 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
         switch (step.Stored.Outcome)
         {
             case WorkflowStepOutcome.Failed:
-                step.Task.End(null, new WorkflowStepException(step.Stored));
+                var failure = new WorkflowStepException(step.Stored);
+                step.Task.End(null, step.Stored.IsRefused ? Refusals.Wrap(failure) : failure);
                 break;
             case WorkflowStepOutcome.Cancelled:
                 Interrupt(step);

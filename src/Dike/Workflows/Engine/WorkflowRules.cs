@@ -20,4 +20,10 @@ internal enum WorkflowRules : byte
     /// A replay goes by the checked blocks. Needs <see cref="Wire.FeatureLevels.KeptSignals"/>.
     /// </summary>
     YieldingLosers = 3,
+
+    /// <summary>
+    /// A refusal throws a <see cref="DikeWorkflowRefusedException"/>. A round gets these rules with its first refusal, because it replays alike
+    /// until then. Needs <see cref="Wire.FeatureLevels.OwedWork"/>.
+    /// </summary>
+    OwnRefusals = 4,
 }

@@ -34,6 +34,15 @@ internal sealed class TaskScope
     /// <summary>Whether the method last suspended in a <c>catch</c> or <c>finally</c>, or has been thrown an exception since.</summary>
     public bool IsHandling { get; set; }
 
+    /// <summary>Whether the method has suspended, and awaits in a <c>catch</c> or <c>finally</c> somewhere in its code.</summary>
+    public bool HasCompensation { get; set; }
+
+    /// <summary>The first failure that the method has met since it last suspended outside a <c>catch</c> or <c>finally</c>, or null.</summary>
+    public Exception? Unwinding { get; set; }
+
+    /// <summary>The <see cref="CheckedBlock"/> when it ended. A task that ends at once may later count as part of a block that it was not in.</summary>
+    public BlockKind BlockAtEnd { get; set; }
+
     public bool HasLostRace { get; set; }
 
     /// <summary>The task whose place this is.</summary>

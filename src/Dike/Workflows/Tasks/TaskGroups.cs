@@ -85,11 +85,12 @@ internal static class TaskGroups
         }
     }
 
-    /// <summary>A cancel throws only once, so a failure that the workflow may catch must not hide it.</summary>
+    /// <summary>A cancel or a refusal throws only once, so a failure that the workflow may catch must not hide it.</summary>
     private static Exception? FailureOf(WorkflowTask[] tasks)
     {
-        Exception[] failures = [.. tasks.Select(task => task.Failure).OfType<Exception>().Distinct()];
-        if (failures is [WorkflowStepException first, .. var rest])
+        Exception[] failures = [.. tasks.Select(task => task.Failure).OfType<Exception>().Distinct().OrderBy(IsNoRefusal)];
+        Exception[] causes = Array.ConvertAll(failures, failure => (failure as DikeWorkflowRefusedException)?.Cause ?? failure);
+        if (causes is [WorkflowStepException first, .. var rest])
         {
             first.Steps.AddRange(rest.OfType<WorkflowStepException>().SelectMany(other => other.Steps));
         }
@@ -99,13 +100,15 @@ internal static class TaskGroups
             return failures.FirstOrDefault();
         }
 
-        if (cancel.MayHaveHappened || !Array.Exists(failures, IsUncertain))
+        if (cancel.MayHaveHappened || !Array.Exists(causes, IsUncertain))
         {
             return cancel;
         }
 
         return new WorkflowCancelledException { MayHaveHappened = true };
     }
+
+    private static bool IsNoRefusal(Exception failure) => failure is not DikeWorkflowRefusedException;
 
     private static bool IsUncertain(Exception failure) =>
         failure is WorkflowCancelledException { MayHaveHappened: true } or WorkflowStepException { MayHaveHappened: true };

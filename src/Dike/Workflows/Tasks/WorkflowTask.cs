@@ -104,6 +104,7 @@ public class WorkflowTask
         Value = value;
         Failure = failure;
         Scope.HasEnded = true;
+        Scope.BlockAtEnd = Scope.CheckedBlock;
         Scope.HasThrown = failure is not null;
         MarkFailure(isCaught: false);
         if (waiting is not null)
@@ -149,6 +150,7 @@ public class WorkflowTask
         {
             runner.Interruption = null;
             interrupted.IsHandling = true;
+            interrupted.Unwinding ??= interruption;
             throw interruption;
         }
 
@@ -169,6 +171,7 @@ public class WorkflowTask
         {
             MarkFailure(isCaught: true);
             TaskRunner.Current?.Running?.IsHandling = true;
+            TaskRunner.Current?.Running?.Unwinding ??= Failure;
             if (Failure is WorkflowCancelledException { MayHaveHappened: false } && HidesWork())
             {
                 throw new WorkflowCancelledException { MayHaveHappened = true };

@@ -87,7 +87,14 @@ public sealed class WorkflowTaskBuilder
 
         _stateMachine ??= stateMachine;
         KeepContext();
-        AwaitPlace place = BlockTable.Of<TStateMachine>()?.PlaceOf(_stateMachine, _runner is { ReplaysGuesses: true }) ?? AwaitPlace.Forward;
+        BlockTable? blocks = BlockTable.Of<TStateMachine>();
+        AwaitPlace place = blocks?.PlaceOf(_stateMachine, _runner is { ReplaysGuesses: true }) ?? AwaitPlace.Forward;
+        Task.Scope.HasCompensation = blocks is not null;
+        if (place.Checked == BlockKind.Forward)
+        {
+            Task.Scope.Unwinding = null;
+        }
+
         Task.Scope.IsHandling = place.Replayed != BlockKind.Forward;
         _runner?.Place(place);
         _awaited = ((IWorkflowAwaiter)awaiter).Task;

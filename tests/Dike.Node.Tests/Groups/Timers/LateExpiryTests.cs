@@ -62,7 +62,7 @@ public sealed partial class Throttle
 /// <summary>Keys whose period has ended while their timers have not run.</summary>
 public sealed class LateExpiryTests
 {
-    private readonly AppliedMachine<Visit> _visits = new();
+    private AppliedMachine<Visit> _visits = new();
 
     /// <summary>After one timer, the one that runs the last command still waits.</summary>
     [Theory]
@@ -81,8 +81,9 @@ public sealed class LateExpiryTests
     }
 
     [Fact]
-    public void TimerAfterTheDeadline_DoesNotKeepAKey_WhoseLastCommandIsAPeriodLate()
+    public void AtLevel8_TimerAfterTheDeadline_DoesNotKeepAKey_WhoseLastCommandIsAPeriodLate()
     {
+        _visits = new(8);
         OpenAndWait(1, minutes: 0);
         _visits.Command("RenewLater", 45);
         _visits.Now += TimeSpan.FromMinutes(31);
@@ -139,10 +140,12 @@ public sealed class LateExpiryTests
     }
 
     [Theory]
-    [InlineData(30, true)]
-    [InlineData(31, false)]
-    public void LateTimer_RenewsTheKey_OnlyIfItWasDueWhileTheKeyLived(int minutes, bool lives)
+    [InlineData(8, 30, true)]
+    [InlineData(8, 31, false)]
+    [InlineData(FeatureLevels.OwedWork, 31, true)]
+    public void LateTimer_RenewsTheKey_AtLevel8OnlyIfItWasDueWhileTheKeyLived(int level, int minutes, bool lives)
     {
+        _visits = new(level);
         _visits.Command("Open");
         _visits.Command("RenewLater", minutes);
         _visits.Now += TimeSpan.FromDays(1);

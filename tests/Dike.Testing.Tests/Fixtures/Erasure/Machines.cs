@@ -38,7 +38,7 @@ public sealed partial class Guest
     [Command]
     public Reply Erase(CommandContext context)
     {
-        context.Erase();
+        context.Erase(dropWork: true);
         return _text == "stay" ? Reply.Reject("stays") : Reply.Done;
     }
 
@@ -47,7 +47,7 @@ public sealed partial class Guest
     {
         context.Publish(new Said("bye"));
         context.Start(this).Mail("bye");
-        context.Erase();
+        context.Erase(dropWork: true);
     }
 
     [Query]
@@ -131,7 +131,7 @@ public sealed record Consent(string Text);
 public sealed partial class Intake
 {
     [Command]
-    public void Erase(CommandContext context) => context.Erase();
+    public void Erase(CommandContext context) => context.Erase(dropWork: true);
 
     [Workflow]
     private static async WorkflowTask<string> Run(WorkflowContext<Intake> flow) => (await flow.Signal<Consent>()).Text;

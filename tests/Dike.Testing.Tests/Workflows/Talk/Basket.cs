@@ -27,7 +27,7 @@ internal sealed partial class Basket
     private BasketView _view = new();
 
     [Command]
-    public void Drop(CommandContext context) => context.Forget();
+    public void Drop(CommandContext context) => context.Forget(dropWork: true);
 
     [Workflow(Reuse = DikeWorkflowReuse.AfterEnd)]
     private static async WorkflowTask<int> Fill(WorkflowContext<Basket> flow)

@@ -145,7 +145,12 @@ internal static class ClubData
                 parts.Unique("email", ClubStage.AddressOf(member), ignoreCase: true).Claim(member);
                 parts.Member(member).Join("Oslo", -number);
             });
-            await client.Member(member).InviteLaterAsync(stage.Key);
+
+            // A timer would reject the erasure.
+            if (member != stage.Erased)
+            {
+                await client.Member(member).InviteLaterAsync(stage.Key);
+            }
         }
 
         await client.TransactAsync(parts =>

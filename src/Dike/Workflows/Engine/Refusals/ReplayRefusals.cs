@@ -15,6 +15,9 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
     /// <summary>The last rollback, unless the method has set the state since.</summary>
     public StoredRefusal? Standing { get; private set; }
 
+    /// <summary>The last refusal of any kind, unless the method has set the state since.</summary>
+    public StoredRefusal? Unresolved { get; private set; }
+
     public List<WorkflowStepException> DeadlocksOfCompensation => field ??= [];
 
     /// <summary>A rollback of which the method has not heard yet, or null.</summary>
@@ -22,7 +25,11 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
 
     private bool IsCompensating => replay.Runner.Running is { } method && TaskRunner.IsCompensating(method);
 
-    /// <exception cref="WorkflowStepException">The group has refused this assignment.</exception>
+    /// <summary>The exception that the method gets for a refusal.</summary>
+    public Exception Wrap(WorkflowStepException refusal) =>
+        replay.History.Rules >= WorkflowRules.OwnRefusals ? new DikeWorkflowRefusedException(refusal) : refusal;
+
+    /// <exception cref="DikeWorkflowRefusedException">The group has refused this assignment.</exception>
     public void Assign()
     {
         int number = ++_assignments;
@@ -30,15 +37,16 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
         {
             if (refused.Value == number)
             {
-                throw refused.Refusal!.ToException();
+                throw Raise(refused.Refusal!);
             }
         }
 
         LastAssignment = (number, replay.CurrentEvent, replay.Runner.Running, IsCompensating);
         Standing = null;
+        Unresolved = null;
     }
 
-    /// <exception cref="WorkflowStepException">The group has refused what the method has changed in place on this event.</exception>
+    /// <exception cref="DikeWorkflowRefusedException">The group has refused what the method has changed in place on this event.</exception>
     public void Read()
     {
         int current = replay.CurrentEvent;
@@ -50,7 +58,7 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
         LastRead = (current, IsCompensating);
         if (replay.History.Events.ElementAtOrDefault(current + 1).Refusal is { Kind: RefusalKind.Read } refusal)
         {
-            throw refusal.ToException();
+            throw Raise(refusal);
         }
     }
 
@@ -61,6 +69,7 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
         {
             Unheard = refusal;
             Standing = refusal;
+            Unresolved = refusal;
             replay.Catalog.State?.RollBack(replay, next.Value);
         }
         else if (refusal.Kind == RefusalKind.Deadlock)
@@ -77,5 +86,13 @@ internal sealed class ReplayRefusals(WorkflowReplay replay)
                 Unheard = null;
             }
         }
+    }
+
+    private Exception Raise(StoredRefusal refusal)
+    {
+        Unresolved = refusal;
+        Exception failure = Wrap(refusal.ToException());
+        replay.Runner.Running?.Unwinding ??= failure;
+        return failure;
     }
 }

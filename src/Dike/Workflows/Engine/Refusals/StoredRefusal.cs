@@ -34,10 +34,17 @@ internal sealed record StoredRefusal(RefusalKind Kind, string Code)
 
     private const string EndError = "Dike has refused the state, the steps or the result that the workflow has set since its last step.";
 
+    private const string CaughtError = "Dike has refused the workflow's state. The workflow has caught that, and has not set flow.State again.";
+
     /// <summary>An event that belongs to no step.</summary>
     public StoredEvent ToEvent(long time, int value) => new(time, -1, EventName, value, IsUnread: false) { Refusal = this };
 
     /// <summary>The exception for a place that is no step.</summary>
-    public WorkflowStepException ToException() =>
-        new(new StoredStep("flow.State") { Code = Code, Error = EndError, IsRefused = true }, $"{Code}: {EndError}");
+    public WorkflowStepException ToException() => ToException(EndError);
+
+    /// <summary>The failure of a method that has caught the refusal, and has returned as if its state were stored.</summary>
+    public WorkflowStepException ToCaughtException() => ToException(CaughtError);
+
+    private WorkflowStepException ToException(string error) =>
+        new(new StoredStep("flow.State") { Code = Code, Error = error, IsRefused = true }, $"{Code}: {error}");
 }
