@@ -47,7 +47,8 @@ public sealed partial class CommandContext
 
     /// <summary>As <see cref="Erase()"/>, and can erase a key at once, whatever it still owes.</summary>
     /// <param name="dropWork">
-    /// Whether to drop the key's timers, effects, waits for replies, dead letters, and its workflow without compensation. The node logs what it drops.
+    /// Whether to drop the key's timers, effects, waits for replies, dead letters, and its workflow without compensation.
+    /// The node logs what it drops.
     /// </param>
     /// <exception cref="InvalidOperationException">The command has already been applied, or all keys of the partition share one state.</exception>
     public void Erase(bool dropWork)

@@ -11,10 +11,10 @@ public sealed partial class CommandContext
     internal IReadOnlyList<(TimerRequest Command, string Reason)> DeadLetters =>
         (IsErased ? null : _deadLetters) ?? (IReadOnlyList<(TimerRequest, string)>)[];
 
-    /// <summary>Tells whether a key has a timer, an effect or a request, which <see cref="Forget()"/> would cut off. Null outside a replica.</summary>
+    /// <summary>Tells whether a key has a timer, an effect or a request, which a deletion would cut off. Null outside a replica.</summary>
     internal Func<string, bool>? HasPendingWork { get; init; }
 
-    /// <summary>Tells whether a key has work for which its expiry waits. Null outside a replica, and when a rollback runs the command again.</summary>
+    /// <summary>Tells whether a key has work for which its expiry waits. Null outside a replica, and in a rollback.</summary>
     internal Func<string, bool>? DelaysExpiry { get; init; }
 
     /// <summary>Whether this command has turned a signal into a dead letter.</summary>

@@ -7,8 +7,9 @@ namespace Dike.Workflows;
 internal sealed record WorkflowFailure(Exception Exception, List<StoredStep> Causes, OpenWork Open)
 {
     /// <summary>The message of the user's exception can differ between hosts, so only its type is stored.</summary>
-    public string Error =>
-        Exception is WorkflowStepException or DikeWorkflowRefusedException or DikeWorkflowFailException ? Exception.Message : Exception.GetType().Name;
+    public string Error => Exception is WorkflowStepException or DikeWorkflowRefusedException or DikeWorkflowFailException
+        ? Exception.Message
+        : Exception.GetType().Name;
 
     public string? Code => Exception switch
     {

@@ -40,7 +40,7 @@ internal sealed class TaskScope
     /// <summary>The first failure that the method has met since it last suspended outside a <c>catch</c> or <c>finally</c>, or null.</summary>
     public Exception? Unwinding { get; set; }
 
-    /// <summary>The <see cref="CheckedBlock"/> when it ended. A task that ends at once may later count as part of a block that it was not in.</summary>
+    /// <summary>The <see cref="CheckedBlock"/> when it ended. A task that ends at once may later be placed in the wrong block.</summary>
     public BlockKind BlockAtEnd { get; set; }
 
     public bool HasLostRace { get; set; }
