@@ -21,13 +21,13 @@ public sealed class DIKE0107Tests
                 try { await flow.Start().Pay(); } catch (WorkflowStepException) { }
                 try { await flow.Start().Pay(); } catch (DikeWorkflowRefusedException) { flow.State = "b"; }
                 try { await flow.Start().Pay(); } catch (Exception e) when (e is WorkflowStepException or WorkflowCancelledException) { }
-                try { await Steps.Wait(flow); } catch (Exception) { flow.Progress = "failed"; throw; }
+                try { await Chores.Wait(flow); } catch (Exception) { flow.Progress = "failed"; throw; }
             }
 
             [Effect] static Task Pay() => Task.Delay(1);
         }
 
-        static class Steps
+        static class Chores
         {
             public static async WorkflowTask Wait(WorkflowContext<M> flow)
             {

@@ -150,9 +150,9 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         IsWriting = false;
         _log?.Clear();
         _gainers = null;
-        foreach (string place in _places.Keys)
+        foreach (ref readonly KeyUndo undo in Changed)
         {
-            runner.Handler.Owed.DropUncommitted(place);
+            runner.Handler.Owed.DropUncommitted(applier.Transactions.PlaceOf(undo.Key));
         }
 
         _places.Clear();
