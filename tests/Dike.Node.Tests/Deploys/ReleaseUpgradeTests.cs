@@ -58,7 +58,7 @@ public sealed class ReleaseUpgradeTests
             Assert.Null(fourth.ReplicaOf(0));
             await run.StopAllAsync();
 
-            run.Configure = (_, options) => options.StateMachines.AddRing<Kitty>();
+            run.Configure = (_, options) => options.StateMachines.AddRing<Kitty>(ring => ring.Partitions = 1);
             await fourth.StartAsync();
 
             Assert.Equal(FeatureLevels.SharedLogs, LevelOf(fourth).Active);
@@ -66,7 +66,7 @@ public sealed class ReleaseUpgradeTests
         configure: (node, options) =>
         {
             Earlier(node, options);
-            options.StateMachines.AddRing<Kitty>();
+            options.StateMachines.AddRing<Kitty>(ring => ring.Partitions = 1);
         });
 
     [Fact]
