@@ -28,7 +28,7 @@ public sealed class MachineShapeAnalyzer : DiagnosticAnalyzer
         DIKE0019_PrivateStateUnseen.Descriptor, DIKE0025_WireNameShared.Descriptor, DIKE0026_PackableNotCanonical.Descriptor, DIKE0027_PackableNotBounded.Descriptor,
         DIKE0028_PackableLosesContent.Descriptor, DIKE0068_HandlerWithoutMachine.Descriptor, DIKE0069_GeneratedCodeUnseen.Descriptor, DIKE0072_ConverterFaulty.Descriptor,
         DIKE0076_MigrationInvalid.Descriptor, DIKE0078_LazyTransactionCommands.Descriptor, DIKE0080_EffectInvalid.Descriptor,
-        DIKE0083_EventInvalid.Descriptor, DIKE0085_AttributeIgnored.Descriptor,
+        DIKE0083_EventInvalid.Descriptor, DIKE0085_AttributeIgnored.Descriptor, DIKE0165_ValidationBypassed.Descriptor,
         DIKE0134_WorkflowStateWritten.Descriptor, DIKE0135_ValidatorWrites.Descriptor,
         DIKE0140_ProcedureCallInvalid.Descriptor, DIKE0141_ProcedureContextEscapes.Descriptor, DIKE0142_ProcedureInTransaction.Descriptor,
         DIKE0143_RejectionCaught.Descriptor, DIKE0144_LookUpCutShort.Descriptor,

@@ -58,6 +58,7 @@ public sealed class DescriptorTests
 
         if (id is DIKE0100_WorkflowInvalid.Id or DIKE0101_ForeignAwait.Id or DIKE0103_CompensationSkipped.Id
             or DIKE0104_RaceLoserGoesOn.Id or DIKE0105_BlockIsUnclear.Id or DIKE0106_CancelSwallowed.Id or DIKE0107_RefusalSwallowed.Id
+            or DIKE0165_ValidationBypassed.Id
             or DIKE0134_WorkflowStateWritten.Id or DIKE0135_ValidatorWrites.Id or DIKE0140_ProcedureCallInvalid.Id
             or DIKE0141_ProcedureContextEscapes.Id or DIKE0142_ProcedureInTransaction.Id or DIKE0143_RejectionCaught.Id
             or DIKE0144_LookUpCutShort.Id or DIKE0078_LazyTransactionCommands.Id)

@@ -28,6 +28,7 @@ internal static class ProcedureRules
 
     private static IEnumerable<Diagnostic> Check(SemanticModel model, CancellationToken cancellation) => MayHaveSome(model.SyntaxTree)
         ? DIKE0140_ProcedureCallInvalid.Check(model, cancellation)
+            .Concat(DIKE0165_ValidationBypassed.Check(model, cancellation))
             .Concat(DIKE0141_ProcedureContextEscapes.Check(model, cancellation))
             .Concat(DIKE0143_RejectionCaught.Check(model, cancellation))
             .Concat(DIKE0144_LookUpCutShort.Check(model, cancellation))

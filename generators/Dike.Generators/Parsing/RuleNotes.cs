@@ -30,7 +30,7 @@ internal sealed class RuleNotes(MachineShape machine)
         return _notes.OrderBy(note => note.ToLine(""), StringComparer.Ordinal);
     }
 
-    private static bool IsRule(AttributeData attribute) =>
+    public static bool IsRule(AttributeData attribute) =>
         LevelsOf(attribute.AttributeClass).Any(level => SymbolNames.Is(level, Annotations + ".ValidationAttribute"));
 
     private static bool IsSkipped(ISymbol symbol) => SymbolNames.HasAttribute(symbol, "Microsoft.Extensions.Validation.SkipValidationAttribute");

@@ -143,6 +143,9 @@ internal static class FeatureLevels
     /// <summary>A leader logs how often an effect without a limit of attempts has failed.</summary>
     public const int SavedAttempts = 8;
 
+    /// <summary>An erasure reaches the results of all procedures in its log, and a timer's procedure cannot create an erased key.</summary>
+    public const int ErasureInProcedures = 9;
+
     /// <summary>A key that still owes work is neither forgotten nor erased, and does not expire.</summary>
     public const int OwedWork = 9;
 

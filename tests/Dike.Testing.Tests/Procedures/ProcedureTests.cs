@@ -126,7 +126,9 @@ public sealed class ProcedureTests
         await bank.Dike.Teller("t").RunLaterAsync(["note j throw"]);
         await bank.PauseAsync(TimeSpan.FromSeconds(2));
 
-        Assert.EndsWith("a write. (in Journal.Note)", Assert.Single(bank.Rings(nameof(Teller)).First().Outbox.DeadLetters.All).Failure);
+        Assert.Equal(
+            "Failed: System.InvalidOperationException (in Journal.Note)",
+            Assert.Single(bank.Rings(nameof(Teller)).First().Outbox.DeadLetters.All).Failure);
         CommandRejectedException missing = await bank.RefusalAsync("add nobody 1");
         Assert.Equal("The procedure has called Pouch.Add on a key that does not exist.", missing.RejectionMessage);
     });

@@ -266,6 +266,7 @@ internal sealed class Applier
         Version = new ActiveVersion(_type.Contract);
         Breaks = new LogBreaks(_description.Group.Value);
         _tables = tables;
+        tables.Erased = tag => ProcedureErasures.ClearResults(this, tag);
         Events.Telemetry = Telemetry;
         _runner = new CommandRunner(this, _notes);
         Commands = new CommandApplier(this, _runner, _notes);
@@ -370,7 +371,10 @@ internal sealed class Applier
         }
 
         Sessions.Expire(LogTime, header.SessionExpiry);
-        _tables.ErasedKeys.Expire(LogTime, Outbox, _description.Ring);
+        if (_tables.ErasedKeys.IsDue(LogTime))
+        {
+            _tables.ErasedKeys.Expire(LogTime, Outbox, _description.Ring, renewsAll: ProcedureErasures.HasDeadLetterFor(this));
+        }
 
         // In the logs of 0.4, the groups of a node share the seed of a turn.
         Outbox.BeginBatch(LogTime, header.Seed ^ (ulong)_description.Group.Value);

@@ -76,10 +76,12 @@ internal sealed class ErasedKeys
 
     public void Remove(ulong tag) => _times.Remove(tag);
 
+    public bool IsDue(long logTime) => Count > 0 && logTime - Oldest().Time >= KeepTicks + DelayTicks;
+
     /// <summary>Drops the old keys. One that still has a message is renewed instead, or a retry of its dead letter would create it.</summary>
-    public void Expire(long logTime, OutboxTable outbox, string ring)
+    public void Expire(long logTime, OutboxTable outbox, string ring, bool renewsAll = false)
     {
-        if (Count == 0 || logTime - Oldest().Time < KeepTicks + DelayTicks)
+        if (!IsDue(logTime))
         {
             return;
         }
@@ -89,7 +91,7 @@ internal sealed class ErasedKeys
         while (Count > 0 && logTime - Oldest().Time >= KeepTicks)
         {
             ulong tag = Oldest().Tag;
-            if (addressed.Contains(tag))
+            if (renewsAll || addressed.Contains(tag))
             {
                 Add(tag, logTime);
             }

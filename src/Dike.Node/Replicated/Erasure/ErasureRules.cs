@@ -24,6 +24,7 @@ internal static class ErasureRules
         table.Erasures.Remove(tag);
         EraseResults([tag], table);
         table.Erasures.Set(tag, table.States.Applying.Value);
+        table.Erased?.Invoke(tag);
 
         // A transaction may have created the key again.
         if (table.Level >= FeatureLevels.ErasedKeys && !table.States.Contains(request.Key))

@@ -44,6 +44,11 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
     {
         HashSet<ulong> tags = [.. Order.Tags];
         ErasureRules.EraseResults(tags, table);
+        if (tags.Count > 0)
+        {
+            ProcedureErasures.ClearLetters(table);
+        }
+
         OutboxTable outbox = table.Outbox;
         if (table.Sessions.Idempotency.OwnedBy(KeyTag.Unknown).Any(record => IsUntagged(record.Result))
             || table.Sessions.Sorted().Any(session => session.Open.ToArray().Any(open => IsUntagged(open.Result))))

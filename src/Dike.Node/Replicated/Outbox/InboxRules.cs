@@ -59,7 +59,7 @@ internal static class InboxRules
         else if (!result.KeepsChanges)
         {
             string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}".TrimEnd(' ', ':');
-            table.AddDeadLetter(item, reason);
+            table.AddDeadLetter(item, ProcedureErasures.TextOfLetter(reason, result, item, applier));
             Report(item, reason, isHolder, context);
         }
     }

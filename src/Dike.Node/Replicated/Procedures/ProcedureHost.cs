@@ -63,7 +63,7 @@ internal sealed class ProcedureHost(Applier applier, StepRunner steps, IHandlerN
     public void Reject(string code, string? message)
     {
         RequireProcedure();
-        steps.Refuse(StoredResult.Rejected(steps.Slot, code, message));
+        steps.Reject(StoredResult.Rejected(steps.Slot, code, message));
     }
 
     private TResult? Serve<TRequest, TResult>(MachineContract machine, TRequest request, Func<ProcedureHost, RingSteps, TRequest, TResult> serve)

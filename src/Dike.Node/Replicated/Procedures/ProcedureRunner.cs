@@ -16,6 +16,7 @@ internal sealed class ProcedureRunner
     private readonly Func<CommandContext> _makeContext;
     private LogEntry _entry;
     private Occasion _at;
+    private ProcedureRefusal? _refusal;
 
     public ProcedureRunner(Applier applier, StepRunner steps, IHandlerNotes? notes)
     {
@@ -27,6 +28,9 @@ internal sealed class ProcedureRunner
     }
 
     private ProcedureWaits Waits => _applier.Commands.Waits;
+
+    /// <summary>Null unless a timer or message has just run a procedure in that slot, and it was refused.</summary>
+    public ProcedureRefusal? RefusalAt(long slot) => _refusal?.Slot == slot ? _refusal : null;
 
     /// <summary>Runs the procedure of an entry, or one that was <paramref name="held"/>.</summary>
     /// <returns>What it comes to. If that is to wait, it is in the lock queue, or its timer or message must stay in the inbox.</returns>
@@ -46,10 +50,14 @@ internal sealed class ProcedureRunner
         _steps.Begin(entry, held, context);
         StoredResult? result = InvokeDecided(entry, held, slot);
         Obstacle? obstacle = _steps.Obstacle;
-        if (held is not (null or Waiter) && result is not null && _steps.RefusedCall is { } refused)
+        if (held is not (null or Waiter) && result is { KeepsChanges: false })
         {
-            // Its dead letter has only this text. It names no key, because an erasure would not find that there.
-            result = result with { LocalMessage = $"{result.LocalMessage ?? result.Message} (in {refused})".TrimStart() };
+            _refusal = new ProcedureRefusal(slot.Value, _steps.RefusedCall, _steps.IsRejectedByHandler);
+            if (_refusal.Call is { } refused)
+            {
+                // A dead letter may keep this text. It names no key, because an erasure would not find that there.
+                result = result with { LocalMessage = $"{result.LocalMessage ?? result.Message} (in {refused})".TrimStart() };
+            }
         }
 
         if (result is { MayHoldData: true } && !Sessionless.Is(entry.CommandId))
@@ -166,7 +174,7 @@ internal sealed class ProcedureRunner
         Invariant.Require(!_scratch.IsUnknownMethod, $"procedure {method}");
         if (result.Status != CallStatus.Done)
         {
-            _steps.Refuse(result);
+            _steps.Reject(result);
         }
 
         return _steps.TryCommit() ? result : NameMissingKey(_steps.Refusal);

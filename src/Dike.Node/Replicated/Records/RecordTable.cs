@@ -67,6 +67,9 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     /// <summary>What the erasures of the running entry have dropped. The texts leave out the erased keys. Not replicated.</summary>
     public List<string> ErasureWarnings { get; } = [];
 
+    /// <summary>Is told the <see cref="KeyTag"/> of each key that a command has erased.</summary>
+    public Action<ulong>? Erased { get; set; }
+
     public TransactionTable Transactions { get; } = new(type.Contract.Scope);
 
     public RestoreTable Restore { get; set; } = new();

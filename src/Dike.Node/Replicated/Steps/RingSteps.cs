@@ -201,7 +201,7 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
             return outcome;
         }
 
-        if (held is OutboxItem or HeldStep { Procedure: OutboxItem } && runner.Erasure.WasErased(entry.Key))
+        if (IsLate(held) && runner.Erasure.WasErased(entry.Key))
         {
             return new CommandOutcome(ErasureGuard.LateMessage(at.Slot));
         }
@@ -209,6 +209,10 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         _states.Put(entry.Key, kept);
         return outcome;
     }
+
+    /// <summary>Whether no client has sent the command now. A timer's own key has a state, but its procedure can reach any key.</summary>
+    private bool IsLate(HeldCommand? held) => held is OutboxItem or HeldStep { Procedure: OutboxItem }
+        || (held is HeldStep && applier.Tables.Level >= FeatureLevels.ErasureInProcedures);
 
     private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, in Occasion at, out CommandContext? context)
     {

@@ -36,6 +36,9 @@ internal sealed class StepRunner(Applier applier)
     /// <summary>The machine and method of that step, without its key, or null.</summary>
     public string? RefusedCall { get; private set; }
 
+    /// <summary>Whether the refusal is a rejection by the user's code, and not by a rule of the group.</summary>
+    public bool IsRejectedByHandler { get; private set; }
+
     public Obstacle? Obstacle { get; private set; }
 
     /// <summary>Whether the refusal is only for want of a claim that a leader's calls could make, if the command were prepared.</summary>
@@ -160,6 +163,7 @@ internal sealed class StepRunner(Applier applier)
             OutputsOf(ring.Applier).FailedHandlers.Add(failed with { Trace = applier.TraceOf(_commandId) });
         }
 
+        IsRejectedByHandler |= method.IsQuery && result is { Status: CallStatus.Rejected, IsNotFound: false };
         Count(ring.Applier, key, method, result.Status);
         RefusedCall = $"{ring.Applier.Contract.Name}.{method.Name}";
         Refuse(result, ring.Applier.Contract, method.Tag, key);
@@ -176,6 +180,13 @@ internal sealed class StepRunner(Applier applier)
 
     /// <summary>Stops the steps, unless they have stopped.</summary>
     public void Refuse(StoredResult result) => Refusal ??= HasStopped ? null : result;
+
+    /// <summary>The same in the name of the procedure's own code.</summary>
+    public void Reject(StoredResult result)
+    {
+        IsRejectedByHandler |= !HasStopped && result.Status == CallStatus.Rejected;
+        Refuse(result);
+    }
 
     /// <summary>The same in the name of one step.</summary>
     public void Refuse(StoredResult result, MachineContract machine, uint method, string key) =>
@@ -266,6 +277,7 @@ internal sealed class StepRunner(Applier applier)
         _held = null;
         Refusal = null;
         RefusedCall = null;
+        IsRejectedByHandler = false;
         Obstacle = null;
     }
 
@@ -297,6 +309,7 @@ internal sealed class StepRunner(Applier applier)
         var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, method.Tag, key, arguments);
         CommandOutcome outcome = ring.Run(entry, _held is null ? null : new HeldStep(_held, number), number);
         ChangedKeys += ring.Changed.Length - changed;
+        IsRejectedByHandler = outcome.IsRejectedByHandler;
         if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)
         {
             return StoredResult.Failed(Slot, new NotSupportedException(

@@ -80,22 +80,33 @@ internal static class TimerRules
             IdOrigin = timer.OriginOfRun(),
         };
 
-    private static bool IsRefusedDeletion(StoredResult result, Applier applier) =>
-        result is { Status: CallStatus.Rejected, Code: ErasureCodes.OwedWork or ErasureCodes.DeadLetters }
-        && applier.Tables.Level >= FeatureLevels.OwedWork;
+    /// <summary>Whether a rule of the group has rejected the timer's command, and neither its code nor an operator's skip.</summary>
+    private static bool IsRejectedByGroup(PendingTimer timer, StoredResult result, in SystemContext context)
+    {
+        Applier applier = context.Applier;
+        Slot slot = context.At.Slot;
+        if (result.Status != CallStatus.Rejected || applier.Tables.Level < FeatureLevels.OwedWork || applier.Skipped.Contains(slot))
+        {
+            return false;
+        }
 
-    /// <summary>A rejection is the machine's own decision, so only an exception or a refused deletion leaves a dead letter.</summary>
+        return applier.Contract.FindProcedure(timer.Method) is null
+            ? applier.Commands.Rules.RejectedByHandler != slot
+            : applier.Commands.Procedures.RefusalAt(slot.Value) is { IsByHandler: false };
+    }
+
+    /// <summary>A handler's rejection is the machine's own decision, so it leaves no dead letter.</summary>
     private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)
     {
         Applier applier = context.Applier;
         string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}";
-        bool isKept = (result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background)
-            || IsRefusedDeletion(result, applier);
+        bool hasThrown = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
+        bool isKept = hasThrown || IsRejectedByGroup(timer, result, context);
         bool merges = isKept && Repeats(timer, applier) && FailedTimerRules.Merges(timer, applier.Outbox);
         if (isKept && !merges)
         {
             int before = applier.Outbox.DeadLetters.Count;
-            applier.Outbox.AddDeadLetter(ItemOf(timer, context), reason);
+            applier.Outbox.AddDeadLetter(ItemOf(timer, context), ProcedureErasures.TextOfLetter(reason, result, timer, applier));
             Invariant.Require(!applier.Outbox.KeepsTimers || applier.Outbox.DeadLetters.Count == before + 1, $"{timer.Id} displaces a dead letter");
         }
 

@@ -31,6 +31,17 @@ internal sealed partial class Clerk
         context.Send<Clerk>("other").Post(post);
     }
 
+    [Command]
+    public void GreetLater(string visitor, int milliseconds, CommandContext context)
+    {
+        _postponed++;
+        context.After(this, TimeSpan.FromMilliseconds(milliseconds)).Greet(visitor);
+        context.Send<Clerk>("other").Greet(visitor);
+    }
+
+    [Procedure(Internal = true)]
+    private static void Greet(string visitor, ProcedureContext call) => call.Visitor(visitor).Greet();
+
     /// <returns>The place of the entry in each ledger.</returns>
     [Procedure]
     private static int[] Post(LedgerPost post, ProcedureContext call)

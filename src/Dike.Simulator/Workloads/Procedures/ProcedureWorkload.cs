@@ -17,6 +17,7 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
     private readonly List<LedgerCall> _calls = [];
     private readonly List<(LedgerPost LedgerPost, int[] Places)> _answers = [];
     private readonly List<LedgerPost> _postponed = [];
+    private readonly List<string> _erased = [];
     private int _lastNumber;
 
     public override int Acknowledged => _calls.Count(call => call.End == OperationEnd.Done);
@@ -34,12 +35,14 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
         .AddRing<LargeLedger>(InOneLog)
         .AddRing<Scroll>(InOneLog)
         .AddRing<Album>(InOneLog)
+        .AddRing<Visitor>(InOneLog)
         .AddUniqueValues(InOneLog);
 
-    protected override Task CallAsync(SimulationContext run) => run.Random.Next(12) switch
+    protected override Task CallAsync(SimulationContext run) => run.Random.Next(13) switch
     {
         0 or 1 => MeasureAsync(run),
         2 => RetitleAsync(run),
+        3 => EraseVisitorAsync(run),
         _ => PostAsync(run),
     };
 
@@ -68,6 +71,11 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
         LedgerPost? lost = _postponed.Find(post => !ledgers[post.Keys[0]].Contains(post.Entry));
         run.Require(lost is null, $"The timer or message of procedure {lost?.Entry} has not run it.");
         await RetryAsync(run, _ => run.Client.Clerk("check").MeasureAsync(NearKeys, checks: true)).ConfigureAwait(true);
+        foreach (string visitor in _erased)
+        {
+            int greetings = await RetryAsync(run, _ => run.Client.Visitor(visitor).GreetingsAsync()).ConfigureAwait(true);
+            run.Require(greetings == 0, $"A procedure has created the erased key {visitor} again.");
+        }
     }
 
     private static string? FindWork(SimulationContext run) => (
@@ -163,6 +171,15 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
             }),
         });
     }
+
+    private Task<DikeException?> EraseVisitorAsync(SimulationContext run) => TryAsync(run, async () =>
+    {
+        IDikeClient dike = run.Client;
+        string visitor = FormattableString.Invariant($"visitor{++_lastNumber}");
+        await dike.Clerk("door").GreetLaterAsync(visitor, run.Random.Next(100)).ConfigureAwait(true);
+        await dike.Visitor(visitor).EraseAsync().ConfigureAwait(true);
+        _erased.Add(visitor);
+    });
 
     private async Task PostAsync(SimulationContext run)
     {

@@ -1,0 +1,22 @@
+using Dike.Analyzers.Tests.Verification;
+
+namespace Dike.Analyzers.Tests.Rules;
+
+/// <summary>A procedure passes its caller's value to a parameter with a validation attribute.</summary>
+public sealed class DIKE0165Tests
+{
+    [Fact]
+    public Task ParameterThatIsPassedOn_NeedsTheAttributesOfItsTarget() => MarkedLines.AssertAsync(
+        "using System.ComponentModel.DataAnnotations;\n" + Procedures.InMachine("""
+            [Command] public void Pay([Range(1, 100)] long cents, string note) => _count += (int)cents;
+            [Query] public int Find([Required, MaxLength(9)] string name) => name.Length;
+            static void Help(ProcedureContext call, int amount) { if (amount > 5) Help(call, amount); call.M("k").Pay(amount, ""); }
+            [Procedure] static void Direct(int cents, ProcedureContext call) => call.M("k").Pay(cents, ""); // DIKE0165 whose [Range] is not
+            [Procedure] static void Named(int n, ProcedureContext call) => call.M("k").Pay(note: "", cents: n); // DIKE0165 passes 'n' to 'Pay'
+            [Procedure] static void Helped(int cents, ProcedureContext call) => Help(call, cents); // DIKE0165
+            [Procedure(ReadOnly = true)] static int Half([Required] string s, ProcedureContext call) => call.M("k").Find(s); // DIKE0165 [MaxLength]
+            [Procedure] static void Checked([Range(1, 50)] int cents, string note, ProcedureContext call) => call.M("k").Pay(cents, note);
+            [Procedure] static void Computed(string note, ProcedureContext call) => call.M("k").Pay(call.M("k").Count(), note);
+            [Procedure(Internal = true)] static void Own(int cents, ProcedureContext call) => call.M("k").Pay(cents, "");
+            """));
+}
