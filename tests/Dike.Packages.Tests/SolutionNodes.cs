@@ -26,6 +26,8 @@ internal sealed class SolutionNodes(LocalFeed feed, CancellationToken deadline) 
 
     public string Log => string.Join('\n', _log);
 
+    public string Seeds => string.Join(',', _addresses[..Count]);
+
     public async Task StartAllAsync(string build)
     {
         for (int node = 0; node < Count; node++)
@@ -130,7 +132,7 @@ internal sealed class SolutionNodes(LocalFeed feed, CancellationToken deadline) 
             ["Dike__Node__Name"] = $"post-{node}",
             ["Dike__Node__Listen"] = _addresses[node],
             ["Dike__Node__DataDirectory"] = Path.Combine(feed.MakeDirectory("post-data"), $"post-{node}"),
-            ["Dike__Cluster__Seeds"] = string.Join(',', _addresses[..Count]),
+            ["Dike__Cluster__Seeds"] = Seeds,
         };
         _processes[node]?.Dispose();
         Process process = _processes[node] = feed.Start("dotnet", build, settings, ["Post.Web.dll"]);

@@ -30,6 +30,7 @@ public sealed class SolutionTests : IDisposable
         await BuildAndTestAsync("Release");
         await _nodes.StartAllAsync(KeepBuild("Debug"));
         await FillAsync();
+        await LoadInvoicesAsync("fill");
 
         // The first deploy also takes the workflow from Debug to Release.
         Edit("Post.Records/Records.cs", "Address Home)", "Address Home, Speed Usual = Speed.Express)");
@@ -55,6 +56,8 @@ public sealed class SolutionTests : IDisposable
 
         await _nodes.RestartAsync(0, lastBuild);
         await FinishShipmentAsync();
+        await LoadInvoicesAsync("check");
+        await BillAnotherTenantAsync();
     }
 
     public void Dispose()
@@ -125,6 +128,24 @@ public sealed class SolutionTests : IDisposable
         await _nodes.UntilAsync(async () => $"{await _nodes.SendAsync("shipments/book/state")}" == "Paid");
         await _nodes.UntilAsync(async () => await BalanceAsync("depots/north") == "30");
         await _nodes.UntilAsync(() => Task.FromResult(_nodes.Log.Contains("ann got 1000 cents", StringComparison.Ordinal)));
+    }
+
+    private async Task LoadInvoicesAsync(string verb)
+    {
+        string said = await _feed.DotnetAsync(_folder, 0, "Post.Load/bin/Debug/net10.0/Post.Load.dll", verb, _nodes.Seeds, "2000");
+        Assert.Contains("2000 invoices, 0 wrong values", said, StringComparison.Ordinal);
+    }
+
+    /// <summary>A buyer's name that looks like a key of Acme stays within Globex.</summary>
+    private async Task BillAnotherTenantAsync()
+    {
+        string owed = $"{await _nodes.SendAsync("tenants/acme/ledgers/b0/owed")}";
+        var sale = new { buyer = "acme:b0", soldAt = "2026-03-10T23:30:00+01:00", charges = new[] { new { text = "Tea", count = 2, price = 1.25m } } };
+
+        await _nodes.SendAsync("tenants/globex/invoices/extra/issue", new { sale });
+
+        Assert.Equal(owed, $"{await _nodes.SendAsync("tenants/acme/ledgers/b0/owed")}");
+        Assert.Equal(2.5m, (decimal)(await _nodes.SendAsync("tenants/globex/ledgers/acme:b0/settle", new { invoices = 5 }))!);
     }
 
     /// <summary>Deploys the edited source, checks the data, and lets the workflow take a step on the new build.</summary>
