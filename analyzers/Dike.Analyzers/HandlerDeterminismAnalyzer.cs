@@ -24,6 +24,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         DIKE0000_AnalyzerFailed.Descriptor,
+        DIKE0150_ReaderNotDeterministic.Descriptor,
         DIKE0079_EntryIsShared.Descriptor, DIKE0084_ConstantIsStored.Descriptor,
         .. ((Fault[])Enum.GetValues(typeof(Fault))).Select(HandlerRules.Of),
         DIKE0008_FaultySetting.Descriptor, DIKE0009_HandlerTooLarge.Descriptor, DIKE0015_StateLeftOut.Descriptor, DIKE0018_UnreplicatedState.Descriptor, DIKE0061_NotProven.Descriptor,
@@ -129,6 +130,7 @@ public sealed class HandlerDeterminismAnalyzer : DiagnosticAnalyzer
             .Concat(engine.Projects.All.Count > 1 || engine.Libraries.HasAnyFacts ? DIKE0066_HashCodeIsStored.OfOtherProjects(shape.Value!, engine) : [])
             .Concat(engine.Projects.All.Count > 1 ? SetsBehindLists.OfOtherProjects(shape.Value!, engine) : [])
             .Concat(DIKE0079_EntryIsShared.Check(shape.Value!, uses, engine))
+            .Concat(DIKE0150_ReaderNotDeterministic.Check(shape.Value!, engine, options))
             .Concat(DIKE0084_ConstantIsStored.Check(shape.Value!, engine, options))
             .Concat(DIKE0018_UnreplicatedState.Check(shape.Value!, uses, engine)).Concat(DIKE0067_ExportLosesOrder.Check(machine, uses, engine))
             .Where(fault => file == (machine.Locations.Any(part => part.SourceTree == fault.Location.SourceTree) ? fault.Location.SourceTree : marked)));

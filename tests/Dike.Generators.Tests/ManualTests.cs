@@ -35,7 +35,7 @@ public sealed class ManualTests
     private static readonly string[] Libraries =
     [
         "Microsoft.AspNetCore.", "Microsoft.Extensions.", "Dike.AspNetCore.", "Dike.Node.", "Dike.OpenApi.", "Dike.Storage.", "Dike.Testing.",
-        "Dike.Backup.S3.", "Dike.Paxos.", "xunit.v3.assert.",
+        "Dike.Backup.S3.", "Dike.Paxos.", "NodaTime.", "xunit.v3.assert.",
     ];
 
     internal static readonly MetadataReference[] References =

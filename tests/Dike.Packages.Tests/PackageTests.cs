@@ -288,6 +288,33 @@ public sealed class PackageTests(LocalFeed feed)
     }
 
     [Fact]
+    public async Task Helpers_InAProjectWithoutDike_AreCheckedOrFailTheBuild()
+    {
+        Tier.FullOnly();
+        const string Plain = """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings></PropertyGroup>
+            </Project>
+            """;
+        CancellationToken token = TestContext.Current.CancellationToken;
+        string records = feed.MakeDirectory("Tickets");
+        string desk = feed.MakeProject("Desk", "Dike", """<ItemGroup><ProjectReference Include="../Tickets/Tickets.csproj" /></ItemGroup>""");
+        await File.WriteAllTextAsync(Path.Combine(records, "Tickets.csproj"), Plain, token);
+        await File.WriteAllTextAsync(
+            Path.Combine(records, "Ticket.cs"), "namespace Tickets; public sealed record Ticket { public Guid Id { get; init; } = Guid.NewGuid(); }", token);
+        await File.WriteAllTextAsync(
+            Path.Combine(desk, "Clerk.cs"),
+            "namespace Desk; [Dike.StateMachine] internal sealed partial class Clerk { [Dike.Command] public Guid Open() => new Tickets.Ticket().Id; }",
+            token);
+
+        string mapped = await feed.DotnetAsync(desk, 1, "publish", $"-p:PathMap={Path.GetDirectoryName(records)}=/_");
+        string bare = await feed.DotnetAsync(desk, 1, "build", "--no-restore", "-p:DebugType=none");
+
+        Assert.Matches("error DIKE0003: .*Open → new Ticket\\(\\) → Ticket.Id → Guid.NewGuid", mapped);
+        Assert.Matches("error DIKE0007: .*add <DebugType>portable</DebugType> to Tickets", bare);
+    }
+
+    [Fact]
     public async Task Helpers_InALargePackage_AreKnownByFactsThatNobodyAskedFor()
     {
         Tier.FullOnly();

@@ -89,7 +89,7 @@ public sealed class SolutionTests : IDisposable
     {
         await _feed.DotnetAsync(_folder, 0, "build", "-c", configuration, "-warnaserror");
         string said = await _feed.DotnetAsync(_folder, 0, $"Post.Tests/bin/{configuration}/net10.0/Post.Tests.dll");
-        Assert.Contains("Total: 7, Errors: 0, Failed: 0, Skipped: 0", said, StringComparison.Ordinal);
+        Assert.Contains("Total: 8, Errors: 0, Failed: 0, Skipped: 0", said, StringComparison.Ordinal);
     }
 
     /// <summary>An incremental build, which must notice what has changed in a library.</summary>

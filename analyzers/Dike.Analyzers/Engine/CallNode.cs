@@ -45,7 +45,7 @@ internal sealed class CallNode
 
             if (Links.Count == before && !edge.IsReply && !edge.IsJudged && !edge.Target.IsOfFramework() && !IsLeftToMachines(engine, callee, edge))
             {
-                findings.Add(new Finding(Fault.Unknown, Verdict.Info, "nothing in its project implements it; mark it [Deterministic] or [Nondeterministic]", [new Step(edge.Target, edge.Site)]));
+                findings.Add(new Finding(Fault.Unknown, Verdict.Info, LibraryShelf.Unimplemented, [new Step(edge.Target, edge.Site)]));
             }
         }
 

@@ -23,7 +23,14 @@ internal static class EmbeddedSources
     private static readonly ConditionalWeakTable<PortableExecutableReference, StrongBox<ProjectCode?>> Known = new();
 
     /// <summary>Null unless all files of the assembly are there, in a version of C# that this compiler knows.</summary>
-    public static ProjectCode? AllOf(PortableExecutableReference assembly) => Known.GetValue(assembly, static key => new(Read(key.FilePath ?? "", AllIn))).Value;
+    public static ProjectCode? AllOf(PortableExecutableReference assembly) => Known.GetValue(assembly, static key => new(Read(key.FilePath ?? "", reader => AllIn(reader, null)))).Value;
+
+    /// <summary>The same for a project of this build, whose other files are on the disk.</summary>
+    /// <param name="assembly">Its path.</param>
+    /// <param name="project">The path of its project file.</param>
+    public static ProjectCode? AllOf(string assembly, string project) => Read(assembly, reader => AllIn(reader, project));
+
+    public static bool HasSymbols(string assembly) => Read(assembly, reader => reader.MetadataVersion) is not null;
 
     /// <summary>
     /// That is in no file of a build. Without it, all that has to do with a generated member would not bind, and what was written by hand behind it would be lost with it.
@@ -62,11 +69,12 @@ internal static class EmbeddedSources
     }
 
     /// <summary>The files that were compiled are the first documents; those that <c>#line</c> names follow.</summary>
-    private static ProjectCode? AllIn(MetadataReader reader)
+    private static ProjectCode? AllIn(MetadataReader reader, string? project)
     {
         ILookup<string, string> options = PairsOf(reader, Options, 0).ToLookup(option => option.Name, option => option.Value);
-        return int.TryParse(Option("source-file-count"), out int count) && LanguageVersionFacts.TryParse(Option("language-version"), out LanguageVersion language)
-            && TextsOf(reader, reader.Documents.Take(count)) is var texts && texts.Count == count
+        return Option("language") == LanguageNames.CSharp
+            && int.TryParse(Option("source-file-count"), out int count) && LanguageVersionFacts.TryParse(Option("language-version"), out LanguageVersion language)
+            && TextsOf(reader, reader.Documents.Take(count), project) is var texts && texts.Count == count
             ? new(texts, language, ProjectCode.WordsOf(Option("define")))
             {
                 ChecksOverflow = Option("checked") == bool.TrueString,
@@ -100,12 +108,17 @@ internal static class EmbeddedSources
 
     private static string PathOf(MetadataReader reader, DocumentHandle document) => reader.GetString(reader.GetDocument(document).Name);
 
-    private static List<(string Path, SourceText Text)> TextsOf(MetadataReader reader, IEnumerable<DocumentHandle> documents) =>
+    private static List<(string Path, SourceText Text)> TextsOf(MetadataReader reader, IEnumerable<DocumentHandle> documents, string? project = null) =>
     [
         .. from document in documents
-           from text in BlobsOf(reader, document, Source).Select(blob => TextOf(reader.GetBlobBytes(blob)))
+           let text = BlobsOf(reader, document, Source).Select(blob => TextOf(reader.GetBlobBytes(blob))).FirstOrDefault()
+               ?? (project is null ? null : OnDisk(reader, reader.GetDocument(document), project))
+           where text is not null
            select (PathOf(reader, document), text),
     ];
+
+    private static SourceText? OnDisk(MetadataReader reader, Document file, string project) =>
+        ProjectFiles.Find(reader.GetString(file.Name), project, reader.GetGuid(file.HashAlgorithm), reader.GetBlobContent(file.Hash));
 
     /// <summary>For a file with the name of a listed one: the compiler names its folder after the class of the generator.</summary>
     private static bool IsOfAGenerator(string path, IEnumerable<string> namesakes) =>
@@ -123,7 +136,7 @@ internal static class EmbeddedSources
 
     private static string NameOf(string path) => path.Substring(path.LastIndexOfAny(['/', '\\']) + 1);
 
-#pragma warning disable RS1035 // For an assembly that the compilation references, or its symbols. No additional file can carry those: they are no text.
-    private static Stream? Open(string path) => File.Exists(path) ? File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) : null;
+#pragma warning disable RS1035 // For an assembly that the compilation references, its symbols, and the sources that those name. MSBuild cannot list those.
+    public static Stream? Open(string path) => File.Exists(path) ? File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) : null;
 #pragma warning restore RS1035
 }

@@ -10,82 +10,88 @@ namespace Dike.Analyzers.Libraries;
 
 /// <summary>
 /// What is known of members outside the <see cref="Projects"/>: their <see cref="Facts"/>, or else that the whole
-/// library uses nothing suspect, or else nothing, which is then said.
+/// package uses nothing suspect, or else nothing, which is an error.
 /// </summary>
 internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 {
-    private const string HashOrderDoubt = "it can enumerate a hash collection, whose order differs between replicas";
+    /// <summary>The one unknown that is no error: an implementation is checked where a handler makes it.</summary>
+    public const string Unimplemented = "nothing in its project implements it; mark it [Deterministic] or [Nondeterministic]";
+
+    private const string Vouch = "; if it is deterministic, say so with";
 
     private readonly ConcurrentDictionary<IAssemblySymbol, Lazy<Library>> _libraries = new(SymbolEqualityComparer.Default);
     private readonly Lazy<bool> _hasAnyFacts = new(() => compilation.SourceModule.ReferencedAssemblySymbols.Any(assembly => !Symbols.IsFramework(assembly) && Facts.AreIn(assembly)));
 
     public bool HasAnyFacts => _hasAnyFacts.Value;
 
-    /// <summary>What could not be followed is a warning if its assembly has an alarm.</summary>
-    public static Finding Weighed(Finding gap, IEnumerable<(string Assembly, string Use)> alarms) =>
-        alarms.Select(alarm => gap with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}, and {gap.Advice}" }).FirstOrDefault() ?? gap;
+    /// <summary>What to do about a project whose debug symbols are needed.</summary>
+    public static string LacksSymbols(string project) => $"{project} was built without debug symbols, which lead to its code; "
+        + $"add <DebugType>portable</DebugType> to {project}, and do not override it on the command line";
 
     public MemberSummary SummaryOf(ISymbol member)
     {
-        Library library = LibraryOf(member);
-        string? facts = library.Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
+        string? facts = LibraryOf(member).Facts[member.GetDocumentationCommentId() ?? ""].FirstOrDefault();
         MemberSummary summary = facts is null ? new() : Facts.Read(facts, member, compilation);
         if (facts is null && HeirCalls.AreMadeBy(member) && !member.IsAbstract && known.IsHandler(member))
         {
             summary.Edges.AddRange(HeirCalls.PossibleIn(member));
         }
 
-        bool isUnseen = facts is null && !IsMadeByCompiler(member);
-        bool getsHashOrder = isUnseen && library.IsOfUser && HashInputs.Reach(member);
-        if (isUnseen && (getsHashOrder ? HashOrderDoubt : library.Doubt.Value ?? DoubtAboutArguments(member, library)) is { } doubt)
+        if (facts is null && DoubtAbout(member) is { } doubt)
         {
-            Verdict verdict = getsHashOrder ? Verdict.Warning : Verdict.Info;
-            string advice = library.IsOfUser ? $"{doubt}; {ToCheck(member.ContainingAssembly.Name)}; or {Vouch()}" : $"{doubt}; {Vouch()}";
-            var unknown = new Finding(Fault.Unknown, verdict, advice, []);
-            summary.Findings.Add(IsLeftOut(member.ContainingAssembly)
-                ? unknown with { Verdict = Verdict.Warning, Advice = $"the sources of {member.ContainingAssembly.Name} do not fit the references of this project; set DikeFacts to true there, or {Vouch()}" }
-                : library.Alarms.Value.Select(alarm => Raised(unknown, alarm)).FirstOrDefault() ?? unknown);
+            summary.Findings.Add(new Finding(Fault.Unknown, Verdict.Error, doubt, []));
         }
 
-        for (int index = 0; facts is not null && index < summary.Findings.Count; index++)
+        // Facts end the path at this member, so only a declaration of this member can vouch for what is behind it.
+        for (int index = 0; index < summary.Findings.Count; index++)
         {
-            summary.Findings[index] = summary.Findings[index] is { Fault: Fault.Unknown } said ? FromHere(said) : summary.Findings[index];
+            if (summary.Findings[index] is { Fault: Fault.Unknown, Advice: not Unimplemented } unknown)
+            {
+                string cause = unknown.Advice.Split([Vouch], StringSplitOptions.None)[0];
+                string advice = $"{cause}{Vouch} [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]";
+                summary.Findings[index] = unknown with { Verdict = Verdict.Error, Advice = advice };
+            }
         }
 
         return summary;
-
-        // A library is compiled against reference assemblies, so its facts may not know what is seen from here: an alarm, or that nothing can give one.
-        Finding FromHere(Finding said) =>
-            said.Advice == Facts.Gap ? Weighed(said, library.Alarms.Value)
-            : library.IsOfUser && HiddenBy(member.ContainingAssembly).Any(hidden => IsAbout(said, hidden)) ? said with { Verdict = Verdict.Warning }
-            : library.Alarms.Value.Where(alarm => IsAbout(said, alarm.Assembly)).Select(alarm => Raised(said, alarm)).FirstOrDefault() ?? said;
-
-        static bool IsAbout(Finding said, string assembly) => said.Advice.StartsWith(LibraryScreen.Unseen(assembly), StringComparison.Ordinal);
-
-        string Vouch() => $"if it is deterministic, say so with [assembly: Deterministic(\"{member.GetDocumentationCommentId()}\")]";
-
-        Finding Raised(Finding unknown, (string Assembly, string Use) alarm) =>
-            unknown with { Verdict = Verdict.Warning, Advice = $"some code of {alarm.Assembly} uses {alarm.Use}; {ToCheck(facts is null ? member.ContainingAssembly.Name : alarm.Assembly)}; or {Vouch()}" };
     }
 
     /// <summary>Whether the rules know what its code does.</summary>
     public bool IsKnown(ISymbol member) => LibraryOf(member).Facts.Contains(member.OriginalDefinition.GetDocumentationCommentId() ?? "") || WholeTypes.HasSources(member.ContainingAssembly, compilation);
 
-    /// <summary>A project that was to be one of the <see cref="Projects"/> has no assembly here that could be screened.</summary>
-    private bool IsLeftOut(IAssemblySymbol assembly) => compilation.GetMetadataReference(assembly) is CompilationReference && WholeTypes.HasSources(assembly, compilation);
+    /// <summary>Whether the user can have it built anew: a package has its assemblies in <c>lib/net10.0</c> or the like.</summary>
+    public bool IsOfUser(IAssemblySymbol assembly) => compilation.GetMetadataReference(assembly) switch
+    {
+        PortableExecutableReference { FilePath: { } path } =>
+            Path.GetFileName(Path.GetDirectoryName(Path.GetDirectoryName(path))) is not ("lib" or "ref"),
+        var reference => reference is CompilationReference,
+    };
 
     private Library LibraryOf(ISymbol member) => _libraries.GetOrAdd(member.ContainingAssembly, assembly => new(() => Open(assembly))).Value;
 
-    /// <summary>The assemblies that it uses and this compilation has not got.</summary>
-    private IEnumerable<string> HiddenBy(IAssemblySymbol assembly) =>
-        assembly.Modules.SelectMany(module => module.ReferencedAssemblies).Select(used => used.Name).Except(compilation.ReferencedAssemblyNames.Select(had => had.Name));
+    /// <summary>Why a member without facts may not be deterministic; null if it is.</summary>
+    private string? DoubtAbout(ISymbol member)
+    {
+        IAssemblySymbol assembly = member.ContainingAssembly;
+        if (LibraryScreen.IsCatalogued(assembly) || IsMadeByCompiler(member) || PlainConstructors.Contain(member, compilation))
+        {
+            return null;
+        }
 
-    private static string ToCheck(string project) => $"to have it checked, let {project} reference Dike, and if that is not enough set DikeFacts to true";
+        if (!IsOfUser(assembly))
+        {
+            return LibraryOf(member).Doubt.Value ?? DoubtAboutArguments(member);
+        }
 
-    /// <summary>Screening does not show what a member changes, nor in which order it takes items. Of a package, which nobody can give facts, that is said only for collections.</summary>
-    private static string? DoubtAboutArguments(ISymbol member, Library library) =>
-        member is IMethodSymbol method && (method.Parameters.Any(given => Mutability.CanChange(given.Type) && (library.IsOfUser || SequenceTypes.IsCollection(given.Type)))
-            || (library.IsOfUser && method is { IsStatic: false, MethodKind: MethodKind.Ordinary } && Mutability.CanChange(method.ContainingType)))
+        return compilation.GetMetadataReference(assembly) is PortableExecutableReference { FilePath: { } path } && !EmbeddedSources.HasSymbols(path)
+            ? LacksSymbols(assembly.Name)
+            : $"this build cannot read the sources of {assembly.Name}; if it is a C# project of yours, add a <ProjectReference> to it, and build both";
+    }
+
+    /// <summary>Screening does not show what a member changes, nor in which order it takes items.</summary>
+    private static string? DoubtAboutArguments(ISymbol member) =>
+        member is IMethodSymbol method && (method.Parameters.Any(given => Mutability.CanChange(given.Type)) || HashInputs.Reach(method)
+            || (method is { IsStatic: false, MethodKind: not MethodKind.Constructor } && Mutability.CanChange(method.ContainingType)))
             ? "nothing says whether it changes what it is given, or depends on its order"
             : null;
 
@@ -93,11 +99,7 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
     private static bool IsMadeByCompiler(ISymbol member) =>
         member is IMethodSymbol method && (method is { IsImplicitlyDeclared: true, ContainingType.IsValueType: true } || SymbolNames.HasAttribute(method, "System.Runtime.CompilerServices.CompilerGeneratedAttribute"));
 
-    private Library Open(IAssemblySymbol assembly)
-    {
-        var screen = new LibraryScreen(compilation);
-        return new Library(Facts.Of(assembly), screen.IsOfUser(assembly), new(() => screen.DoubtAbout(assembly)), new(() => screen.AlarmsAbout(assembly)));
-    }
+    private Library Open(IAssemblySymbol assembly) => new(Facts.Of(assembly), new(() => new LibraryScreen(compilation).DoubtAbout(assembly)));
 
-    private sealed record Library(ILookup<string, string> Facts, bool IsOfUser, Lazy<string?> Doubt, Lazy<List<(string Assembly, string Use)>> Alarms);
+    private sealed record Library(ILookup<string, string> Facts, Lazy<string?> Doubt);
 }

@@ -1,16 +1,16 @@
 using System.Collections.Immutable;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
-using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// Joins a compilation with the projects that it references and that have Dike. An editor has those as compilations. In a build <c>Dike.targets</c> has each project list its files and what its compiler was told,
+/// Joins a compilation with the projects that it references. An editor has those as compilations. In a build <c>Dike.targets</c> has each project list its files and what its compiler was told,
 /// and gives lists and files to those that may have machines, as additional files: of them the projects are made anew, and a copy of the compilation references those in the place of their assemblies.
 /// So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more; none, if no machine can get to such a project.
+/// A project without Dike writes no list, so its debug symbols name its files and settings.
 /// A package that carries its <see cref="EmbeddedSources"/> is made anew in the same way, also in an editor.
 /// </summary>
 internal sealed class ProjectSources
@@ -18,14 +18,23 @@ internal sealed class ProjectSources
     /// <summary>Behind the name of the assembly.</summary>
     public const string ListSuffix = ".DikeSources.txt";
 
+    /// <summary>Of the list of the referenced projects that have no list of their own. A line is <c>assembly|project file</c>.</summary>
+    public const string UnlistedSuffix = ".DikeProjects.txt";
+
+    /// <summary>What is said of a body that does not bind for no known reason.</summary>
+    public const string Unbound = "its sources do not compile as this build has them; "
+        + "if it is deterministic, say so with [assembly: Deterministic(\"T:Namespace.Type\")]";
+
     /// <summary>The alias of what only another project references: the copy needs its symbols, and must not see its names.</summary>
     private const string Hidden = "DikeHidden";
 
+    /// <summary>In an editor, where the other project shows the error itself.</summary>
     private static readonly Finding Gap = new(Fault.Unknown, Verdict.Info, Facts.Gap, []);
 
     private readonly Compilation _root;
     private readonly ILookup<string, AdditionalText> _files;
     private readonly ILookup<string, AdditionalText> _lists;
+    private readonly ILookup<string, string[]> _unlisted;
     private readonly MetadataImportOptions _imported;
     private readonly Dictionary<string, Given> _given = [];
     private readonly Dictionary<string, Given> _joined = [];
@@ -37,6 +46,8 @@ internal sealed class ProjectSources
     {
         (_root, _files, _imported) = (root, files.ToLookup(file => file.Path), imported);
         _lists = files.Where(IsList).ToLookup(file => Path.GetFileName(file.Path));
+        _unlisted = files.Where(NamesUnlisted).SelectMany(file => file.GetText()?.Lines.Select(line => line.ToString().Split('|')) ?? [])
+            .Where(paths => paths.Length == 2).ToLookup(paths => Path.GetFileNameWithoutExtension(paths[0]));
         _framework = [.. root.SourceModule.ReferencedAssemblySymbols.Where(Symbols.IsFramework).Select(assembly => assembly.Name)];
 
         // An editor also has what only another project references.
@@ -59,7 +70,8 @@ internal sealed class ProjectSources
     /// <param name="isAskedAbout">Whether the code of one of its types is to be followed.</param>
     public static Projects Join(Compilation root, ImmutableArray<AdditionalText> files, Func<INamedTypeSymbol, bool> isAskedAbout)
     {
-        if (!files.Any(IsList) && OpenBeside(root).All(project => Shares(root, project)) && root.References.All(reference => CarriedBy(reference, root) is null))
+        if (!files.Any(file => IsList(file) || NamesUnlisted(file))
+            && OpenBeside(root).All(project => Shares(root, project)) && root.References.All(reference => CarriedBy(reference, root) is null))
         {
             return WithoutCopy(root);
         }
@@ -82,8 +94,10 @@ internal sealed class ProjectSources
 
     private static bool IsList(AdditionalText file) => file.Path.EndsWith(ListSuffix, StringComparison.Ordinal);
 
+    private static bool NamesUnlisted(AdditionalText file) => file.Path.EndsWith(UnlistedSuffix, StringComparison.Ordinal);
+
     private static CSharpCompilation? SourceOf(MetadataReference reference) =>
-        reference is CompilationReference { Compilation: CSharpCompilation source } && !Symbols.IsFramework(source.Assembly) && source.GetTypeByMetadataName(KnownNames.StateMachineAttribute) is not null ? source : null;
+        reference is CompilationReference { Compilation: CSharpCompilation source } && !Symbols.IsFramework(source.Assembly) ? source : null;
 
     /// <summary>The compiler wraps the symbols of a project that sees other assemblies than the one that references it.</summary>
     private static bool Shares(Compilation whole, Compilation project) => whole.SourceModule.ReferencedAssemblySymbols.Any(project.Assembly.IsSame);
@@ -121,7 +135,12 @@ internal sealed class ProjectSources
             : null;
     }
 
-    private bool HasSources(string name) => _lists.Contains(name + ListSuffix) || SourceOf(_given[name].Reference) is not null || OfPackage(name) is not null;
+    private bool IsProject(string name) => _lists.Contains(name + ListSuffix) || _unlisted.Contains(name);
+
+    private ProjectCode? CodeOf(string name) => _lists[name + ListSuffix].FirstOrDefault()?.GetText() is { } list ? ProjectCode.Of(list, _files)
+        : _unlisted[name].Select(paths => EmbeddedSources.AllOf(paths[0], paths[1])).FirstOrDefault() ?? OfPackage(name);
+
+    private bool HasSources(string name) => IsProject(name) || SourceOf(_given[name].Reference) is not null || OfPackage(name) is not null;
 
     /// <summary>All or none: a project that nobody names may still derive from the types of one that is named, or change its statics. And what a project declares of other code counts unnamed.</summary>
     private bool Matter(NamedCode named) => _root.SourceModule.ReferencedAssemblySymbols.Any(assembly =>
@@ -174,8 +193,7 @@ internal sealed class ProjectSources
     /// <summary>Null without its code; and for one that uses an assembly which this compilation has not got, if its facts know of that.</summary>
     private (Compilation, Finding)? Remade(string name, MetadataReference given)
     {
-        if (_framework.Contains(name) || _root.GetAssemblyOrModuleSymbol(given) is not IAssemblySymbol assembly
-            || (_lists[name + ListSuffix].FirstOrDefault()?.GetText() is { } list ? ProjectCode.Of(list, _files) : OfPackage(name)) is not { } code)
+        if (_framework.Contains(name) || _root.GetAssemblyOrModuleSymbol(given) is not IAssemblySymbol assembly || CodeOf(name) is not { } code)
         {
             return null;
         }
@@ -192,12 +210,13 @@ internal sealed class ProjectSources
             allowUnsafe: true,
             cryptoPublicKey: assembly.Identity.PublicKey,
             assemblyIdentityComparer: _root.Options.AssemblyIdentityComparer);
-        return (
-            WithReferences(CSharpCompilation.Create(name, code.Files, options: options), code.References),
-            unseen.Length > 0 ? new(Fault.Unknown, Verdict.Warning, $"it may call {string.Join(" or ", unseen)}, which {name} references and this build does not; to have it checked, set DikeFacts to true in {name}", [])
-            : code.LacksGenerated ? LibraryShelf.Weighed(Gap, new LibraryScreen(_root).AlarmsAbout(assembly))
-            : _lists.Contains(name + ListSuffix) ? Gap
-            : new(Fault.Unknown, Verdict.Warning, $"the sources in {name} do not fit the versions that this project has of its references; pack it with those", []));
+        string advice = unseen.Length > 0
+            ? $"it may call {string.Join(" or ", unseen)}, which {name} references and this build does not; reference that in this project too"
+            : code.LacksGenerated ? LibraryShelf.LacksSymbols(name)
+            : IsProject(name) ? Unbound
+            : $"the sources in {name} do not fit the versions that this project has of its references; pack it with those";
+        Compilation project = WithReferences(CSharpCompilation.Create(name, code.Files, options: options), code.References);
+        return (project, new Finding(Fault.Unknown, Verdict.Error, advice, []));
     }
 
     /// <param name="Reference">An assembly or a project.</param>

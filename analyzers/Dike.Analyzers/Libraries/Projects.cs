@@ -42,10 +42,11 @@ internal sealed class Projects
     /// <summary>Null for a file of none of them.</summary>
     public Compilation? Of(SyntaxTree file) => All.Find(project => project.ContainsSyntaxTree(file));
 
-    /// <summary>What is said of a member whose body does not bind. Null where the compiler says so itself; what only the copy has lost is a warning in any case.</summary>
+    /// <summary>What is said of a member whose body does not bind. Null where the compiler says so itself; what only the copy has lost is at least a warning.</summary>
     public Finding? GapIn(ISymbol member, CancellationToken cancellation) => !member.IsOf(Own) ? _gaps[member.ContainingAssembly]
         : _original is null || member.DeclaringSyntaxReferences.Any(part => HasErrors(_original, part, cancellation)) ? null
-        : _gaps.Values.OrderBy(gap => gap.Verdict).Select(gap => gap with { Verdict = Verdict.Warning }).FirstOrDefault();
+        : _gaps.Values.OrderBy(gap => (gap.Verdict, gap.Advice == ProjectSources.Unbound))
+            .Select(gap => gap.Verdict == Verdict.Error ? gap : gap with { Verdict = Verdict.Warning }).FirstOrDefault();
 
     /// <summary>Those that one of them sees.</summary>
     public Projects From(IAssemblySymbol assembly) => new(

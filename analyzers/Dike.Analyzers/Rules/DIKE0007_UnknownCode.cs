@@ -11,7 +11,7 @@ internal static class DIKE0007_UnknownCode
         "Code that cannot be checked in a handler",
         "'{0}' calls code of which it is unknown whether it is deterministic: {1}; {2}",
         RuleCategory.Determinism,
-        DiagnosticSeverity.Info,
+        DiagnosticSeverity.Error,
         isEnabledByDefault: true,
         description: "Code that the check cannot see is unchecked, not clean.",
         helpLinkUri: RuleCategory.HelpLink(Id));

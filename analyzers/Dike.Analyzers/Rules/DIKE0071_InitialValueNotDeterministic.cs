@@ -35,7 +35,7 @@ internal static class DIKE0071_InitialValueNotDeterministic
         return worst is null ? null : Diagnostic.Create(
             Descriptor,
             maker.Owner.Location,
-            HandlerRules.SeverityOf(worst.Fault == Fault.Unknown ? Verdict.Warning : worst.Verdict),
+            HandlerRules.SeverityOf(worst.Verdict == Verdict.Error ? Verdict.Error : Verdict.Warning),
             worst.PlacesIn(engine.Compilation),
             properties: null,
             machine,

@@ -13,7 +13,7 @@ namespace Dike.Analyzers.Tests.Libraries;
 public sealed class GeneratedSourcesTests : IDisposable
 {
     private const string Clock = "DIKE0001 A → Rules.Of → Line.Stamp → Environment.TickCount";
-    private const string Unknown = "DIKE0007 A → Rules.Of; some code of Library uses System.Environment.TickCount, and it is too large, or calls what another generator writes";
+    private const string Unknown = "DIKE0007 A → Rules.Of; Library was built without debug symbols, which lead to its code; add <DebugType>portable";
 
     private const string Written = """
         public static partial class Rules { public static int Of() { var line = Mapped(); return line.Stamp(); } }
@@ -41,7 +41,7 @@ public sealed class GeneratedSourcesTests : IDisposable
     [SampledTheory(AllFrom = Tiers.Standard)]
     [InlineData(null)]
     [InlineData("no symbols")]
-    public async Task Code_WithoutReadableSymbols_IsWarnedOf(string? content)
+    public async Task Code_WithoutReadableSymbols_IsRefused(string? content)
     {
         CSharpCompilation written = Compile(DebugInformationFormat.PortablePdb, 0, "DEBUG");
         File.Delete(Symbols);
@@ -53,7 +53,7 @@ public sealed class GeneratedSourcesTests : IDisposable
         ImmutableArray<Diagnostic> said = await BuildAsync(written);
 
         AssertSays(Unknown, said);
-        Assert.Equal(DiagnosticSeverity.Warning, said[0].Severity);
+        Assert.Equal(DiagnosticSeverity.Error, said[0].Severity);
     }
 
     /// <summary>All files are embedded, as some projects ask for, under paths that a build server has mapped.</summary>

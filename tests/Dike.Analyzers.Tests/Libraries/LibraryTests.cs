@@ -119,47 +119,31 @@ public sealed class LibraryTests
         """));
 
     [SampledTheory]
-    [InlineData("bin/Release/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Warning, "uses System.DateTime.UtcNow; to have it checked, let Library reference Dike")]
-    [InlineData("bin/Release/net10.0", "new ThreadLocal<int>()", DiagnosticSeverity.Info, "; to have it checked, let Library reference Dike")]
-    [InlineData("library/1.0.0/lib/net10.0", "DateTime.UtcNow", DiagnosticSeverity.Info, "; if it is deterministic, say so")]
-    [InlineData("bin/Release/net10.0", "Environment.NewLine", DiagnosticSeverity.Info, "; or if it is deterministic, say so")]
-    [InlineData("bin/Release/net10.0", "AppContext.GetData(\"REGEX_DEFAULT_MATCH_TIMEOUT\")!", DiagnosticSeverity.Info, "; or if it is deterministic, say so")]
-    public async Task ProjectWithoutFacts_ThatReadsAClockSomewhere_IsWarnedOf(string folder, string value, DiagnosticSeverity severity, string advice)
+    [InlineData("bin/Release/net10.0", "DateTime.UtcNow", "add <DebugType>portable</DebugType> to Library")]
+    [InlineData("bin/Release/net10.0", "1", "add <DebugType>portable</DebugType> to Library")]
+    [InlineData("library/1.0.0/lib/net10.0", "DateTime.UtcNow", "say so with [assembly: Deterministic(\"M:Rules.One\")]")]
+    public async Task Library_ThatCannotBeRead_FailsTheBuild(string folder, string value, string advice)
     {
         PortableExecutableReference library = Compiled(Library($"public static class Rules {{ public static int One() => 1; static object Other() => {value}; }}"), path: $"{folder}/Library.dll");
 
         Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Rules.One();")).AddReferences(library)));
 
-        Assert.Equal(("DIKE0007", severity), (said.Id, said.Severity));
+        Assert.Equal(("DIKE0007", DiagnosticSeverity.Error), (said.Id, said.Severity));
         Assert.Contains(advice, said.GetMessage(null), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("DEBUG", "let Outer reference Dike")]
-    [InlineData(FactsGenerator.Always, "let Library reference Dike")]
-    public async Task ProjectWithoutFacts_BehindAnother_IsWarnedOf(string symbol, string advice)
-    {
-        CSharpCompilation inner = Library(Helpers);
-        CSharpCompilation outer = Library("public static class Outer { public static int Of() => Rules.Stamp(); }").WithAssemblyName("Outer").AddReferences(Compiled(inner, isReference: true));
-
-        Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Outer.Of();"))
-            .AddReferences(Compiled(inner, path: "bin/Release/net10.0/Library.dll"), Compiled(WithFacts(outer, symbol), path: "bin/Release/net10.0/Outer.dll"))));
-
-        Assert.Equal(("DIKE0007", DiagnosticSeverity.Warning), (said.Id, said.Severity));
-        Assert.Contains($"some code of Library uses System.Environment.TickCount; to have it checked, {advice}", said.GetMessage(null), StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("bin/Release/net10.0", DiagnosticSeverity.Warning)]
-    [InlineData("outer/1.0.0/lib/net10.0", DiagnosticSeverity.Info)]
-    public async Task ProjectWithoutFacts_ThatAnotherKeepsToItself_IsWarnedOf(string folder, DiagnosticSeverity severity)
+    [InlineData("bin/Release/net10.0")]
+    [InlineData("outer/1.0.0/lib/net10.0")]
+    public async Task Library_ThatAnotherKeepsToItself_FailsTheBuild(string folder)
     {
         CSharpCompilation outer = Library("public static class Outer { public static int Of() => Rules.Stamp(); }").WithAssemblyName("Outer").AddReferences(Compiled(Library(Helpers), isReference: true));
 
         Diagnostic said = Assert.Single(await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source("[Command] public int A() => Outer.Of();"))
             .AddReferences(Compiled(WithFacts(outer, FactsGenerator.Always), path: $"{folder}/Outer.dll"))));
 
-        Assert.Equal(("DIKE0007", severity), (said.Id, said.Severity));
+        Assert.Equal(("DIKE0007", DiagnosticSeverity.Error), (said.Id, said.Severity));
+        Assert.EndsWith("from here; if it is deterministic, say so with [assembly: Deterministic(\"M:Outer.Of\")]", said.GetMessage(null), StringComparison.Ordinal);
     }
 
     [SampledTheory]
@@ -168,6 +152,8 @@ public sealed class LibraryTests
     [InlineData("static long Now() => DateTime.UtcNow.Ticks;", "DIKE0007 A → Rules.One; some code of Library uses System.DateTime.UtcNow; if it is deterministic, say so with [assembly: Deterministic(\"M:Rules.One\")]")]
     [InlineData("static object Local() => new ThreadLocal<int>();", "DIKE0007 A → Rules.One; some code of Library uses System.Threading.ThreadLocal`1")]
     [InlineData("public static int Next;", "DIKE0007 A → Rules.One; some code of Library uses the static field Rules.Next")]
+    [InlineData("static readonly List<int> Seen = [];", "DIKE0007 A → Rules.One; some code of Library uses the static field Rules.Seen")]
+    [InlineData("static readonly string Name = nameof(One); static readonly decimal? Rate = 1;", "")]
     [InlineData("[DllImport(\"c\")] static extern int getpid();", "DIKE0007 A → Rules.One; some code of Library uses native code")]
     public Task Package_IsScreenedAsAWhole(string other, string expected) =>
         ExpectAsync(expected, "[Command] public int A() => Rules.One();", Compiled(Library($"public static class Rules {{ public static int One() => 1; {other} }}")));
@@ -304,28 +290,24 @@ public sealed class LibraryTests
             """));
 
     [SampledTheory]
-    [InlineData("bin/Release/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says whether it changes what it is given")]
-    [InlineData("lib/net10.0/Library.dll", "Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says")]
-    [InlineData("bin/Release/Library.dll", "Rules.Reset(new())", "DIKE0007 A → Rules.Reset; nothing says")]
-    [InlineData("bin/Release/Library.dll", "new Rules().Grow()", "DIKE0007 A → Rules.Grow; nothing says")]
-    [InlineData("lib/net10.0/Library.dll", "Rules.Reset(new()) + new Rules().Grow()", "")]
-    [InlineData("bin/Release/Library.dll", "Rules.Size(name)", "")]
-    public Task Member_OfAScreenedLibrary_IsUnknownIfItIsGivenWhatCanChange(string path, string call, string expected) => ExpectAsync(
+    [InlineData("Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says whether it changes what it is given")]
+    [InlineData("Rules.Reset(new())", "DIKE0007 A → Rules.Reset; nothing says")]
+    [InlineData("new Rules().Grow()", "DIKE0007 A → Rules.Grow; nothing says")]
+    [InlineData("Rules.Size(name)", "")]
+    public Task Member_OfAScreenedLibrary_IsUnknownIfItIsGivenWhatCanChange(string call, string expected) => ExpectAsync(
         expected,
         $"[Query] public int A() => {call};",
         Compiled(
             Library("public class Rules { public int N; public int Grow() => N++; public static int Reset(Rules of) => of.N = 0; public static int Trim(List<int> all) => all.RemoveAll(n => n > 0); "
                 + "public static int Size(string text) => text.Length; }"),
-            path: path));
+            path: "lib/net10.0/Library.dll"));
 
     [SampledTheory(AllFrom = Tiers.Standard)]
-    [InlineData("bin/Release", "bids.Winner()", DiagnosticSeverity.Warning)]
-    [InlineData("bin/Release", "bids.Leader", DiagnosticSeverity.Warning)]
-    [InlineData("bin/Release", "Bids.First(bids.ByName)", DiagnosticSeverity.Warning)]
-    [InlineData("bin/Release", "Bids.FirstOfAll([bids])", DiagnosticSeverity.Warning)]
-    [InlineData("bin/Release", "new Bids(bids.ByName).ByName.ContainsKey(name) ? name : name", DiagnosticSeverity.Info)]
-    [InlineData("lib/net10.0", "Bids.First(bids.ByName)", DiagnosticSeverity.Info)]
-    public async Task ProjectWithoutFacts_ThatGetsAHashCollection_IsWarnedOf(string folder, string call, DiagnosticSeverity severity)
+    [InlineData("bids.Winner()")]
+    [InlineData("bids.Leader")]
+    [InlineData("Bids.First(bids.ByName)")]
+    [InlineData("Bids.FirstOfAll([bids])")]
+    public async Task Package_ThatGetsAHashCollection_FailsTheBuild(string call)
     {
         CSharpCompilation library = Library("""
             public sealed record Bids(Dictionary<string, int> ByName)
@@ -337,11 +319,11 @@ public sealed class LibraryTests
             }
             """);
         CSharpCompilation project = AnalyzerRun.Compile(Shop.Source($"[Command] public string A(Bids bids) => {call};"))
-            .AddReferences(Compiled(library, path: $"{folder}/Library.dll"));
+            .AddReferences(Compiled(library, path: "lib/net10.0/Library.dll"));
 
         DiagnosticSeverity[] said = [.. (await AnalyzerRun.DiagnosticsAsync(project)).Where(one => one.Id == "DIKE0007").Select(one => one.Severity)];
 
-        Assert.Equal(severity, said.Append(DiagnosticSeverity.Info).Max());
+        Assert.Equal([DiagnosticSeverity.Error], said);
     }
 
     private static async Task ExpectInEachFormAsync(string expected, string members, CSharpCompilation library, bool isReference = false, string? byFacts = null)

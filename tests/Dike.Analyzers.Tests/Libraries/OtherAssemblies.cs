@@ -65,7 +65,7 @@ internal static class OtherAssemblies
         Assert.True(texts.Length == Math.Sign(expected.Length) && texts.All(text => text.StartsWith(expected, StringComparison.Ordinal)), $"Expected '{expected}', said: {string.Join('\n', texts)}");
     }
 
-    private sealed class TextFile(string path, string text) : AdditionalText
+    public sealed class TextFile(string path, string text) : AdditionalText
     {
         public override string Path => path;
 

@@ -82,12 +82,12 @@ public sealed class PackageSourcesTests(PackageFolder packages) : IClassFixture<
     public async Task Sources_OfAPackageWithoutFacts_AreNotRead() => AssertSays("DIKE0007", await CallAsync(packages.Pack(Rules("Environment.TickCount"))));
 
     [Fact]
-    public async Task Sources_ThatDoNotFitANewerReference_AreWarnedOf()
+    public async Task Sources_ThatDoNotFitANewerReference_AreRefused()
     {
         ImmutableArray<Diagnostic> said = await CallAsync(Pack(Rules("Inner.Now").AddReferences(PackInner(Inner))), PackInner("public static class Inner;"));
 
         AssertSays("DIKE0007 A → Rules.Of; the sources in Library do not fit", said);
-        Assert.Equal(DiagnosticSeverity.Warning, said[0].Severity);
+        Assert.Equal(DiagnosticSeverity.Error, said[0].Severity);
     }
 
     private static CSharpCompilation Rules(string value) => Library($"public static class Rules {{ public static int Of(int n) => {value}; }}");

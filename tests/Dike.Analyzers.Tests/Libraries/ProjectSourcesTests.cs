@@ -69,12 +69,12 @@ public sealed class ProjectSourcesTests
     }
 
     [Fact]
-    public async Task Assembly_ThatOnlyTheProjectReferences_IsWarnedOf()
+    public async Task Assembly_ThatOnlyTheProjectReferences_IsRefused()
     {
         ImmutableArray<Diagnostic> said = await BuildAsync(Calling("Outer.Of()"), Above(Library(Late)));
 
         AssertSays("DIKE0007 A → Outer.Of; it may call Library, which Outer references and this build does not", said);
-        Assert.Equal(DiagnosticSeverity.Warning, said[0].Severity);
+        Assert.Equal(DiagnosticSeverity.Error, said[0].Severity);
     }
 
     [Fact]
@@ -84,8 +84,8 @@ public sealed class ProjectSourcesTests
         AnalyzerRun.Compile("extern alias Old; " + Outer.Replace("Rules", "Old::Rules", StringComparison.Ordinal)).WithAssemblyName("Outer").AddReferences(Compiled(Library(Late)).WithAliases(["New", "Old"]))));
 
     [Theory]
-    [InlineData("Rules.Mapped()", "DIKE0007 A; it is too large, or calls what another generator writes", DiagnosticSeverity.Warning)]
-    [InlineData("Rules.Of()", "DIKE0007 A → Rules.Of; it is too large, or calls what another generator writes", DiagnosticSeverity.Info)]
+    [InlineData("Rules.Mapped()", "DIKE0007 A; Library was built without debug symbols", DiagnosticSeverity.Error)]
+    [InlineData("Rules.Of()", "DIKE0007 A → Rules.Of; Library was built without debug symbols", DiagnosticSeverity.Error)]
     [InlineData("Rules.Misspelt()", "", null)]
     public async Task Code_ThatAGeneratorWritesIntoTheProject_IsUnknown(string call, string expected, DiagnosticSeverity? severity)
     {
@@ -150,13 +150,13 @@ public sealed class ProjectSourcesTests
     }
 
     [Fact]
-    public void Project_ThatIsNotRead_IsWarnedOf()
+    public void Project_ThatIsNotRead_IsRefused()
     {
         CSharpCompilation machine = Calling("Rules.Of()").AddReferences(Library(Late).ToMetadataReference());
 
         Finding said = Assert.Single(new DeterminismEngine(machine, KnownTypes.TryCreate(machine)!).NodeOf(Callee.Of(machine.GetTypeByMetadataName("Rules")!.GetMembers("Of")[0])).Findings);
 
-        Assert.Equal((Fault.Unknown, Verdict.Warning), (said.Fault, said.Verdict));
+        Assert.Equal((Fault.Unknown, Verdict.Error), (said.Fault, said.Verdict));
     }
 
     [Fact]

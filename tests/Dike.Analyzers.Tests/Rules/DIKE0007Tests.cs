@@ -1,4 +1,5 @@
 using Dike.Analyzers.Tests.Verification;
+using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Tests.Rules;
 
@@ -6,7 +7,7 @@ public sealed class DIKE0007Tests
 {
     [Theory]
     [InlineData("[Command] public int A() => [|Pick()!.Rate()|]; private static IBank? Pick() => null; public interface IBank { int Rate(); }")]
-    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0007", members);
+    public Task Fault_IsFlagged(string members) => Shop.FlagsAsync("DIKE0007", members, DiagnosticSeverity.Info);
 
     [Theory]
     [InlineData("[Command] public int A() => Pick().Rate(); private static IBank Pick() => new Bank(); public interface IBank { int Rate(); } "

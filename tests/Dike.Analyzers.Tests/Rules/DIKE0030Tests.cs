@@ -16,6 +16,10 @@ public sealed class DIKE0030Tests
     [InlineData("""[Command] public string A(DateTime? d) => string.Create(CultureInfo.InvariantCulture, $"{[|d|]:U}");""", DiagnosticSeverity.Warning)]
     [InlineData("""[Command] public string A(DateTime d) => string.Format(CultureInfo.InvariantCulture, "{0:'at' zz}", [|d|]);""", DiagnosticSeverity.Warning)]
     [InlineData("record Hook(List<Step> Steps); record Step(DateTime? At); [Command] public int A(string json) => [|JsonSerializer.Deserialize<Hook>(json)|]!.Steps.Count;", DiagnosticSeverity.Warning)]
+    [InlineData("[Command] public string A(string id) => [|TimeZoneInfo.FindSystemTimeZoneById(id)|].Id;")]
+    [InlineData("[Command] public int A(string id, CommandContext c) => [|TimeZoneInfo.ConvertTimeBySystemTimeZoneId(c.Time, id)|].Hour;")]
+    [InlineData("[Command] public string A() => [|NodaTime.DateTimeZoneProviders.Tzdb.GetSystemDefault()|].Id;")]
+    [InlineData("[Command] public string A(string id) => [|NodaTime.DateTimeZoneProviders.Bcl|][id].Id;")]
     public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0030", members, severity);
 
     [SampledTheory]
@@ -36,4 +40,38 @@ public sealed class DIKE0030Tests
     [InlineData("} [StateMachine] public partial class Own : ISnapshotState<byte[]> { DateTimeOffset at; public byte[] Export() => BitConverter.GetBytes(at.Ticks); "
         + "public void Import(byte[] json) => at = JsonSerializer.Deserialize<DateTimeOffset>(json);")]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(members);
+
+    [Fact]
+    public async Task NodaTime_WithItsOwnRules_IsQuiet() => Assert.Empty(await AnalyzerRun.DiagnosticsAsync("""
+        using System;
+        using System.Linq;
+        using Dike;
+        using NodaTime;
+        using NodaTime.Extensions;
+        using NodaTime.Text;
+        using NodaTime.TimeZones;
+
+        [StateMachine]
+        public partial class Salon
+        {
+            private static readonly DateTimeZone Berlin = DateTimeZoneProviders.Tzdb["Europe/Berlin"];
+            private static readonly LocalDatePattern Day = LocalDatePattern.CreateWithInvariantCulture("dd.MM.uuuu");
+
+            [Command]
+            public string Next(string id, DateOnly day, TimeOnly opens, CommandContext context)
+            {
+                DateTimeZone zone = DateTimeZoneProviders.Tzdb.GetZoneOrNull(id) ?? DateTimeZone.Utc;
+                ZonedDateTime now = context.Time.ToInstant().InZone(zone);
+                ZonedDateTime start = (day.ToLocalDate() + opens.ToLocalTime()).InZone(zone, Resolvers.LenientResolver);
+                LocalDate monday = now.Date.With(DateAdjusters.Next(IsoDayOfWeek.Monday)) + new PeriodBuilder { Days = 1 }.Build();
+                foreach (LocalDate each in new DateInterval(now.Date, monday).OrderByDescending(one => one))
+                {
+                    start += Duration.FromHours(each.Day);
+                }
+
+                int changes = Berlin.GetZoneIntervals(now.ToInstant(), start.ToInstant()).Count();
+                return $"{Day.Format(monday)} {start.WithZone(Berlin):g} {now.Date.ToString()} {changes} {zone.MapLocal(now.LocalDateTime).Count}";
+            }
+        }
+        """));
 }

@@ -43,12 +43,12 @@ public sealed class DIKE0071Tests
     }
 
     [SlowFact]
-    public async Task AppendedMember_IsMadeByALibraryThatCannotBeChecked_IsAWarning()
+    public async Task AppendedMember_IsMadeByALibraryThatCannotBeChecked_IsAnError()
     {
         using UserProject project = await AppendAsync("record T(int A) { «public Guid Z { get; } = Tickets.Next();» }", Tickets);
 
         await project.AssertSaysAsync("DIKE0071", "Tickets.Next, which cannot be checked");
-        Assert.Equal(DiagnosticSeverity.Warning, (await project.DiagnosticsAsync())[0].Severity);
+        Assert.Equal(DiagnosticSeverity.Error, (await project.DiagnosticsAsync())[0].Severity);
     }
 
     [SlowFact]

@@ -8,6 +8,8 @@ internal static class References
 {
     public static readonly MetadataReference[] Framework = [.. Net100.References.All];
 
+    public static readonly MetadataReference NodaTime = MetadataReference.CreateFromFile(typeof(global::NodaTime.Instant).Assembly.Location);
+
     public static readonly MetadataReference[] All =
     [
         .. Framework,
@@ -20,5 +22,6 @@ internal static class References
         MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Configuration.ConfigurationManager).Assembly.Location),
         MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Configuration.ConfigurationBinder).Assembly.Location),
         MetadataReference.CreateFromFile(typeof(Microsoft.Extensions.Primitives.IChangeToken).Assembly.Location),
+        NodaTime,
     ];
 }

@@ -61,6 +61,33 @@ public sealed class LibraryIdentityTests : IDisposable
         Assert.Equal("command Pay", BuiltCode.Changed(BuiltCode.Load(project, libraries), BuiltCode.Load(project, edited, libraries[1])));
     }
 
+    /// <summary>NodaTime keeps the rules of time zones in a resource, and most of its releases change nothing else.</summary>
+    [Fact]
+    public void Other_rules_of_time_zones_change_only_the_code_that_uses_them()
+    {
+        const string Zoned = """
+            [StateMachine]
+            public sealed partial class M
+            {
+                private int _n;
+                [Command] public void Clear() => _n = 0;
+                [Command] public void Shift(string id) => _n = NodaTime.DateTimeZoneProviders.Tzdb[id].MaxOffset.Seconds;
+            }
+            """;
+        byte[] released = File.ReadAllBytes(typeof(NodaTime.Instant).Assembly.Location);
+        byte[] updated = [.. released];
+        updated[updated.AsSpan().IndexOf("Europe/Berlin"u8)]++;
+
+        Assert.Equal("command Shift", BuiltCode.Changed(CodeWith(released, "a"), CodeWith(updated, "b")));
+
+        string CodeWith(byte[] package, string folder)
+        {
+            string path = Path.Combine(_folder.CreateSubdirectory(folder).FullName, "NodaTime.dll");
+            File.WriteAllBytes(path, package);
+            return BuiltCode.Of(Consumer.Compile(Zoned).AddReferences(MetadataReference.CreateFromFile(path)));
+        }
+    }
+
     [SlowTheory]
     [InlineData(true)]
     [InlineData(false)]
