@@ -82,7 +82,7 @@ public sealed partial class PlacementTests
             CSharpCompilation library = OtherAssemblies.Library(
                 Usings + string.Concat(all.Select(one => one.AssemblyMark)) + string.Concat(all.Select(one => one.Elsewhere)));
             project = project.AddReferences(ReferenceTo(library, place));
-            sources = place == Place.Project ? [.. OtherAssemblies.SourcesOf(library)] : [];
+            sources = place is Place.Project or Place.ProjectWithoutGenerator ? [.. OtherAssemblies.SourcesOf(library)] : [];
         }
         else
         {
