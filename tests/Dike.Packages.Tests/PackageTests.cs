@@ -301,7 +301,9 @@ public sealed class PackageTests(LocalFeed feed)
         string desk = feed.MakeProject("Desk", "Dike", """<ItemGroup><ProjectReference Include="../Tickets/Tickets.csproj" /></ItemGroup>""");
         await File.WriteAllTextAsync(Path.Combine(records, "Tickets.csproj"), Plain, token);
         await File.WriteAllTextAsync(
-            Path.Combine(records, "Ticket.cs"), "namespace Tickets; public sealed record Ticket { public Guid Id { get; init; } = Guid.NewGuid(); }", token);
+            Path.Combine(records, "Ticket.cs"),
+            "namespace Tickets; public sealed record Ticket { public Guid Id { get; init; } = Guid.NewGuid(); }",
+            token);
         await File.WriteAllTextAsync(
             Path.Combine(desk, "Clerk.cs"),
             "namespace Desk; [Dike.StateMachine] internal sealed partial class Clerk { [Dike.Command] public Guid Open() => new Tickets.Ticket().Id; }",

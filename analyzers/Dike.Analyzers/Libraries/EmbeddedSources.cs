@@ -23,7 +23,8 @@ internal static class EmbeddedSources
     private static readonly ConditionalWeakTable<PortableExecutableReference, StrongBox<ProjectCode?>> Known = new();
 
     /// <summary>Null unless all files of the assembly are there, in a version of C# that this compiler knows.</summary>
-    public static ProjectCode? AllOf(PortableExecutableReference assembly) => Known.GetValue(assembly, static key => new(Read(key.FilePath ?? "", reader => AllIn(reader, null)))).Value;
+    public static ProjectCode? AllOf(PortableExecutableReference assembly) =>
+        Known.GetValue(assembly, static key => new(Read(key.FilePath ?? "", reader => AllIn(reader, null)))).Value;
 
     /// <summary>The same for a project of this build, whose other files are on the disk.</summary>
     /// <param name="assembly">Its path.</param>
@@ -73,7 +74,8 @@ internal static class EmbeddedSources
     {
         ILookup<string, string> options = PairsOf(reader, Options, 0).ToLookup(option => option.Name, option => option.Value);
         return Option("language") == LanguageNames.CSharp
-            && int.TryParse(Option("source-file-count"), out int count) && LanguageVersionFacts.TryParse(Option("language-version"), out LanguageVersion language)
+            && int.TryParse(Option("source-file-count"), out int count)
+            && LanguageVersionFacts.TryParse(Option("language-version"), out LanguageVersion language)
             && TextsOf(reader, reader.Documents.Take(count), project) is var texts && texts.Count == count
             ? new(texts, language, ProjectCode.WordsOf(Option("define")))
             {
@@ -108,7 +110,8 @@ internal static class EmbeddedSources
 
     private static string PathOf(MetadataReader reader, DocumentHandle document) => reader.GetString(reader.GetDocument(document).Name);
 
-    private static List<(string Path, SourceText Text)> TextsOf(MetadataReader reader, IEnumerable<DocumentHandle> documents, string? project = null) =>
+    private static List<(string Path, SourceText Text)> TextsOf(
+        MetadataReader reader, IEnumerable<DocumentHandle> documents, string? project = null) =>
     [
         .. from document in documents
            let text = BlobsOf(reader, document, Source).Select(blob => TextOf(reader.GetBlobBytes(blob))).FirstOrDefault()

@@ -85,7 +85,8 @@ internal sealed class LibraryShelf(Compilation compilation, KnownTypes known)
 
         return compilation.GetMetadataReference(assembly) is PortableExecutableReference { FilePath: { } path } && !EmbeddedSources.HasSymbols(path)
             ? LacksSymbols(assembly.Name)
-            : $"this build cannot read the sources of {assembly.Name}; if it is a C# project of yours, add a <ProjectReference> to it, and build both";
+            : $"this build cannot read the sources of {assembly.Name}; "
+                + "if it is a C# project of yours, add a <ProjectReference> to it, and build both";
     }
 
     /// <summary>Screening does not show what a member changes, nor in which order it takes items.</summary>

@@ -115,6 +115,7 @@ internal static class DIKE0150_ReaderNotDeterministic
         }
 
         HashSet<string> locals = [.. statement.DescendantNodes().OfType<VariableDeclaratorSyntax>().Select(local => local.Identifier.ValueText)];
-        return statement.Parent!.ChildNodes().Where(other => other == statement || other.DescendantTokens().Any(word => locals.Contains(word.ValueText)));
+        return statement.Parent!.ChildNodes()
+            .Where(other => other == statement || other.DescendantTokens().Any(word => locals.Contains(word.ValueText)));
     }
 }

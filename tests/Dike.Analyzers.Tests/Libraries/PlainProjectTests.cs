@@ -76,7 +76,8 @@ public sealed class PlainProjectTests : IDisposable
 
         AssertSays(expected, said);
         Assert.All(said, one => Assert.Equal(DiagnosticSeverity.Error, one.Severity));
-        AssertSays(expected, await AnalyzerRun.DiagnosticsAsync(AnalyzerRun.Compile(Shop.Source(members)).AddReferences(library.ToMetadataReference())));
+        AssertSays(expected, await AnalyzerRun.DiagnosticsAsync(
+            AnalyzerRun.Compile(Shop.Source(members)).AddReferences(library.ToMetadataReference())));
     }
 
     [Theory]
