@@ -6,8 +6,8 @@ namespace Dike.Analyzers.Tests;
 public sealed class AbstractMemberTests
 {
     [SampledTheory]
-    [InlineData("DIKE0005", "abstract IEnumerable<int> All { get; } [Command] public int A() => [|All.First()|];", "override IEnumerable<int> All => set;")]
-    [InlineData("DIKE0005", "abstract IEnumerable<int> All(int least); [Command] public int A() => [|All(1).First()|];", "override IEnumerable<int> All(int least) => set.Where(n => n >= least);")]
+    [InlineData("DIKE0005", "abstract IEnumerable<int> All { get; } [Command] public int A() => [|All|].First();", "override IEnumerable<int> All => set;")]
+    [InlineData("DIKE0005", "abstract IEnumerable<int> All(int least); [Command] public int A() => [|All(1)|].First();", "override IEnumerable<int> All(int least) => set.Where(n => n >= least);")]
     [InlineData("DIKE0052", "abstract List<int> All(); [Query] public int A() { [|All().Sort()|]; return 0; }", "override List<int> All() => list;")]
     [InlineData("DIKE0052", "abstract List<int> All { get; } [Query] public int A() { [|All.Sort()|]; return 0; }", "override List<int> All { get; } = [];")]
     [InlineData("DIKE0052", "abstract List<int> Same(List<int> one); public List<int> Own = []; [Query] public int A() { [|Same(Own).Sort()|]; return 0; }", "override List<int> Same(List<int> one) => one;")]

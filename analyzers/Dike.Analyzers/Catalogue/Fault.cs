@@ -46,4 +46,5 @@ internal enum Fault
     LineEnding,
     EffectCall,
     LostRequest,
+    LostWrite,
 }

@@ -22,9 +22,6 @@ internal sealed record Finding(Fault Fault, Verdict Verdict, string Advice, Immu
     /// <summary>Whether it is in what the body returns: a fault in a handler, while a helper's callers are judged by what they do with it.</summary>
     public bool IsInResult { get; init; }
 
-    /// <summary>Whether that result is a list that the body was given to fill.</summary>
-    public bool IsInArgument { get; init; }
-
     /// <summary>What it depends on that the project in which it stands may not know; null if nothing.</summary>
     public Premise? Premise { get; init; }
 

@@ -1,5 +1,4 @@
 using Dike.Analyzers.Libraries;
-using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
 
@@ -28,6 +27,9 @@ internal sealed class MemberSummary
     /// <summary>Its calls of <c>Reply.Reject</c>.</summary>
     public List<IOperation> Rejections { get; } = [];
 
+    /// <summary>Whether it has a <c>throw</c>.</summary>
+    public bool Throws { get; set; }
+
     /// <summary>Its calls that write to a context's logger.</summary>
     public List<SyntaxNode> LogCalls { get; } = [];
 
@@ -36,9 +38,6 @@ internal sealed class MemberSummary
 
     /// <summary>Of a member of another assembly: what the values that it gives out have to do with its object and its arguments.</summary>
     public List<SharedResult> Results { get; } = [];
-
-    /// <summary>Likewise its <see cref="OrderFacts"/>.</summary>
-    public Dictionary<string, ShownOrder?> Orders { get; } = [];
 
     /// <summary>Of a member of an abstract class there: the names of the fields and properties of its object that it uses.</summary>
     public List<string> NamesUsed { get; } = [];

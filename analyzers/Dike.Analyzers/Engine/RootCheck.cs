@@ -57,7 +57,12 @@ internal sealed class RootCheck
     private IEnumerable<Finding> AllFindings(Lazy<bool> isUndoCostly)
     {
         ReachedEffect[] effects = _root is IMethodSymbol { MethodKind: not MethodKind.Constructor } ? [.. _search.Of(Reached.Visits[0].Visit, _converted)] : [];
-        IEnumerable<Finding> late = _engine.Types.IsCommand(_root) ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value) : [];
+        var writes = new LostWrites(_engine, Reached);
+        Finding[] lost =
+            [.. _engine.Types.IsCommand(_root) ? writes.InCommand(_search) : ProcedureShapes.IsProcedure(_root) ? writes.InProcedure() : []];
+        IEnumerable<Finding> late = _engine.Types.IsCommand(_root) && lost.Length == 0
+            ? LateRejections.Find(Reached.Visits[0].Node, effects).Where(_ => isUndoCostly.Value)
+            : OnePerPlace(lost);
 
         return Reached.Findings.Concat(new StaticChanges(_engine, _options, _search).In(Reached)).Concat(Recursion.Find(Reached, _engine.States))
             .Concat(OnePerPlace(effects.Select(Judge).OfType<Finding>())).Concat(late).Where(finding => _options.Wants(finding) && Concerns(finding) && Holds(finding.Premise))
@@ -89,8 +94,7 @@ internal sealed class RootCheck
     /// <summary>Whoever queries gets the items in some order, and nothing keeps it but the next page. A handler that is async has its one diagnostic for that. A machine's own import can restore references and classes.</summary>
     private bool Concerns(Finding finding) => finding.Fault switch
     {
-        Fault.Order => (!_runsOnOneNode || IsPaged(finding))
-            && !(finding is { IsInResult: true, IsInArgument: false } && SequenceTypes.IsSentSorted(_root.TypeOfValue())),
+        Fault.Order => (!_runsOnOneNode || IsPaged(finding)) && !(finding.IsInResult && SequenceTypes.IsHashed(_root.TypeOfValue())),
         Fault.Thread when WorkflowShape.IsWorkflow(_root) => !WorkflowAdvice.IsForeignAwait(finding),
         Fault.Thread => _root is not IMethodSymbol { IsAsync: true } || !_engine.Types.IsHandler(_root),
         Fault.SameObject => !SnapshotShape.MethodsOf(_root.ContainingType).Any(),
@@ -142,7 +146,7 @@ internal sealed class RootCheck
     private static List<Finding> OnePerPlace(IEnumerable<Finding> findings)
     {
         var kept = new List<Finding>();
-        IEnumerable<Finding> worstFirst = findings.OrderBy(one => one.Fault == Fault.Order).ThenBy(one => one.Verdict)
+        IEnumerable<Finding> worstFirst = findings.OrderBy(one => one.Verdict)
             .ThenBy(one => one.Fault != Fault.ReplyWrite).ThenBy(one => one.Steps.Length);
         foreach (Finding finding in worstFirst)
         {
@@ -173,7 +177,6 @@ internal sealed class RootCheck
             reached.As(Fault.ReplyRead, Verdict.Error, "capture the value, or a copy, in a local before the reply is made"),
         (EffectKind.Capture, false) when reached.Target.CanChange || CanChangeHere(reached.Target.Hops.Last().Type) =>
             reached.As(Fault.Escape, VerdictOfEscape(reached), "capture a copy, or the values that the delegate needs"),
-        (EffectKind.Order, false) when !reached.Visit.IsJudged && (!reached.Effect.Finding!.IsInResult || reached.Visit.From is null) => reached.Visit.Lead(reached.Effect.Finding!),
         _ => null,
     };
 

@@ -22,7 +22,7 @@ internal sealed class SummaryBuilder
         _engine = engine;
         _body = new BodyCollector(engine, member);
         _effects = new EffectFinder(_body);
-        _order = new OrderFinder(engine, _body.Aliases);
+        _order = new OrderFinder(engine, member, _body.Aliases);
     }
 
     public MemberSummary Build()
@@ -131,6 +131,9 @@ internal sealed class SummaryBuilder
                 _body.AddCall(compound.OperatorMethod, compound, compound.ConstrainedToType);
                 _body.AddCall(compound.InConversion.MethodSymbol, compound);
                 _body.AddCall(compound.OutConversion.MethodSymbol, compound);
+                break;
+            case OperationKind.Throw:
+                _body.Summary.Throws = true;
                 break;
             case OperationKind.Invalid:
                 _body.Summary.IsIncomplete = true;

@@ -1,5 +1,6 @@
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
+using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -46,7 +47,8 @@ internal static class RequestCalls
             return $"{method.Name} throws for another machine, so pass 'this', or send a message with context.Send<{target.Name}>(key)";
         }
 
-        return method.Name != "After" && IsAlwaysRejected(call)
+        return method.Name != "After" && Endings.After(call, Ending.Unknown, body.Engine) is var endings
+            && Endings.AllFail(endings) && endings.Contains(Ending.Rejected)
             ? "the rejection that follows rolls it back, so return a value that reports the failure"
             : null;
     }
@@ -54,11 +56,4 @@ internal static class RequestCalls
     /// <summary>A static helper may serve any machine.</summary>
     private static bool IsAnotherMachine(INamedTypeSymbol target, BodyCollector body) =>
         body.Member is { IsStatic: false, ContainingType: { } own } && !own.IsSame(target) && body.Engine.Types.IsMachine(own);
-
-    /// <summary>Whether its block runs straight on to <c>return Reply.Reject(...)</c>.</summary>
-    private static bool IsAlwaysRejected(IOperation call) =>
-        call.Ancestors().FirstOrDefault(outer => outer.Parent is IBlockOperation) is { } statement
-        && statement.Parent!.ChildOperations.SkipWhile(one => one != statement)
-            .FirstOrDefault(one => one is not (IExpressionStatementOperation or IVariableDeclarationGroupOperation)) is IReturnOperation exit
-        && exit.ReturnedValue is IConversionOperation { Operand.Type: var returned } && returned.Is(KnownNames.Rejection);
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
-using Dike.Analyzers.Order;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -92,10 +91,10 @@ internal static class RowConditions
 
     private static bool TakesText(IMethodSymbol method) => method.Parameters.IsEmpty || method.Parameters[0].Type is { SpecialType: SpecialType.System_String } or { IsRefLikeType: true };
 
-    /// <summary>A comparison of more, of what is taken to be unique, or one that is not written here, is taken to be total.</summary>
+    /// <summary>A comparison of more, or one that is not written here, is taken to be total.</summary>
     private static bool ComparesOneMember(IOperation sort) =>
         sort.Descendants().OfType<IAnonymousFunctionOperation>().FirstOrDefault()?.Descendants().OfType<IMemberReferenceOperation>().Where(member => member.Instance is IParameterReferenceOperation).ToArray()
-            is { Length: 2 } ranks && !Ties.IsUnique(ranks[0]);
+            is { Length: 2 };
 
     private static bool IsSortedOrCounted(IOperation items) => items.User().Symbol()?.Name switch
     {

@@ -9,7 +9,7 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes, enumerates or returns in no order, and what it asks of its
+/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes, and what it asks of its
 /// type arguments. Read back it is a summary like any other. A line for each member: its id, then its facts, with tabs between them. A member without a line was not checked.
 /// </summary>
 internal static class Facts
@@ -22,8 +22,8 @@ internal static class Facts
     /// <summary>In the place of a rule or an effect: the result has the order of a hash collection, which is a fault only for some callers.</summary>
     private const string Returned = "Returned";
 
-    /// <summary>Likewise: one of the <see cref="HeirCalls"/>, a <see cref="SharedResult"/>, one of the <see cref="OrderFacts"/>, and <see cref="MemberSummary.NamesUsed"/>.</summary>
-    private const string Calls = "Calls", Gives = "Gives", Shows = "Shows", Uses = "Uses";
+    /// <summary>Likewise: one of the <see cref="HeirCalls"/>, a <see cref="SharedResult"/>, and <see cref="MemberSummary.NamesUsed"/>.</summary>
+    private const string Calls = "Calls", Gives = "Gives", Uses = "Uses";
 
     /// <summary>A fact by itself. Those behind it are of overrides of the member.</summary>
     private const string Overrides = "Overrides";
@@ -83,9 +83,6 @@ internal static class Facts
             case Gives when int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal):
                 summary.Results.Add(new SharedResult(cells[3], ordinal, cells[4]));
                 return true;
-            case Shows:
-                summary.Orders[cells[2]] = OrderFacts.Read(cells[4], new Step(null, null, cells[3]), member);
-                return true;
             case Uses:
                 summary.NamesUsed.AddRange(cells[4].Split(' '));
                 return true;
@@ -98,14 +95,14 @@ internal static class Facts
     private static bool TryAdd(MemberSummary summary, ISymbol member, string[] cells, Verdict verdict)
     {
         var step = new Step(null, null, cells[3]);
-        var order = new Finding(Fault.Order, verdict, cells[4], [step]) { IsInResult = cells[0] == Returned };
-        if (Enum.TryParse(order.IsInResult ? nameof(EffectKind.Order) : cells[0], out EffectKind kind) && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
+        if (Enum.TryParse(cells[0], out EffectKind kind)
+            && int.TryParse(cells[2], NumberStyles.Integer, CultureInfo.InvariantCulture, out int ordinal))
         {
-            summary.Effects.Add(new Effect(kind, Alias.Of((member as IMethodSymbol)?.Parameters.ElementAtOrDefault(ordinal)), step, null, order));
+            summary.Effects.Add(new Effect(kind, Alias.Of((member as IMethodSymbol)?.Parameters.ElementAtOrDefault(ordinal)), step));
         }
-        else if (order.IsInResult)
+        else if (cells[0] == Returned)
         {
-            summary.Findings.Add(order);
+            summary.Findings.Add(new Finding(Fault.Order, verdict, cells[4], [step]) { IsInResult = true });
         }
         else if (Enum.TryParse(cells[0], out Fault fault) && Enum.IsDefined(typeof(Fault), fault))
         {
@@ -139,7 +136,8 @@ internal static class Facts
         (IMethodSymbol Target, string Receiver)[] calls = owner is null ? [] : [.. HeirCalls.In(reached, owner)];
         IEnumerable<string> findings =
             from finding in engine.Catalogue.Find(body.Target.Member) is null && !IsReportedAtHome(body.Target.Member, engine.Types) ? FindingsOf(engine, reached, search, isFollowed) : []
-            where !finding.IsInArgument && !(finding.Fault == Fault.Unknown && calls.Any(call => call.Target.IsSame(finding.Steps.LastOrDefault()?.Member?.OriginalDefinition)))
+            where !(finding.Fault == Fault.Unknown
+                && calls.Any(call => call.Target.IsSame(finding.Steps.LastOrDefault()?.Member?.OriginalDefinition)))
             orderby finding.Verdict
             group finding by (finding.Fault, finding.Premise, finding.IsInResult) into ofRule
             select Line(ofRule.Key.Fault, ofRule.Key.Premise?.ToString() ?? "", body.IsDoubtful ? ofRule.First().AtMost(Verdict.Warning) : ofRule.First());
@@ -150,25 +148,22 @@ internal static class Facts
             select (Ordinal: parameter?.Ordinal ?? Alias.Receiver, Effect: effect)).ToLookup(pair => pair.Ordinal, pair => pair.Effect);
         IEnumerable<string> effects =
             from given in done
-            from effect in given.Where(IsOfCaller).GroupBy(one => (one.Effect.Kind, one.Effect.Finding?.IsInResult)).Select(same => same.First())
-            select Line(effect.Effect.Kind, given.Key.ToString(CultureInfo.InvariantCulture), effect.Effect.Finding is { } order ? effect.Visit.Lead(order) : effect.As(default, default, ""));
+            from effect in given.Where(IsOfCaller).Take(1)
+            select Line(effect.Effect.Kind, given.Key.ToString(CultureInfo.InvariantCulture), effect.As(default, default, ""));
         IEnumerable<string> uses =
             from pair in reached.Visits
             from use in pair.Node.OpenUses.Where(use => !use.HasCulture)
             select Line(use.Behaviour, use.Type.Name, pair.Visit.Lead(new Finding(default, default, use.Format, [use.Step])));
-        IEnumerable<string> values = body.Target.Member is IMethodSymbol method && engine.Reads(method) && (body.Rivals.Length < 2 || body.Edge.Target.Definition().IsSame(method)) ? OfValues(method, done, engine) : [];
+        IEnumerable<string> values = body.Target.Member is IMethodSymbol method && engine.Reads(method)
+            && (body.Rivals.Length < 2 || body.Edge.Target.Definition().IsSame(method)) ? OfValues(method, engine) : [];
         string[] names = owner is null ? [] : [.. MemberUses.NamesIn(reached).Distinct()];
         return findings.Concat(effects).Concat(uses).Concat(calls.Select(call => Line(Calls, call.Receiver, call.Target.GetDocumentationCommentId()!)))
             .Concat(values).Concat(names.Length == 0 ? [] : [Line(Uses, "", string.Join(" ", names))]);
     }
 
-    /// <summary>As in one project, values and orders are followed only into the body that a call names, or the only one that it can run.</summary>
-    private static IEnumerable<string> OfValues(IMethodSymbol method, ILookup<int, ReachedEffect> done, DeterminismEngine engine)
-    {
-        IEnumerable<int> changed = done.Where(given => given.Any(reached => reached.Effect.Kind == EffectKind.Write)).Select(given => given.Key);
-        return SharedResult.Of(method, engine).Select(result => Line(Gives, result.OrdinalAsText, result.Way, result.Exit))
-            .Concat(OrderFacts.Of(method, changed, engine).Select(order => Line(Shows, order.Case, OrderFacts.Write(order.Shown), Wording.PathOf(order.Shown?.Steps ?? []))));
-    }
+    /// <summary>As in one project, values are followed only into the body that a call names, or the only one that it can run.</summary>
+    private static IEnumerable<string> OfValues(IMethodSymbol method, DeterminismEngine engine) =>
+        SharedResult.Of(method, engine).Select(result => Line(Gives, result.OrdinalAsText, result.Way, result.Exit));
 
     /// <summary>What a machine inherits has had its diagnostics in its own project, where they may have been suppressed.</summary>
     private static bool IsReportedAtHome(ISymbol member, KnownTypes types) => HeirCalls.AreMadeBy(member) && types.IsRoot(member) && types.IsPartOfMachine(member.ContainingType);
@@ -198,8 +193,7 @@ internal static class Facts
     }
 
     private static bool IsOfCaller(ReachedEffect reached) =>
-        reached is { Visit.IsInReply: false } and ({ Effect.Kind: EffectKind.Write, IsTransient: false } or { Effect: { Kind: EffectKind.Order, Finding.IsInResult: false } }
-            or { Effect: { Kind: EffectKind.Order, Finding.IsInArgument: false }, Visit.From: null });
+        reached is { Visit.IsInReply: false, Effect.Kind: EffectKind.Write, IsTransient: false };
 
     private static string Line(string what, string whose, string text, string where = "") => $"{what}{Cell}{default(Verdict)}{Cell}{whose}{Cell}{where}{Cell}{text}";
 

@@ -2,6 +2,7 @@ using Dike.Analyzers.Catalogue;
 using Dike.Analyzers.Engine;
 using Dike.Analyzers.State;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Order;
 
@@ -25,15 +26,42 @@ internal static class SequenceTypes
     public static bool KeepsOrderOfArrival(ITypeSymbol? type) =>
         Mutability.IsWindow(type) || (type is { Name: not ("Dictionary" or "HashSet") } && IsCollection(type) && (IsOrderedDictionary(type) || !type.OriginalDefinition.AllInterfaces.Prepend(type).Any(PromisesNoOrder)));
 
-    /// <summary>A generic type of the user's around such a collection, as a result is.</summary>
-    public static bool WrapsAList(ITypeSymbol? type) =>
-        type is INamedTypeSymbol { Arity: > 0 } && !type.IsOfFramework() && type.Parts().Any(KeepsOrderOfArrival) && !IsCollection(type) && type.Parameterless("GetEnumerator") is null;
-
     /// <summary>It has an order as a list has, but its indexer takes a key, and appends.</summary>
     public static bool IsOrderedDictionary(ITypeSymbol? type) => type?.Name == "OrderedDictionary";
 
-    /// <summary>It shows its order to whoever gets it from a method, but travels as any set.</summary>
-    public static bool IsSentSorted(ITypeSymbol? type) => type?.Name == "IImmutableSet";
+    /// <summary>Whether the type is a hash collection, or an interface that may hide one.</summary>
+    public static bool IsHashed(ITypeSymbol? type) => type is INamedTypeSymbol { SpecialType: SpecialType.None } && (type.Name switch
+    {
+        "Builder" => IsHashed(type.ContainingType),
+        "Dictionary" or "HashSet" or "ImmutableDictionary" or "ImmutableHashSet" or "IImmutableDictionary" or "IImmutableSet" or "FrozenDictionary"
+            or "FrozenSet" or "ConcurrentDictionary" or "ConcurrentBag" or "Hashtable" or "ConditionalWeakTable" => type.IsOfFramework(),
+        _ => type.Name != "ILookup" && PromisesNoOrder(type) ? type.IsOfFramework() : IsHashed(type.BaseType),
+    });
+
+    /// <summary>Whether it is a set or a dictionary of any kind.</summary>
+    public static bool IsKeyed(ITypeSymbol? type) => type is not null && (IsHashed(type) || SortsItself(type) || IsOrderedDictionary(type));
+
+    /// <summary>Whether its order follows from its keys alone. That of a state collection is the order of their bytes.</summary>
+    public static bool SortsItself(ITypeSymbol? type) => (IsSorted(type) || type?.Name is "StateDictionary" or "StateSet") && type!.IsOfFramework();
+
+    public static bool HasPairs(ITypeSymbol? type) => type is not null
+        && type.AllInterfaces.Prepend(type).Any(role => role.Name == "IEnumerable" && role.Parts().FirstOrDefault()?.Name == "KeyValuePair");
+
+    /// <summary>
+    /// Whether the value is the result of a call or a property of .NET that is made of its operands, rather than taken out of them.
+    /// </summary>
+    public static bool IsQuery(IOperation value) => value is IInvocationOperation or IPropertyReferenceOperation && value.Symbol()!.IsOfFramework()
+        && value.Symbol()!.OriginalDefinition.TypeOfValue() is not ITypeParameterSymbol && value.Symbol() is not { Name: "Dictionary" or "Set" };
+
+    /// <summary>Whether the value is an object that was just made, and is no view of another.</summary>
+    public static bool IsNew(IOperation value) => value.Unconverted() switch
+    {
+        { Type: var type } when Mutability.IsWindow(type) => false,
+        IInvocationOperation call =>
+            IsQuery(call) && call.Type is { TypeKind: TypeKind.Class or TypeKind.Array } && call.TargetMethod.Name != "AsReadOnly",
+        var made => made is IObjectCreationOperation or IArrayCreationOperation or ICollectionExpressionOperation or IWithOperation
+            or IAnonymousObjectCreationOperation,
+    };
 
     public static bool IsSorted(ITypeSymbol? type) => type?.Name.Contains("Sorted") == true;
 

@@ -4,40 +4,44 @@ using Microsoft.CodeAnalysis;
 
 namespace Dike.Analyzers.Order;
 
-/// <summary>A place where the order of items comes through.</summary>
+/// <summary>A use of items in hash order that is none of the safe forms.</summary>
 /// <param name="Steps">The way there, through helpers.</param>
-/// <param name="IsSearch">Whether one item is picked that there may be only once; then it is the same one everywhere.</param>
-/// <param name="IsInResult">Whether the items are only returned.</param>
-internal sealed record ShownOrder(ImmutableArray<Step> Steps, bool IsSearch, bool IsInResult)
+/// <param name="Why">What could not be proven, as the message says it.</param>
+internal sealed record ShownOrder(ImmutableArray<Step> Steps, string Why)
 {
-    /// <summary>The parameter, a list, in which they are returned.</summary>
-    public IParameterSymbol? Output { get; init; }
+    public const string Unproven = "this use is not proven to be the same in every order";
 
-    /// <summary>What to do, if there is more to say than for any search.</summary>
-    public string? Advice { get; init; }
+    /// <summary>The items, if the body only returns them. Then its callers are checked instead.</summary>
+    public Items? Returned { get; init; }
 
-    /// <summary>The order shows in the array of a priority queue.</summary>
-    public ShownOrder InLayout() => this with
+    public static ShownOrder At(IOperation site, string why = Unproven) => new([new Step(null, site.Syntax)], why);
+
+    /// <summary>The first use that is no return, or else all returns as one.</summary>
+    public static ShownOrder? Worst(IEnumerable<ShownOrder?> all)
     {
-        IsSearch = true,
-        Advice = "the layout of a PriorityQueue follows the order of insertion, even with unique priorities; "
-            + "OrderBy on the key first, or use a SortedSet",
-    };
+        ShownOrder? returns = null;
+        foreach (ShownOrder one in all.OfType<ShownOrder>())
+        {
+            if (one.Returned is not { } items)
+            {
+                return one;
+            }
 
-    public static ShownOrder At(IOperation site, bool isSearch = false, bool isInResult = false) => new([new Step(null, site.Syntax)], isSearch, isInResult);
+            returns = returns?.Returned is { } earlier && earlier != items
+                ? returns with { Returned = (items with { Reads = items.Reads.Union(earlier.Reads) }).Rekeyed() }
+                : returns ?? one;
+        }
 
-    public static ShownOrder? Worst(IEnumerable<ShownOrder?> all) =>
-        all.Aggregate((ShownOrder?)null, static (worst, one) => worst is null || (one is not null && (one.IsInResult, one.IsSearch).CompareTo((worst.IsInResult, worst.IsSearch)) < 0) ? one : worst);
+        return returns;
+    }
 
     public ShownOrder Behind(IOperation call) => this with { Steps = Steps.Insert(0, new Step(call.Symbol(), call.Syntax)) };
 
     /// <summary>The last step stays the collection, where a fix sorts it.</summary>
-    public Finding Of(Finding source) =>
-        source with
-        {
-            Advice = Advice ?? (IsSearch ? "several items may match or rank the same; OrderBy on the key first, or use Single" : source.Advice),
-            Steps = Steps.AddRange(source.Steps),
-            IsInResult = IsInResult,
-            IsInArgument = Output is not null,
-        };
+    public Finding Of(Finding source) => source with
+    {
+        Advice = source.IsInResult ? source.Advice : $"{Why}; {source.Advice}",
+        Steps = Steps.AddRange(source.Steps),
+        IsInResult = Returned is not null,
+    };
 }

@@ -10,7 +10,7 @@ internal static class DIKE0005_HashOrderInHandler
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Order of a hash collection in a handler",
-        "'{0}' depends on the order of a hash collection or of ties, which can differ between replicas: {1}; {2}",
+        "'{0}' may depend on the order of a hash collection or of ties, which can differ between replicas: {1}; {2}",
         RuleCategory.Determinism,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,

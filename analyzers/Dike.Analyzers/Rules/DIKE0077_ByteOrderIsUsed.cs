@@ -3,7 +3,6 @@ using Dike.Analyzers.Order;
 using Dike.Analyzers.State;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 
 namespace Dike.Analyzers.Rules;
@@ -28,49 +27,35 @@ internal static class DIKE0077_ByteOrderIsUsed
         let key = member.Field.Type.Parts()[0]
         where IsInByteOrder(key, machine.Types)
         from use in new[] { uses.InCommands(), uses.InQueries() }.SelectMany(all => all?[member.Field.Declared.OriginalDefinition] ?? []).Distinct()
-        let shown = OrderShownBy(use, key, engine)
-        where shown is not null
-        let severity = TakesAnEnd(shown.Steps.Last().Site) ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning
+        from severity in SeveritiesOf(use, SortedStateRules.IsComparable(key), engine).OrderByDescending(one => one).Take(1)
         let sorted = member.Field.Type.Name.Replace("State", "StateSorted")
         select Diagnostic.Create(Descriptor, use.Syntax.GetLocation(), severity, null, null, member.Name, sorted);
-
-    /// <summary>
-    /// Code that takes the first or last entries expects an order. For code that searches, pages or handles all, any stable one may do.
-    /// </summary>
-    private static bool TakesAnEnd(SyntaxNode? site) => site switch
-    {
-        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax call } pick => call.Name.Identifier.ValueText switch
-        {
-            "First" or "FirstOrDefault" or "Last" or "LastOrDefault" => !pick.ArgumentList.DescendantNodes().OfType<LambdaExpressionSyntax>().Any(),
-            "Take" or "TakeLast" or "TakeWhile" or "SkipWhile" or "ElementAt" or "ElementAtOrDefault" => true,
-            _ => false,
-        },
-        _ => site is BreakStatementSyntax,
-    };
 
     /// <summary>No code expects an order of keys that only wrap GUIDs.</summary>
     private static bool IsInByteOrder(ITypeSymbol key, TypeClassifier types) =>
         types.Classify(key) is { Form: not (TypeForm.Scalar or TypeForm.Enum) } or { Scalar: "Version" or "Uri" }
         && types.Reach([key]).Any(part => part is { Form: TypeForm.Scalar, Scalar: not "Guid" });
 
-    private static ShownOrder? OrderShownBy(IOperation use, ITypeSymbol key, DeterminismEngine engine)
+    /// <summary>
+    /// Code that takes the first or last entries expects an order. For code that searches or returns them, any stable one may do.
+    /// A caller expects a sorted result only if the keys have an order.
+    /// </summary>
+    private static IEnumerable<DiagnosticSeverity> SeveritiesOf(IOperation items, bool hasOrder, DeterminismEngine engine) => items.User() switch
     {
-        if (IsRanked(use) || use.SemanticModel!.GetEnclosingSymbol(use.Syntax.SpanStart, engine.Cancellation) is not { } method)
-        {
-            return null;
-        }
-
-        // A caller expects a sorted result only if the keys have an order.
-        ShownOrder? shown = new OrderTrail(engine, new AliasFinder(engine, method), new OrderedTables()).Follow(use, use.Type);
-        return shown is { IsInResult: true } && !SortedStateRules.IsComparable(key) ? null : shown;
-    }
-
-    /// <summary>After a sort the bytes only break ties, and they do so alike on every replica.</summary>
-    private static bool IsRanked(IOperation items) => items.User() switch
-    {
-        IInvocationOperation { TargetMethod.Name: "OrderBy" or "OrderByDescending" or "MinBy" or "MaxBy" } => true,
-        { } next when next.Symbol()?.Name is "Keys" or "Values" or "Where" or "Select" or "SelectMany" or "GroupBy" or "ToList" or "ToArray" =>
-            IsRanked(next),
-        _ => false,
+        IInvocationOperation { TargetMethod.Name: "First" or "FirstOrDefault" or "Last" or "LastOrDefault" } pick =>
+            [pick.Given("Func") is null ? DiagnosticSeverity.Error : DiagnosticSeverity.Warning],
+        IInvocationOperation { TargetMethod.Name: "Take" or "TakeLast" or "TakeWhile" or "SkipWhile" or "ElementAt" or "ElementAtOrDefault" } =>
+            [DiagnosticSeverity.Error],
+        IForEachLoopOperation loop when loop.Descendants().Any(step => step is IBranchOperation jump && jump.Target.IsSame(loop.ExitLabel)) =>
+            [DiagnosticSeverity.Error],
+        IReturnOperation when hasOrder && SequenceTypes.KeepsOrderOfArrival(items.Type) => [DiagnosticSeverity.Warning],
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation local } =>
+            engine.Bodies.UsesOf(local.Symbol, items).Skip(1).TakeWhile(use => use.User().Symbol()?.Name != "Sort")
+                .SelectMany(use => SeveritiesOf(use, hasOrder, engine)),
+        ISpreadOperation { Parent: { } copy } => SeveritiesOf(copy, hasOrder, engine),
+        { } next when next is ITranslatedQueryOperation
+            || next.Symbol()?.Name is "Keys" or "Values" or "Where" or "Select" or "SelectMany" or "Skip" or "Reverse" or "ToList" or "ToArray" =>
+            SeveritiesOf(next, hasOrder, engine),
+        _ => [],
     };
 }

@@ -52,6 +52,7 @@ internal static class HandlerRules
         Fault.LineEnding => DIKE0074_LineEndingInLiteral.Descriptor,
         Fault.EffectCall => DIKE0081_HandlerCallsEffect.Descriptor,
         Fault.LostRequest => DIKE0082_RequestIsLost.Descriptor,
+        Fault.LostWrite => DIKE0155_WriteIsLost.Descriptor,
     };
 
     public static DiagnosticSeverity SeverityOf(Verdict verdict) =>

@@ -14,9 +14,6 @@ internal enum EffectKind
     /// <summary>By a reply delegate, which runs when the state has moved on.</summary>
     Capture,
 
-    /// <summary>The order of a hash collection comes through.</summary>
-    Order,
-
     /// <summary>Of a member of <c>CommandContext</c> that changes what is replicated.</summary>
     ContextUse,
 }
@@ -26,8 +23,7 @@ internal enum EffectKind
 /// <param name="Target">To which object.</param>
 /// <param name="Step">Where.</param>
 /// <param name="Operation">The same as an operation; null in another assembly.</param>
-/// <param name="Finding">What is said of an order.</param>
-internal sealed record Effect(EffectKind Kind, Alias Target, Step Step, IOperation? Operation = null, Finding? Finding = null);
+internal sealed record Effect(EffectKind Kind, Alias Target, Step Step, IOperation? Operation = null);
 
 /// <summary>An effect on the object that a search has started from.</summary>
 /// <param name="Visit">The body that has it.</param>

@@ -17,7 +17,8 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
     /// <param name="start">The body.</param>
     /// <param name="root">A parameter of it or a static member; null for <c>this</c>.</param>
     /// <param name="follows">Whether it is followed from a body along an edge to the parameter of this ordinal; always without that.</param>
-    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root, Func<Visit, CallEdge, int, bool>? follows = null)
+    /// <param name="tellsCallsApart">Whether a body is visited for each of its calls, and for each call in the first body that leads there.</param>
+    public IEnumerable<ReachedEffect> Of(Visit start, ISymbol? root, Func<Visit, CallEdge, int, bool>? follows = null, bool tellsCallsApart = false)
     {
         HashSet<Entry> seen = [];
         HashSet<Callee> bodies = [];
@@ -27,8 +28,10 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
             Reach reach = pending.Dequeue();
             (Visit visit, ISymbol? name, Alias value, bool isTakenOut) = reach;
             IOperation? flagged = DeadBranches.HasFlag(visit.Link?.Edge.Call) ? visit.Link!.Edge.Call : null;
+            (IOperation?, IOperation?) calls = tellsCallsApart ? (FirstCallOf(visit), visit.Link?.Edge.Call) : (null, flagged);
             if ((isTakenOut && visit.IsInReply)
-                || !seen.Add(new(visit.Callee, flagged, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value), visit.IsInReply, isTakenOut)))
+                || !seen.Add(new(visit.Callee, calls, name, value.Holders.LastOrDefault(), value.Holders.Length, value.IsView, IsTransient(value),
+                    visit.IsInReply, isTakenOut)))
             {
                 continue;
             }
@@ -59,6 +62,8 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
         }
     }
 
+    private static IOperation? FirstCallOf(Visit visit) => visit.From is { From: not null } caller ? FirstCallOf(caller) : visit.Link?.Edge.Call;
+
     private void Pass(Reach reach, Link link, Queue<Reach> pending, Func<Visit, CallEdge, int, bool>? follows)
     {
         if (link.Target.Member.IsNestedFunction())
@@ -84,7 +89,8 @@ internal sealed class EffectSearch(DeterminismEngine engine, CheckOptions option
     private bool IsTransient(Alias alias) => alias.Hops.Aggregate(false, (isBehind, hop) => hop.Member?.IsTransient() == true || (isBehind && !engine.States.Contains(hop.Type)));
 
     /// <summary>All by which two visits of a body can come to different results.</summary>
-    private sealed record Entry(Callee Body, IOperation? CallWithFlag, ISymbol? Root, Hop? Holder, int Holders, bool IsView, bool IsTransient, bool IsInReply, bool IsTakenOut);
+    private sealed record Entry(Callee Body, (IOperation? First, IOperation? Last) Calls, ISymbol? Root, Hop? Holder, int Holders, bool IsView,
+        bool IsTransient, bool IsInReply, bool IsTakenOut);
 
     /// <summary>A body in which the object is still to be followed.</summary>
     /// <param name="Visit">The body.</param>

@@ -92,23 +92,25 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     [InlineData("names.Take(tags);", "DIKE0005 Error")]
     [InlineData("tags.Each(tag => names.Add(tag));", "DIKE0005 Error")]
     [InlineData("name = new Report(tags).Lines[0];", "DIKE0005 Error")]
-    [InlineData("count = bills.Values.Unpaid().Count() + Rules.Total(bills.Values) + new Tally(tags).Size; name = Rules.Sorted(tags)[0] + names.Head();", "")]
-    [InlineData("List<string> all = [], more = []; Rules.Copy(tags, all); more.Take(tags); count = all.Count + more.Count;", "")]
-    [InlineData("bills.Values.Each(bill => bill.Settle());", "")]
-    public Task Order_OfItemsThatAHelperIsGiven_IsJudged(string body, string expected) => ExpectAsync(expected, $"[Command] public void A() {{ {body} }}");
+    [InlineData("count = bills.Values.Unpaid().Count() + Rules.Total(bills.Values) + new Tally(tags).Size; name = Rules.Sorted(tags)[0] + names.Head();", "", "DIKE0005 Error")]
+    [InlineData("List<string> all = [], more = []; Rules.Copy(tags, all); more.Take(tags); count = all.Count + more.Count;", "DIKE0005 Error")]
+    [InlineData("bills.Values.Each(bill => bill.Settle());", "DIKE0005 Error")]
+    public Task Order_OfItemsThatAHelperIsGiven_IsJudged(string body, string expected, string? byFacts = null) =>
+        ExpectAsync(expected, $"[Command] public void A() {{ {body} }}", byFacts);
 
     [SampledTheory]
     [InlineData("ledger.Post(bill.Due);", "DIKE0005 Error")]
     [InlineData("bill.NoteIn(names);", "DIKE0005 Error")]
     [InlineData("ledger.Touch(1, bill.Due);", "DIKE0005 Error")]
-    [InlineData("ledger.Pay(bill);", "DIKE0005 Error", "")]
+    [InlineData("ledger.Pay(bill);", "DIKE0005 Error")]
     [InlineData("bill.Due = ledger.Next;", "DIKE0005 Error")]
     [InlineData("Rules.Stamp(bill, context);", "DIKE0005 Error")]
     [InlineData("Rules.Draw(bill, random);", "DIKE0005 Error")]
-    [InlineData("ledger.Post(1); bill.Settle(); ledger.Touch(bill.Due, count); ledger.Put(bill.Name, count); bill.Due = ledger.Open.Count;", "")]
-    [InlineData("ledger.Record(bill.Name, count, count);", "")]
-    [InlineData("ledger.Record(bill.Name, bill.Due, count);", "DIKE0005 Error", "")]
-    [InlineData("Ledger own = new(); own.Post(bill.Due); bill.NoteIn(own.Notes);", "")]
+    [InlineData("ledger.Post(1); bill.Settle(); ledger.Touch(bill.Due, count); ledger.Put(bill.Name, count); bill.Due = ledger.Open.Count;", "DIKE0005 Error")]
+    [InlineData("ledger.Record(bill.Name, count, count);", "DIKE0005 Error")]
+    [InlineData("ledger.Record(bill.Name, bill.Due, count);", "DIKE0005 Error")]
+    [InlineData("bill.Settle();", "", "DIKE0005 Error")]
+    [InlineData("Ledger own = new(); own.Post(bill.Due); bill.NoteIn(own.Notes);", "DIKE0005 Error")]
     public Task Order_OfALoopThatCallsAHelper_IsJudged(string body, string expected, string? byFacts = null) =>
         ExpectAsync(expected, $"[Command] public void A(CommandContext context) {{ DeterministicRandom random = context.Random; foreach (Bill bill in bills.Values) {{ {body} }} }}", byFacts);
 

@@ -28,7 +28,11 @@ public sealed class HiddenHashesTests
         sealed class Team { public IReadOnlySet<string> All = new HashSet<string>(); } Team team = new();
         [Command] public void A() { team.All = hashed; picked = team.All.First(); }
         """)]
-    public async Task HashOrder_BehindAnInterface_IsAWarning(string code)
+    [InlineData("[Command] public void A() => members = hashed; [Command] public void B() => picked = members.First();")]
+    [InlineData("[Command] public void A() { picked = members.First(); members = hashed; }")]
+    [InlineData("[Command] public void A(string n) { members = members.Append(n).ToHashSet(); picked = members.Last(); }")]
+    [InlineData("[Command] public void A() { members = hashed.Order(StringComparer.Ordinal).ToHashSet(); picked = members.Last(); }")]
+    public async Task HashOrder_BehindAnInterface_IsAnError(string code)
     {
         Diagnostic said = Assert.Single(await SaidAsync(code));
 
@@ -37,10 +41,6 @@ public sealed class HiddenHashesTests
 
     [Theory]
     [InlineData("[Command] public void A() { members = hashed; picked = members.Order(StringComparer.Ordinal).First() + members.Contains(\"a\"); }")]
-    [InlineData("[Command] public void A() => members = hashed; [Command] public void B() => picked = members.First();")]
-    [InlineData("[Command] public void A() { picked = members.First(); members = hashed; }")]
-    [InlineData("[Command] public void A(string n) { members = members.Append(n).ToHashSet(); picked = members.Last(); }")]
-    [InlineData("[Command] public void A() { members = hashed.Order(StringComparer.Ordinal).ToHashSet(); picked = members.Last(); }")]
     public async Task OrderThatAllReplicasShare_IsQuiet(string code) => Assert.Empty(await SaidAsync(code));
 
     private static async Task<IEnumerable<Diagnostic>> SaidAsync(string code) => await AnalyzerRun.DiagnosticsAsync(

@@ -36,6 +36,13 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Command] public void A() => [|Both(stock, numbers)|]; void Both(IDictionary<string, int> to, List<int> all) { foreach (string tag in tags) { to[tag] = 1; all.Add(tag.Length); } }")]
     [InlineData("[Command] public void A() => [|Both(stock, line)|]; void Both(IDictionary<string, int> a, IDictionary<string, int> b) { foreach (string tag in tags) { a[tag] = 1; b[tag] = 1; } }")]
     [InlineData("[Command] public void A() => [|Note(stock)|]; void Note(IDictionary<string, int> seen) => numbers.AddRange(tags.Where(tag => seen.TryAdd(tag, 1)).Select(tag => tag.Length));")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) { line[id] += n; [|line[id] = line[id] + n|]; } }")]
+    [InlineData("[Command] public void A() { foreach (string tag in tags) [|line[name] = 0|]; }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) [|line[id] = line[id] > n ? line[id] - n : 0|]; }")]
+    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) [|line[id] = Math.Max(n + line[id] + 1, 0)|]; }")]
+    [InlineData("readonly OrderedDictionary<string, Item> items = []; [Command] public void A() { foreach (var (id, n) in stock) [|items[id] = items[id] with { Price = n }|]; }")]
+    [InlineData("[Command] public int A() { foreach (string tag in tags) stock.Note(tag); var copy = new Dictionary<string, int>(); [|copy.AddAll(stock)|]; return copy[name]; } " + Extensions)]
+    [InlineData("[Command] public int A(IDictionary<string, int> sent) { foreach (string tag in tags) sent[tag] = 1; [|sent.AddAll(stock)|]; return sent.Count; } " + Extensions)]
     public Task Filled_InTheOrderOfAHashCollection_IsFlagged(string members) => Shop.FlagsAsync("DIKE0005", State + members);
 
     [Fact]
@@ -47,16 +54,9 @@ public sealed class OrderedDictionaryTests
     [InlineData("[Command] public string A(string id) { line[id] = 1; return line.First().Key + line.GetAt(0).Key + string.Join(',', line.Keys); }")]
     [InlineData("[Command] public void A() { foreach (var (id, n) in line) numbers.Add(n); slots = [.. line.Values]; }")]
     [InlineData("[Command] public void A() { foreach (string tag in tags) line.Remove(tag); }")]
-    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) { line[id] += n; line[id] = line[id] + n; } }")]
-    [InlineData("[Command] public void A() { foreach (string tag in tags) line[name] = 0; }")]
     [InlineData("[Command] public void A() { foreach (string tag in tags.Order(StringComparer.Ordinal)) line[tag] = 1; }")]
     [InlineData("[Command] public int A() { var copy = new OrderedDictionary<string, int>(stock); return copy[name]; }")]
     [InlineData("readonly SortedList<int, int> ranked = []; [Command] public int A() { foreach (int n in stock.Values) ranked[n] = 1; return ranked.Keys[0] + ranked.First().Value; }")]
-    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) line[id] = line[id] > n ? line[id] - n : 0; }")]
-    [InlineData("[Command] public void A() { foreach (var (id, n) in stock) line[id] = Math.Max(n + line[id] + 1, 0); }")]
-    [InlineData("readonly OrderedDictionary<string, Item> items = []; [Command] public void A() { foreach (var (id, n) in stock) items[id] = items[id] with { Price = n }; }")]
-    [InlineData("[Command] public int A() { foreach (string tag in tags) stock.Note(tag); var copy = new Dictionary<string, int>(); copy.AddAll(stock); return copy[name]; } " + Extensions)]
-    [InlineData("[Command] public int A(IDictionary<string, int> sent) { foreach (string tag in tags) sent[tag] = 1; sent.AddAll(stock); return sent.Count; } " + Extensions)]
     public Task NearMiss_IsQuiet(string members) => Shop.IsQuietAsync(State + members);
 
     [Theory]

@@ -43,9 +43,6 @@ public sealed class DIKE0005HelperTests
     [InlineData("foreach (string name in names) { int due = name.Sum(letter => letter); if (pot < due) continue; TryPay(due); }")]
     [InlineData("foreach (string name in names) { Bill? bill = Of(name); ArgumentNullException.ThrowIfNull(bill); bill.Paid = TryPay(bill); } Bill? Of(string name) => bills.GetValueOrDefault(name);")]
     [InlineData("foreach (string name in names) if (log.Count < 3) Note(name); log.Sort(StringComparer.Ordinal); void Note(string name) => log.Add(name);")]
-    public async Task Order_ComesThrough_IsFlagged(string body) => Assert.Equal(["DIKE0005"], (await IdsOfAsync(body)).Distinct());
-
-    [SampledTheory]
     [InlineData("foreach (Bill bill in bills.Values) if (!TryPay(bill.Due)) return Reply.Reject(\"empty\", \"\");")]
     [InlineData("foreach (Bill bill in bills.Values) { if (TryPay(bill)) bill.Paid = true; else throw new InvalidOperationException(); }")]
     [InlineData("foreach (Bill bill in bills.Values) { string? why = Charge(bill); if (why is not null) return Reply.Reject(\"empty\", \"\"); }")]
@@ -58,11 +55,8 @@ public sealed class DIKE0005HelperTests
     [InlineData("foreach (Bill bill in bills.Values) TakeOne();")]
     [InlineData("foreach (Bill bill in bills.Values) Add(bill); int Add(Bill one) { if (one.Paid) return pot; pot += one.Due; return 0; }")]
     [InlineData("foreach (string name in names) Drop(name); void Drop(string one) { if (chosen.Count == 0) return; chosen.Remove(one); }")]
-    [InlineData("foreach (string name in names.Order(StringComparer.Ordinal)) Pay(bills[name]);")]
-    [InlineData("bills.Values.ToList().ForEach(Settle); void Settle(Bill one) { pot += one.Due; one.Paid = true; }")]
     [InlineData("foreach (Bill bill in bills.Values) { if (TryPay(bill)) { bill.Paid = true; continue; } return Reply.Reject(\"empty\", \"\"); }")]
     [InlineData("foreach (Bill bill in bills.Values) Must(bill); void Must(Bill one) { one.Paid = true; if (TryPay(one)) return; throw new InvalidOperationException(); }")]
-    [InlineData("foreach (Bill bill in bills.Values) Must(bill); void Must(Bill one) { if (pot >= one.Due) return; pot += one.Due; throw new InvalidOperationException(); }")]
     [InlineData("foreach (string name in names) Choose(name); void Choose(string one) { chosen.Add(one); if (chosen.Count <= 100) return; throw new InvalidOperationException(); }")]
     [InlineData("foreach (Bill bill in bills.Values) { Require(TryPay(bill)); bill.Paid = true; } void Require(bool ok) { if (!ok) throw new InvalidOperationException(); }")]
     [InlineData("int failed = 0; foreach (Bill bill in bills.Values) { bill.Paid = true; if (!TryPay(bill)) failed++; } if (failed > 0) return Reply.Reject(\"empty\", \"\");")]
@@ -82,6 +76,12 @@ public sealed class DIKE0005HelperTests
     [InlineData("foreach (Bill bill in bills.Values) { if (!TryPay(bill)) Fail(); bill.Paid = true; } void Fail() => throw new InvalidOperationException();")]
     [InlineData("foreach (Bill bill in bills.Values) { bool ok = TryPay(bill); Require(ok); bill.Paid = true; } void Require(bool met) { if (!met) throw new InvalidOperationException(); }")]
     [InlineData("bool all = true; foreach (Bill bill in bills.Values) all &= log.All(_ => TryPay(bill)); if (!all) return Reply.Reject(\"short\");")]
+    [InlineData("foreach (Bill bill in bills.Values) Must(bill); void Must(Bill one) { if (pot >= one.Due) return; pot += one.Due; if (pot > 99) throw new InvalidOperationException(); }")]
+    public async Task Order_ComesThrough_IsFlagged(string body) => Assert.Equal(["DIKE0005"], (await IdsOfAsync(body)).Distinct());
+
+    [SampledTheory]
+    [InlineData("foreach (string name in names.Order(StringComparer.Ordinal)) Pay(bills[name]);")]
+    [InlineData("bills.Values.ToList().ForEach(Settle); void Settle(Bill one) { pot += one.Due; one.Paid = true; }")]
     public async Task Order_DoesNotMatter_IsQuiet(string body) => Assert.Empty(await IdsOfAsync(body));
 
     [Fact]

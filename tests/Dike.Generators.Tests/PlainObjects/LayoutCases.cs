@@ -4,11 +4,12 @@ namespace Dike.Generators.Tests.PlainObjects;
 internal static class LayoutCases
 {
     private const string Order = "DIKE0005";
-    private const string Layout = "layout";
+    private const string Layout = "hash collection";
     private const string Queue = "PriorityQueue<int, (int, int)>";
     private const string Pairs = "loads.Select(p => (p.Key, (p.Value, p.Key)))";
     private const string Fill = "foreach (var p in loads) q.Enqueue(p.Key, (p.Value, p.Key));";
-    private const string Rebuilt = $"[Transient] readonly {Queue} q = new(); partial void OnRestored() {{ {Fill} }}";
+    private const string SortedFill = "foreach (var p in loads.OrderBy(p => p.Key)) q.Enqueue(p.Key, (p.Value, p.Key));";
+    private const string Rebuilt = $"[Transient] readonly {Queue} q = new(); partial void OnRestored() {{ {SortedFill} }}";
     private const string Stored = $"{Queue} q = new();";
     private const string Ring = "if (r.Count == r.Capacity) r.RemoveAt(0); r.Add(n);";
     private const string Tag = "public sealed class Tag { public int N { get; init; } } Tag? last; int hits;";
@@ -25,8 +26,8 @@ internal static class LayoutCases
         Heap("LocalHeapItems", "", Stored + Fill + "seen.AddRange(q.UnorderedItems.Select(i => i.Element));").Refused(Order, Layout),
         Heap("TransientHeapItems", Rebuilt, "q.Enqueue(1000 - n, (n % 5, 1000 - n)); foreach (var i in q.UnorderedItems) seen.Add(i.Element);")
             .Refused(Order, Layout),
-        Heap("TransientHeap", Rebuilt, "q.Clear();" + Fill + "seen.Add(q.Peek() + q.UnorderedItems.Sum(i => i.Element));"),
-        Heap("LocalHeap", "", Stored + Fill + "seen.Add(q.Dequeue());"),
+        Heap("TransientHeap", Rebuilt, "q.Clear();" + SortedFill + "seen.Add(q.Peek() + q.UnorderedItems.Sum(i => i.Element));"),
+        Heap("LocalHeap", "", Stored + SortedFill + "seen.Add(q.Dequeue());"),
         Heap("HeapFromSorted", Stored, $"q.Clear(); q.EnqueueRange({Pairs}.OrderBy(p => p.Key)); seen.Add(q.Peek());"),
         new("HeapFromStateDictionary", Stored + "readonly StateDictionary<int, int> loads = [];", "loads[9 - n] = n % 5;" + Fill, "q.Peek()"),
         Heap("StoredHeapTies", Stored,
