@@ -10,15 +10,22 @@ internal sealed class CsvCells(bool hasDecimalComma) : ICsvFormat
 {
     private const int SpreadsheetDigits = 15;
 
-    private char Separator => hasDecimalComma ? ';' : ',';
+    public char Separator => hasDecimalComma ? ';' : ',';
 
-    public static string OfText(string text) => SpreadsheetText.QuoteIfNeeded(SpreadsheetText.Protect(text));
+    public string OfText(string text) => SpreadsheetText.QuoteIfNeeded(SpreadsheetText.Protect(text, Separator));
 
-    public static string OfNumber(string digits, bool isReal) =>
-        !isReal && digits.Count(char.IsAsciiDigit) > SpreadsheetDigits ? "'" + digits : digits;
+    public string OfNumber(string digits, bool isReal)
+    {
+        string cell = hasDecimalComma ? digits.Replace('.', ',') : digits;
+        return !isReal && digits.Count(char.IsAsciiDigit) > SpreadsheetDigits ? "'" + cell : cell;
+    }
 
     /// <summary>An import refuses a last row that could be totals.</summary>
-    public static string OfKey(string key) => RowLabels.IsFooter(key) ? SpreadsheetText.QuoteIfNeeded("'" + key) : OfText(key);
+    public string OfKey(string key)
+    {
+        string cell = SpreadsheetText.Protect(key, Separator);
+        return SpreadsheetText.QuoteIfNeeded(cell == key && RowLabels.IsFooter(key) ? "'" + key : cell);
+    }
 
     public string Header(string[] members) => "\ufeff" + Line([ColumnMatcher.ExportedKey, .. members]);
 
@@ -47,7 +54,7 @@ internal sealed class CsvCells(bool hasDecimalComma) : ICsvFormat
         string text = type.IsSimple || type.IsBytes ? value.ToString() : value.ToJsonString(RowWriter.Compact);
         if (type.Form == LayoutForm.Scalar && WebJson.IsNumber(type.Kind) && char.IsAsciiDigit(text[^1]))
         {
-            return OfNumber(hasDecimalComma ? text.Replace('.', ',') : text, WebJson.IsReal(type.Kind));
+            return OfNumber(text, WebJson.IsReal(type.Kind));
         }
 
         bool isPlain = type.Kind is "Boolean" or "DateOnly" or "DateTime" or "DateTimeOffset";

@@ -7,7 +7,13 @@ namespace Dike.Cli.Tests.Import;
 public sealed class ExportTests : ImportTest
 {
     private static readonly string[] Guarded =
-        ["=1+1", "+49 30", "-x", "@a", "\t=1", " =1", "007", "1.2E+15", "12345678901234567890", "1/2", "MARCH1", "5 pm", "TRUE", "'", "'a", "$5"];
+    [
+        "=1+1", "+49 30", "-x", "@a", " =1", "007", "1.2E+15", "12345678901234567890", "1/2", "MARCH1", "5 pm", "TRUE", "'", "'a", "$5",
+        "3. Mai", "12 Dez", "1 août 2026", "WAHR", "$escaped:a",
+    ];
+
+    /// <summary>A spreadsheet that assumes the other separator would find a formula inside each.</summary>
+    private static readonly string[] Split = ["\t=1", "tea;=1+1;jam", "a,=1+1,b", "one\r\n=1+1\ntwo", "a\\;, \"@b", "Total;;-x", "a;\0\uff1d1"];
 
     private static readonly string[] Others =
         ["A100", "martin1", "12 Main St", "a,b;c", "\"", "a\r\nb\nc\rd", "null", "a ", "a\e[2J\u2028\0", "😀", "$key"];
@@ -20,7 +26,7 @@ public sealed class ExportTests : ImportTest
     [InlineData(true, ',')]
     public async Task Export_ImportsToEqualValues(bool isQuery, char? csvDecimal)
     {
-        var cards = Guarded.Concat(Others).ToDictionary(text => text, text => new PatronCard(text, text, Tags: [text]));
+        var cards = Guarded.Concat(Split).Concat(Others).ToDictionary(text => text, text => new PatronCard(text, text, Tags: [text]));
         cards["Grand total"] = new("NULL", @"\N");
         cards["empty"] = new("", "", long.MinValue, decimal.MaxValue, DateOnly.MinValue, Score: -1.5e300, Tags: []);
         cards["none"] = new(new string('x', 1_200_000), null, -5, 1.230m, null, Cluster.Now.ToOffset(new(2, 0, 0)), true, 0.1, DayOfWeek.Friday);
@@ -67,8 +73,21 @@ public sealed class ExportTests : ImportTest
     [Fact]
     public void Csv_ProtectsOnlyWhatASpreadsheetWouldChange()
     {
-        Assert.All(Guarded, text => Assert.Equal("'" + text, CsvCells.OfText(text).Trim('"')));
-        Assert.All(Others, text => Assert.DoesNotContain('\'', CsvCells.OfText(text)));
+        Assert.All(Guarded, text => Assert.Equal("'" + text, new CsvCells(false).OfText(text).Trim('"')));
+        Assert.All(Others, text => Assert.DoesNotContain('\'', new CsvCells(false).OfText(text)));
+    }
+
+    [Theory]
+    [InlineData(false, ';')]
+    [InlineData(true, ',')]
+    public void Csv_HasNoFormula_WhereTheOtherSeparatorSplitsIt(bool hasDecimalComma, char assumed)
+    {
+        var cells = new CsvCells(hasDecimalComma);
+        IEnumerable<string> lines = Split.Concat(Guarded).Select(text => $"{cells.OfKey(text)}{cells.Separator}{cells.OfText(text)}");
+
+        IEnumerable<string> pieces = lines.SelectMany(line => line.Split([assumed, '\t', '\r', '\n']));
+
+        Assert.All(pieces, piece => Assert.DoesNotMatch("^[\"\\s\\x00]*[-=+@\uff1d]", piece));
     }
 
     [Fact]

@@ -39,7 +39,7 @@ public sealed class RowScanTests
     [InlineData("007", "'007")]
     [InlineData("\u0660\u0667", "'\u0660\u0667")]
     [InlineData("may", "may")]
-    public void Protection_KnowsTheDigitsOfAllScripts(string text, string cell) => Assert.Equal(cell, SpreadsheetText.Protect(text));
+    public void Protection_KnowsTheDigitsOfAllScripts(string text, string cell) => Assert.Equal(cell, SpreadsheetText.Protect(text, ','));
 
     private static string FaultOf(string text, int characters)
     {

@@ -90,15 +90,7 @@ internal sealed class CsvCellReader
     /// <summary>A file that has a word for null means an empty string by an empty cell.</summary>
     private Cell Empty() => _null is null || _isProtected ? default : new Cell("");
 
-    private Cell Unprotected(string text)
-    {
-        if (_header.IsRejects)
-        {
-            return new Cell(CsvRejects.Unprotect(text));
-        }
-
-        return new Cell(_isProtected && text.StartsWith('\'') ? text[1..] : text);
-    }
+    private Cell Unprotected(string text) => new(_isProtected ? SpreadsheetText.Unprotect(text) : text);
 
     private void RefuseAmbiguous(string text, bool isKey)
     {

@@ -10,9 +10,6 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
     /// <summary>Precedes the name of the key's column. A user may delete the added columns, and the cells must still be read as protected.</summary>
     public const string KeyMark = "$key:";
 
-    /// <summary>Precedes a value with backslash escapes, because spreadsheets change line ends and drop other control characters.</summary>
-    private const string EscapeMark = "$escaped:";
-
     private const int MostCheckedCharacters = 10_000;
     private const int LongestExcelCell = 32_767;
 
@@ -31,17 +28,6 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
         string name = CsvHeader.NameOf(cell).Replace("\"\"", "\"", StringComparison.Ordinal);
         name = name.StartsWith('\'') ? name[1..] : name;
         return name.StartsWith(KeyMark, StringComparison.Ordinal) ? name[KeyMark.Length..] : name;
-    }
-
-    /// <exception cref="FormatException">An escape is damaged.</exception>
-    public static string Unprotect(string cell)
-    {
-        if (cell.StartsWith(EscapeMark, StringComparison.Ordinal))
-        {
-            return PostgresText.Unescape(cell[EscapeMark.Length..]);
-        }
-
-        return cell.StartsWith('\'') ? cell[1..] : cell;
     }
 
     /// <summary>What a spreadsheet or an encoding has done to a row, by its cell <see cref="ColumnMatcher.Check"/>, or null.</summary>
@@ -86,17 +72,18 @@ internal sealed partial class CsvRejects(CsvHeader header, ColumnMap columns, Cs
 
     private string Protect(string text)
     {
+        // Spreadsheets change line ends, and drop other control characters.
         if (text.AsSpan().ContainsAnyInRange('\0', '\u001f'))
         {
-            return EscapeMark + PostgresText.Escape(text);
+            return SpreadsheetText.Escape(text);
         }
 
         // A spreadsheet drops the quotes that would tell these from null.
-        if (text.Length == 0 || text == nullText || text.StartsWith(EscapeMark, StringComparison.Ordinal))
+        if (text.Length == 0 || text == nullText)
         {
             return "'" + text;
         }
 
-        return SmallInteger().IsMatch(text) ? text : SpreadsheetText.Protect(text);
+        return SmallInteger().IsMatch(text) ? text : SpreadsheetText.Protect(text, Separator);
     }
 }
