@@ -24,14 +24,15 @@ internal sealed class ExportJob(Terminal terminal, string ring, string? path, IC
     {
         PublishedMachine machine = await PublishedMachine.FindAsync(client, new() { Ring = ring }, cancellationToken);
         await using FileStream backup = RowSpool.Scratch(path is null ? Path.GetTempPath() : Path.GetDirectoryName(Path.GetFullPath(path))!);
-        await DikeBackup.CreateAsync(client, backup, new BackupOptions { Rings = { machine.Ring }, AcceptWarnings = true }, cancellationToken);
+        var options = new BackupOptions { Rings = { machine.Ring }, Parts = { [machine.Ring] = RingParts.States }, AcceptWarnings = true };
+        await DikeBackup.CreateAsync(client, backup, options, cancellationToken);
         backup.Position = 0;
         return await FromBackupAsync(backup);
     }
 
     public async Task<int> QueryAsync(IDikeClient client, string name, string[] values, bool skipsRejected, bool allowsNames = false)
     {
-        // The nodes answer this only to an admin, so both kinds of export need the same role.
+        // The nodes answer this only to an admin or a reader, so both kinds of export need the same role.
         var tools = ToolChannel.Of(client.Admin);
         await new BackupCalls(tools, "The export", tools.NewId(), cancellationToken).ReadRingsAsync();
         var options = new DikeCallOptions { Ring = ring, SkipRejectedKeys = skipsRejected };

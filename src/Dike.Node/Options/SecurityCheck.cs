@@ -99,9 +99,9 @@ internal static class SecurityCheck
             {
                 yield return new($"{path}:Secret", "is also the cluster's secret, which gives full control: give the token its own");
             }
-            else if (token.Role is not (DikeRole.Client or DikeRole.Admin))
+            else if (token.Role is not (DikeRole.Reader or DikeRole.Client or DikeRole.Admin))
             {
-                yield return new($"{path}:Role", $"is {token.Role}: give Client or Admin. A node needs a certificate");
+                yield return new($"{path}:Role", $"is {token.Role}: give Reader, Client or Admin. A node needs a certificate");
             }
         }
     }

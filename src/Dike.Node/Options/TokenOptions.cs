@@ -7,6 +7,6 @@ public sealed class TokenOptions
     /// <remarks>White space around it is removed, such as the newline at the end of a mounted secret.</remarks>
     public string Secret { get; set => field = value?.Trim() ?? ""; } = "";
 
-    /// <summary><see cref="DikeRole.Client"/>, which is the default, or <see cref="DikeRole.Admin"/>.</summary>
+    /// <summary><see cref="DikeRole.Client"/>, which is the default, <see cref="DikeRole.Reader"/> or <see cref="DikeRole.Admin"/>.</summary>
     public DikeRole Role { get; set; } = DikeRole.Client;
 }

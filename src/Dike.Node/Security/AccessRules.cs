@@ -35,6 +35,16 @@ internal static class AccessRules
             ? DikeRole.Node
             : call.Purpose == CallPurpose.OutboxOrder ? DikeRole.Admin : DikeRole.Client;
 
+    /// <summary>Whether a role may send some frames of a kind that needs another. <see cref="OnlyReads"/> then judges those of a reader.</summary>
+    public static bool Reaches(DikeRole role, DikeRole needed) => (role == DikeRole.Reader ? DikeRole.Admin : role) >= needed;
+
+    /// <summary>What a reader may send. Evidence is left out, because it has the bytes of any ring.</summary>
+    public static bool OnlyReads(Frame request) => request is GetRoutes or GetStatus or GetActivity or ListOutbox or ListTransactions
+        or CancelPoll or CancelCall
+        or Call { IsQuery: true, Purpose: CallPurpose.Application }
+        or ClusterOrder { Action: ClusterAction.Status or ClusterAction.Inspect }
+        or BackupCall { Action: >= BackupAction.Describe and <= BackupAction.Unfence };
+
     /// <summary>Status reads and the inner steps of a backup or restore, which come in great numbers. They are logged at Debug.</summary>
     public static bool IsRoutine(Frame request) => request is GetStatus
         or ListTransactions

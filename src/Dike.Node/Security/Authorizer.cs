@@ -31,7 +31,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
     public Frame? Admit(Principal caller, IConnection connection, FrameKind kind, ReadOnlySpan<byte> body)
     {
         DikeRole needed = AccessRules.RoleFor(kind) ?? DikeRole.Node;
-        Frame? request = caller.Role >= needed ? FrameCodec.Read(kind, body) : null;
+        Frame? request = AccessRules.Reaches(caller.Role, needed) ? FrameCodec.Read(kind, body) : null;
         string? ring = null;
         if (_rule is not null && caller.Role != DikeRole.Node && request is Call judged && AccessRules.RoleFor(judged) == DikeRole.Client)
         {
@@ -48,12 +48,13 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         string? refusal = request switch
         {
             null => $"{kind} needs the role {needed}",
+            _ when caller.Role == DikeRole.Reader && !AccessRules.OnlyReads(request) => "the role Reader only reads, and this request does more",
             Call { Machine: DataProtectionContract.Name } when caller.Role < DikeRole.Admin => KeysNeedAdmin,
             Call { Machine: DataProtectionContract.Name, Scan.Kind: ScanKind.InspectState } => "the Data Protection keys are never shown",
-            Call { Scan.Inspects: true } when caller.Role < DikeRole.Admin => "inspecting keys and state needs the role Admin",
+            Call { Scan.Inspects: true } when caller.Role == DikeRole.Client => "inspecting keys and state needs the role Admin",
             Call { Scan.Inspects: true } when !_showsData => DataIsHidden,
-            Call { Scan.Kind: ScanKind.CheckIndexes } => caller.Role < DikeRole.Admin ? "checking indexes needs the role Admin" : null,
-            Call { Scan.IsAboutSizes: true } => caller.Role < DikeRole.Admin ? "reading sizes needs the role Admin" : null,
+            Call { Scan.Kind: ScanKind.CheckIndexes } => caller.Role == DikeRole.Client ? "checking indexes needs the role Admin" : null,
+            Call { Scan.IsAboutSizes: true } => caller.Role == DikeRole.Client ? "reading sizes needs the role Admin" : null,
             Call call when caller.Role != DikeRole.Node => Refuse(caller, call, ring),
             _ => null,
         };
@@ -76,6 +77,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
 
         return request switch
         {
+            BackupCall step when caller.Role == DikeRole.Reader => step with { IsOfReader = true },
             GetActivity activity when !_showsData => activity with { WantsData = false },
             Call { Scan.Kind: ScanKind.NamedSizes } call when !MayListKeys(caller, ring, call) => call with { Scan = new Scan(ScanKind.Sizes) },
             Call { Scan: { ReadsClaim: true, Owner: { } owner } scan } call when !MayFindOwner(caller, ring, call) =>

@@ -60,7 +60,7 @@ internal sealed class ConnectionGate(DikeNodeOptions options, ILogger logger, Fu
         }
 
         // Clients must not be able to lock out the nodes or the operator.
-        if (hello.Role != ConnectionRole.Client || (caller.Role != DikeRole.Client && caller != Principal.Plaintext))
+        if (hello.Role != ConnectionRole.Client || (caller.Role >= DikeRole.Admin && caller != Principal.Plaintext))
         {
             return null;
         }

@@ -531,6 +531,11 @@ internal sealed class CallFlow(
             return Unfit($"this look-up needs feature level {scan.Level}, and the node's release has level {link.FeatureLevel}, so upgrade it first");
         }
 
+        if (call.Request is ToolRequest { Below: var (level, make) } tool && link.FeatureLevel < level)
+        {
+            return tool with { Make = make };
+        }
+
         try
         {
             return call.Request is KeyedRequest keyed && link.Contracts is { } node ? CallTranslation.ToNode(keyed, node) : call.Request;
@@ -588,7 +593,7 @@ internal sealed class CallFlow(
         }
 
         call.Sent(link, correlation, placement.Group, now);
-        call.IsTranslated = !ReferenceEquals(request, call.Request) && request is not KeyedRequest { Extras.CallerSchema: not null };
+        call.IsTranslated = !ReferenceEquals(request, call.Request) && request is KeyedRequest and not { Extras.CallerSchema: not null };
         shell.Attempted(call.Id, link);
         _inFlight.Add(correlation, call);
         alarm.Set(LinkTable.DueOf(link));

@@ -22,6 +22,9 @@ internal sealed record ToolRequest(string Name, MakeFrame Make) : CallRequest
 
     public string? Node { get; init; }
 
+    /// <summary>Makes its frame for a node whose build lacks that feature level. Null if all nodes take the same frame.</summary>
+    public (int Level, MakeFrame Make)? Below { get; init; }
+
     /// <summary>Whether an attempt without an answer may have changed data.</summary>
     public bool Writes { get; init; }
 

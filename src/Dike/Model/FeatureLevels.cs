@@ -161,6 +161,8 @@ internal static class FeatureLevels
 
     /// <summary>A leader logs the end of a ticket for which no caller waits.</summary>
     public const int LapsedTickets = 9;
+    /// <summary>A node captures only chosen parts of a ring, for SQL and exports. Only that node needs it.</summary>
+    public const int ChosenParts = 9;
 
     /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
     public const int Floor = Splits;

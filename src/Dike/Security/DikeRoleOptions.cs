@@ -14,4 +14,7 @@ public sealed class DikeRoleOptions
 
     /// <summary>The names with <see cref="DikeRole.Client"/>. Default: none.</summary>
     public IList<string> Client { get; } = [];
+
+    /// <summary>The names with <see cref="DikeRole.Reader"/>. Default: none.</summary>
+    public IList<string> Reader { get; } = [];
 }

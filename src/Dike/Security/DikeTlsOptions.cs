@@ -37,7 +37,7 @@ public class DikeTlsOptions
 
     internal bool IsEnabled => (Certificate.Path ?? Certificate.KeyPath ?? Certificate.Password ?? TrustedCa ?? NodeName) is not null
         || UseAlternativeNames
-        || Roles.Node.Count + Roles.Admin.Count + Roles.Client.Count > 0
+        || Roles.Node.Count + Roles.Admin.Count + Roles.Client.Count + Roles.Reader.Count > 0
         || CertificateSelector is not null
         || TrustedCaSelector is not null;
 }

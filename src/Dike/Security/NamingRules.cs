@@ -18,7 +18,11 @@ internal sealed class NamingRules
         _usesAlternativeNames = options.UseAlternativeNames;
         _nodeName = options.NodeName?.Trim() ?? NodePlaceholder;
         DikeRoleOptions roles = options.Roles;
-        _highestFirst = [Parse(DikeRole.Node, roles.Node), Parse(DikeRole.Admin, roles.Admin), Parse(DikeRole.Client, roles.Client)];
+        _highestFirst =
+        [
+            Parse(DikeRole.Node, roles.Node), Parse(DikeRole.Admin, roles.Admin), Parse(DikeRole.Reader, roles.Reader),
+            Parse(DikeRole.Client, roles.Client),
+        ];
         if (_nodeName.Length == 0 || NameOfNode("").AsSpan().ContainsAny("{},"))
         {
             throw new TlsException($"NodeName is {TlsIdentity.Quote(_nodeName)}; give one name, as {NodePlaceholder}.dike.example.com");

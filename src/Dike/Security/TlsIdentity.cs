@@ -18,6 +18,7 @@ internal sealed record TlsIdentity(string? Name, DikeRole? Role, string? Problem
 
     public static string UnitOf(DikeRole role) => role switch
     {
+        DikeRole.Reader => "dike-reader",
         DikeRole.Client => "dike-client",
         DikeRole.Admin => "dike-admin",
         DikeRole.Node => "dike-node",

@@ -36,6 +36,7 @@ internal abstract class SectionReader
             ["Node"] = names => ReadList(names, tls.Roles.Node),
             ["Admin"] = names => ReadList(names, tls.Roles.Admin),
             ["Client"] = names => ReadList(names, tls.Roles.Client),
+            ["Reader"] = names => ReadList(names, tls.Roles.Reader),
         }),
     };
 

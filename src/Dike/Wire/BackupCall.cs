@@ -21,7 +21,7 @@ internal enum BackupAction : byte
     /// <summary>Admits no new two-phase commit for that number of milliseconds. Answered with a slot at which the group coordinates none.</summary>
     Fence = 6,
 
-    /// <summary>Adds the group's current state to the node's pages. The number is the memory limit, the payload the page size.</summary>
+    /// <summary>Adds the group's current state to the node's pages. The number is the memory limit, the payload a <c>CaptureRequest</c>.</summary>
     Capture = 7,
 
     /// <summary>Lifts the fence, and fails if the group has coordinated a transaction after the slot with that number.</summary>
@@ -57,6 +57,9 @@ internal sealed record BackupCall(
 
     public override FrameKind Kind => FrameKind.BackupCall;
 
+    /// <summary>Whether its sender has <see cref="DikeRole.Reader"/>. The node sets it, and the wire does not carry it.</summary>
+    public bool IsOfReader { get; init; }
+
     public static bool IsLogged(BackupAction action) => action is >= BackupAction.Close and <= BackupAction.Cancel;
 
     public static BackupCall Read(ref WireReader reader) => new(
@@ -77,7 +80,7 @@ internal sealed record BackupCall(
     {
         { Action: < BackupAction.Describe or > BackupAction.Convert } => $"the action {(byte)Action} is unknown",
         _ when Group < 0 || (Group > 0) != (Action is >= BackupAction.Inspect and <= BackupAction.Cancel) => $"{Action} is not for group {Group}",
-        { Action: BackupAction.Capture, Payload.Length: not sizeof(int) } => "a capture has no page size",
+        { Action: BackupAction.Capture, Payload.Length: < sizeof(int) } => "a capture has no page size",
         { Id: 0 } or { Number: < 0 } or { TimeoutMs: < 1 } => $"the id {Id}, the number {Number} or the timeout {TimeoutMs} ms is out of range",
         _ => null,
     };

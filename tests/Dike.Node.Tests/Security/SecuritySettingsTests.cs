@@ -33,7 +33,7 @@ public sealed class SecuritySettingsTests
     [InlineData("Access would protect nothing", $"Access:Tokens:a:Secret={Secret}")]
     [InlineData("a section takes no value", $"Access:Tokens:a={Secret}")]
     [InlineData("a section takes no value", $"Tls:Certificate={Secret}")]
-    [InlineData("give one of Client", $"Access:Tokens:a:Role={Secret}")]
+    [InlineData("give one of Reader, Client", $"Access:Tokens:a:Role={Secret}")]
     [InlineData("missing or malformed", "Access:Tokens:a:Secret=hunter2")]
     [InlineData("A node needs a certificate", $"Access:Tokens:a:Secret={Secret}", "Access:Tokens:a:Role=Node")]
     [InlineData("another token", $"Access:Tokens:a:Secret={Secret}", $"Access:Tokens:b:Secret={Secret}")]

@@ -23,6 +23,9 @@ internal sealed record BackupRequest(IAnswerSink Client, BackupCall Call) : Shar
     public ImmutableArray<PendingMethods> Methods { get; } =
         Call is { Action: BackupAction.Describe, Payload.IsEmpty: false } ? Payloads.Decode(Call.Payload, PendingMethods.ReadAll) : [];
 
+    /// <summary>Null unless the request captures a group.</summary>
+    public CaptureRequest? Capture { get; } = Call.Action == BackupAction.Capture ? Payloads.Decode(Call.Payload, CaptureRequest.Read) : null;
+
     public CallTicket Ticket => new(Client, Call.Correlation);
 
     public long DeadlineMs { get; set; }

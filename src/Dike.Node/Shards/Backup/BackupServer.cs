@@ -17,6 +17,10 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     private static readonly ReadOnlyMemory<byte> BarrierQuery = new AskCoordinator(new TransactionId(0, 0, long.MaxValue)).Encode();
 
     private readonly RunningBackups _running = new(setup, groups);
+
+    /// <summary>Apart from the others, so that a reader can neither read a backup nor push it out.</summary>
+    private readonly RunningBackups _ofReaders = new(setup, groups);
+
     private readonly Queue<BackupRequest> _waiting = new();
     private readonly SharedCuts _cuts = new();
     private readonly RunningConversion _conversion = new(setup.Machines, setup.Features);
@@ -42,16 +46,19 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     {
         long nowMs = now.MonotonicMs;
         _running.Expire(nowMs);
+        _ofReaders.Expire(nowMs);
         _conversion.Expire(nowMs);
         for (int left = _waiting.Count; left > 0; left--)
         {
             BackupRequest request = _waiting.Dequeue();
             CallResult? answer = nowMs > request.DeadlineMs ? Answer.Expired(request.Ticket)
-                : request.Call.Action == BackupAction.Read ? _running.Read(request, now)
+                : request.Call.Action == BackupAction.Read ? RunningOf(request).Read(request, now)
                 : TryFinish(request, routes, nowMs);
             Settle(request, answer);
         }
     }
+
+    private RunningBackups RunningOf(BackupRequest request) => request.Call.IsOfReader ? _ofReaders : _running;
 
     private void Settle(BackupRequest request, CallResult? answer)
     {
@@ -98,7 +105,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
     private CallResult Release(BackupRequest request)
     {
         Fences.LiftAll(request.Call.Id);
-        _running.Release(request.Call.Id);
+        RunningOf(request).Release(request.Call.Id);
         _cuts.Release(request.Call.Id);
         return request.Done();
     }
@@ -204,7 +211,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         GroupHost[]? together = host.IsHosted ? _cuts.Take(request.Call.Id, host) : [host];
         return together is null
             ? request.Interrupted("the leader of its shared log has changed during the capture")
-            : _running.Capture(request, host.Core.Applier, [.. together.Select(ring => ring.Core.Applier)], nowMs);
+            : RunningOf(request).Capture(request, host.Core.Applier, [.. together.Select(ring => ring.Core.Applier)], nowMs);
     }
 
     private CallResult Unfence(BackupRequest request, TransactionTable transactions, OutboxTable outbox)

@@ -48,14 +48,14 @@ internal sealed class BackupSpool(int pageBytes, long maxBytes)
     public void Count(long bytes) => Interlocked.Add(ref _otherBytes, bytes);
 
     /// <summary>Adds a group as it is now, unless it was added before.</summary>
-    public PartitionSummary Capture(Applier applier, string node)
+    public PartitionSummary Capture(Applier applier, string node, RingParts parts = RingParts.All)
     {
         int group = applier.Description.Group.Value;
         lock (_gate)
         {
             if (!_summaries.TryGetValue(group, out PartitionSummary? summary))
             {
-                var capture = new GroupCapture(applier, this, node);
+                var capture = new GroupCapture(applier, this, node, parts);
                 _summaries.Add(group, summary = capture.Summary);
                 _unfinished.Enqueue(capture);
             }

@@ -19,33 +19,41 @@ internal sealed class GroupCapture
     private readonly BackupSpool _spool;
     private readonly GroupDescription _group;
     private readonly StateTable _states;
-    private readonly StateCursor _cursor;
+    
+    /// <summary>Null if the states are not wanted.</summary>
+    private readonly StateCursor? _cursor;
+
     private readonly FrozenRecords? _frozen;
     private readonly IEnumerator<BackupItem> _others;
     private readonly ArrayBufferWriter<byte> _head = new();
     private readonly WireWriter _writer;
     private long _counted;
 
-    public GroupCapture(Applier applier, BackupSpool spool, string node)
+    public GroupCapture(Applier applier, BackupSpool spool, string node, RingParts parts)
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
         bool keepsTags = applier.Tables.Level >= FeatureLevels.ErasedKeys;
         (IEnumerable<BackupItem> Items, int Count, bool HasTags)[] kinds =
         [
-            .. RecordTable.Kinds.Where(kind => keepsTags || kind is not (ErasureRecords or ErasedKeyRecords))
+            .. RecordTable.Kinds.Where(kind => parts.HasFlag(PartOf(kind)) && (keepsTags || kind is not (ErasureRecords or ErasedKeyRecords)))
                 .Select(kind => (kind.Capture(applier.Tables, out int count), count, HasTags(kind))),
         ];
-        _frozen = _states.Dirty?.Freeze(applier.Applied);
+        bool hasStates = parts.HasFlag(RingParts.States);
+        _frozen = hasStates ? _states.Dirty?.Freeze(applier.Applied) : null;
         IEnumerable<BackupItem> records = kinds.SelectMany(kind => kind.Items).Select(item => keepsTags ? item : item.WithoutTags());
         _others = records.Concat(_frozen is null ? [] : StatesOf(_frozen)).GetEnumerator();
-        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), SummarizeOutbox(applier), SummarizeEvents(applier)) with
+        int timers = parts.HasFlag(RingParts.Timers) ? applier.Timers.Count : 0;
+        OutboxSummary? outbox = parts.HasFlag(RingParts.Outbox) ? SummarizeOutbox(applier) : null;
+        EventSummary? events = parts.HasFlag(RingParts.Events) ? SummarizeEvents(applier) : null;
+        Summary = Summarize(applier, node, kinds.Sum(kind => kind.Count), timers, outbox, events) with
         {
+            Keys = hasStates ? applier.States.Count : 0,
             NeedsFormat5 = NeedsFormat5(applier) || (keepsTags && kinds.Any(kind => kind is { HasTags: true, Count: > 0 })),
             NeedsFormat6 = NeedsFormat6(applier),
         };
         _writer = new WireWriter(_head);
-        _cursor = new StateCursor(_states);
-        _states.Changing += _frozen is null ? BeforeChange : null;
+        _cursor = hasStates ? new StateCursor(_states) : null;
+        _states.Changing += hasStates && _frozen is null ? BeforeChange : null;
     }
 
     public int Group => _group.Group.Value;
@@ -79,7 +87,8 @@ internal sealed class GroupCapture
     }
 
     /// <summary>The format counts keys, timers, the outbox, events, and all other records.</summary>
-    private static PartitionSummary Summarize(Applier applier, string node, int besidesKeys, OutboxSummary? outbox, EventSummary? events) => new(
+    private static PartitionSummary Summarize(
+        Applier applier, string node, int besidesKeys, int timers, OutboxSummary? outbox, EventSummary? events) => new(
         applier.Description.Group.Value,
         node,
         applier.Applied.Value + applier.States.IndexOffset,
@@ -87,15 +96,23 @@ internal sealed class GroupCapture
         applier.Sessions.Sorted().Select(session => session.Id.Start).Append(applier.Sessions.Horizon).Max(),
         applier.Version.Number,
         applier.States.Count,
-        applier.Timers.Count,
+        timers,
         NamesOf(applier.Timers.Methods, applier),
-        besidesKeys - applier.Timers.Count - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
+        besidesKeys - timers - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
     {
         HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
         NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any()
             || applier.Outbox.ToArray().Any(item => item.Ask is not null),
         Outbox = outbox,
         Events = events,
+    };
+
+    private static RingParts PartOf(RecordKind kind) => kind switch
+    {
+        TimerRecords => RingParts.Timers,
+        OutboxHeadRecord or OutboxRecords or ErasedKeyRecords => RingParts.Outbox,
+        FeedHeadRecord or EventRecords => RingParts.Events,
+        _ => RingParts.Others,
     };
 
     private static bool HasTags(RecordKind kind) => kind is IdempotencyRecords or ErasureRecords or ErasedKeyRecords;
@@ -160,6 +177,11 @@ internal sealed class GroupCapture
     /// <param name="changing">A key that is about to change, or null for the next one.</param>
     private bool ExportState(string? changing)
     {
+        if (_cursor is null)
+        {
+            return false;
+        }
+
         bool isRead = false;
         try
         {

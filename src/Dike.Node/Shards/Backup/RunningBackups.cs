@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using Dike.Hosting;
 using Dike.Node.Diagnostics;
 using Dike.Node.Groups;
 using Dike.Node.Replicated;
@@ -21,6 +21,11 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
     public CallResult Capture(BackupRequest request, Applier applier, Applier[] captured, long nowMs)
     {
         BackupCall call = request.Call;
+        if (call.IsOfReader && captured.Any(ring => ring.Contract.Name == DataProtectionContract.Name))
+        {
+            return request.Failed("the Data Protection keys need the role Admin, and the caller is a reader. Name the other rings with --ring");
+        }
+
         if (!_spools.TryGetValue(call.Id, out BackupSpool? spool))
         {
             if (_spools.Count == MaxBackups)
@@ -28,7 +33,7 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
                 Release(_spools.MinBy(pair => pair.Value.UsedAtMs).Key, $"{MaxBackups} other backups are running");
             }
 
-            int pageBytes = Math.Clamp(BinaryPrimitives.ReadInt32LittleEndian(call.Payload.Span), MinPageBytes, MaxPayloadBytes);
+            int pageBytes = Math.Clamp(request.Capture!.PageBytes, MinPageBytes, MaxPayloadBytes);
             _spools.Add(call.Id, spool = new BackupSpool(pageBytes, setup.Budgets.BackupSpool(call.Number)));
             BackupLog.Begun(setup.Logger, setup.Identity.Name, call.Id);
         }
@@ -39,7 +44,7 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
             return request.Failed(failure);
         }
 
-        Array.ForEach(captured, ring => spool.Capture(ring, setup.Identity.Name));
+        Array.ForEach(captured, ring => spool.Capture(ring, setup.Identity.Name, request.Capture!.PartsOf(ring.Description.Ring)));
         if (spool.SummaryOf(applier.Description.Group.Value) is not { } summary)
         {
             return request.Interrupted("the node has dropped the backup during the capture");

@@ -22,6 +22,15 @@ internal sealed record BackupCalls(ToolChannel Tools, string Subject, ulong Id, 
     public Task<CallResult> ToLeaderAsync(RingPartition at, BackupAction action, long number = 0, ReadOnlyMemory<byte> payload = default) =>
         Tools.CallAsync(Request($"{Subject} of {at}", action, number, payload) with { Ring = at.Ring, Partition = at.Partition }, Token);
 
+    /// <summary>A node of release 0.6 is asked for whole rings. Its answer announces what it sends.</summary>
+    public Task<CallResult> CaptureAsync(RingPartition at, long memoryBytes, CaptureRequest capture)
+    {
+        ToolRequest whole = Of(capture with { Parts = [] });
+        return Tools.CallAsync(Of(capture) with { Ring = at.Ring, Partition = at.Partition, Below = (FeatureLevels.ChosenParts, whole.Make) }, Token);
+
+        ToolRequest Of(CaptureRequest wanted) => Request($"{Subject} of {at}", BackupAction.Capture, memoryBytes, Payloads.Encode(wanted.Write));
+    }
+
     /// <summary>The routing table with every ring that was created before this call.</summary>
     public async Task<RoutingTable> ReadRingsAsync()
     {

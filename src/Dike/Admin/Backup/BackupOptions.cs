@@ -1,3 +1,5 @@
+using Dike.Backup;
+
 namespace Dike;
 
 /// <summary>Options of <see cref="DikeBackup.CreateAsync"/>.</summary>
@@ -23,4 +25,7 @@ public sealed class BackupOptions
     /// partition-scoped states do not count. 4 MiB or more. Default: 256 MiB, or an eighth of the node's heap limit if that is less.
     /// </summary>
     public long MaxNodeMemoryBytes { get; set; } = DefaultNodeMemoryBytes;
+
+    /// <summary>For a copy that is read and dropped: what it needs of some rings. Such a file must never be restored.</summary>
+    internal Dictionary<string, RingParts> Parts { get; } = [];
 }

@@ -82,11 +82,11 @@ internal sealed class BackupRun(IDikeAdmin admin, Stream destination, BackupOpti
     private async Task<BackupManifest> CaptureAsync(BackupCalls calls, BackupCut cut, RoutingTable table, int fenceMs)
     {
         RingPartition[] partitions = RingPartition.AllOf(table.Rings);
-        ReadOnlyMemory<byte> pageSize = Payloads.Encode(writer => writer.Int32(calls.MaxPayloadBytes));
+        var capture = new CaptureRequest(calls.MaxPayloadBytes, [.. options.Parts.Select(ring => (ring.Key, ring.Value))]);
         (long createdAt, long start) = (_tools.Time.GetUtcNow().UtcTicks, _tools.Time.GetTimestamp());
         await cut.FenceAsync(fenceMs).ConfigureAwait(false);
         CallResult[] captured = await _tools
-            .ForEachAsync(partitions, at => calls.ToLeaderAsync(at, BackupAction.Capture, options.MaxNodeMemoryBytes, pageSize))
+            .ForEachAsync(partitions, at => calls.CaptureAsync(at, options.MaxNodeMemoryBytes, capture))
             .ConfigureAwait(false);
         await cut.UnfenceAsync().ConfigureAwait(false);
         TimeSpan pause = _tools.Time.GetElapsedTime(start);
