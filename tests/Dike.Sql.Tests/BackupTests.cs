@@ -20,17 +20,21 @@ public sealed class BackupTests
         await using FileStream file = File.OpenRead(Stored(name));
         BackupInfo info = await DikeBackup.VerifyAsync(file, cancellationToken: Token);
         BackupRing[] rings = [.. info.Rings.Where(ring => ring.Name != "dike.unique")];
-        IEnumerable<string> tables = [.. rings.Select(ring => ring.Name), "dead_letters", "workflows"];
+        IEnumerable<string> tables = [.. rings.Select(ring => ring.Name), "dead_letters", "timers", "events", "workflows"];
         using var script = new StringReader(string.Concat(tables.Select(table => $"select count(*) n from \"{table}\";")));
 
         ToolRun run = await TestTool.RunAsync(script, isAttended: false, "sql", "--backup", Stored(name), "--format", "jsonl");
 
         long[] counts = [.. run.Rows.Select(row => row.GetProperty("n").GetInt64())];
-        Assert.Equal(rings.Select(ring => ring.Keys), counts[..^2]);
-        Assert.True(counts[^2] == info.Rings.Sum(ring => ring.DeadLetters) || run.Error.Contains("erased keys are left out"), run.Error);
-        Assert.All(
-            run.Error.Split('\n').Where(line => line.Contains("cannot be read")),
-            line => Assert.Contains("only your code", line, StringComparison.OrdinalIgnoreCase));
+        Assert.Equal(rings.Select(ring => ring.Keys), counts[..^4]);
+        Assert.Equal([info.Rings.Sum(ring => ring.Timers), info.Rings.Sum(ring => ring.Events)], counts[^3..^1]);
+        Assert.True(counts[^4] == info.Rings.Sum(ring => ring.DeadLetters) || run.Error.Contains("erased keys are left out"), run.Error);
+        await using OpenSession session = await OpenSession.OfAsync(Stored(name));
+        foreach (string table in tables)
+        {
+            ToolRun whole = await session.AskAsync($"from as_text.\"{table}\"");
+            Assert.True(whole.Code == 0 || whole.Error.Contains("only your code", StringComparison.OrdinalIgnoreCase), whole.Error);
+        }
     }
 
     [Fact]
@@ -96,10 +100,26 @@ public sealed class BackupTests
         await node.Client.Alarm("a").SetAsync(at, Token);
         string file = node.PathOf($"times.{format}");
 
-        _ = (await node.ToolAsync("sql", "select 'b' as key, \"at\" from Alarm", "-o", file)).Done;
+        _ = (await node.ToolAsync("sql", "select 'b' as key, \"at\" from as_text.Alarm", "-o", file)).Done;
         _ = (await node.ToolAsync("import", "Alarm", "Set", file, "--new-journal")).Done;
 
         Assert.Equal($"{at:O}", $"{await node.Client.Alarm("b").ReadAsync(Token):O}");
+        Assert.Equal(kind != DateTimeKind.Utc, (await node.SqlAsync("from Alarm")).Error.Contains("Alarm.at has times without a kind"));
+    }
+
+    [Theory]
+    [InlineData("jsonl")]
+    [InlineData("csv")]
+    public async Task Decimal_ThatOnlyTheTextFormHas_IsImportedWhole(string format)
+    {
+        await using OneNode node = await OneNode.StartAsync(machines => machines.AddRing<Product>());
+        await node.Client.Product("a").CreateAsync("a", 10m / 3, Token);
+        string file = node.PathOf($"fix.{format}");
+
+        _ = (await node.ToolAsync("sql", "select key, price as was, price::decimal(28, 2) as price from as_text.Product", "-o", file)).Done;
+        _ = (await node.ToolAsync("import", "Product", "Reprice", file, "--new-journal")).Done;
+
+        Assert.Equal(["""{"price":3.33}"""], (await node.SqlAsync("select price from Product")).Lines);
     }
 
     [Fact]

@@ -18,37 +18,28 @@ public sealed class BuildsTests
         LayoutMember known = new("b", 2, "", Byte) { IsAppended = true, FindInitial = () => InitialValue.Of([7]) };
         LayoutMember record = new("r", 1, "", new Layout(LayoutForm.Class, "{R}", "") { Members = [first, known] });
         LayoutMember unknown = new("c", 3, "", Byte) { IsAppended = true };
-        var columns = new RowColumns(new Layout(LayoutForm.State, "", "") { Members = [record, known, unknown] }, _ => false);
         byte[][] states = [[1, 5], [2, 5, 6, 8, 9], [Layout.NullHeader]];
         using var folder = new PrivateFolder();
         using var database = new Database(folder.Path, 128 << 20);
+        RowColumns columns = ColumnsOf(new Layout(LayoutForm.State, "", "") { Members = [record, known, unknown] });
 
-        Array.ForEach(states, state => columns.Survey("k"u8, state));
-        TableColumn[] chosen = columns.Choose("T", []);
-        database.Execute($"create table t ({SqlText.Fields(chosen[..^1].Select(column => (column.Name, column.Type!)))})");
-        using (var appender = new TableAppender(database, "main", "t"))
-        {
-            foreach (byte[] state in states)
-            {
-                columns.Write("k"u8, state, appender.Columns, appender.Row);
-                appender.EndRow(state.Length);
-            }
-
-            appender.Flush();
-        }
+        Assert.Throws<ColumnRefusedException>(() => Load(database, columns, states));
+        Load(database, columns, states);
 
         string rows = "";
         database.Read("select list((r.a, r.b, b))::varchar from t", (values, _) => rows = values[0].GetText(0));
         Assert.Equal("[(5, 7, 7), (5, 6, 8), (NULL, NULL, 7)]", rows);
-        Assert.Contains("c has its initial value, which only your code knows", chosen[^1].Fault, StringComparison.Ordinal);
+        Assert.Contains("c has its initial value, which only your code knows", columns.All[^1].Fault, StringComparison.Ordinal);
     }
 
     [Fact]
     public void State_WithMoreBytesThanItsContract_IsRefused()
     {
-        var columns = new RowColumns(RowBytes.LayoutOf(("a", Byte)), _ => false);
+        using var folder = new PrivateFolder();
+        using var database = new Database(folder.Path, 128 << 20);
+        RowColumns columns = ColumnsOf(RowBytes.LayoutOf(("a", Byte)));
 
-        Assert.Contains("key 'k' is not as its contract", Assert.Throws<InvalidDataException>(() => columns.Survey("k"u8, [1, 2])).Message);
+        Assert.Contains("key 'k' is not as its contract", Assert.Throws<InvalidDataException>(() => Load(database, columns, [[1, 2]])).Message);
     }
 
     [Fact]
@@ -72,5 +63,21 @@ public sealed class BuildsTests
                 Rings = [ring with { Partitions = [ring.Partitions[0], ring.Partitions[1] with { Node = "b" }] }],
             };
         }
+    }
+
+    private static RowColumns ColumnsOf(Layout state) => new("T", state, _ => false, new ColumnPlanner(null, []));
+
+    private static void Load(Database database, RowColumns columns, byte[][] states)
+    {
+        string fields = SqlText.Fields(columns.All.Where(column => column.Fault is null).Select(column => (column.Name, column.Type)));
+        database.Execute($"create or replace table t ({fields})");
+        using var appender = new TableAppender(database, "main", "t");
+        foreach (byte[] state in states)
+        {
+            columns.Write("k"u8, state, appender.Columns, appender.Row);
+            appender.EndRow(state.Length);
+        }
+
+        appender.Flush();
     }
 }

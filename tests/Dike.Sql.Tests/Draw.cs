@@ -10,7 +10,7 @@ namespace Dike.Sql.Tests;
 
 /// <summary>Draws values of any type of <see cref="Everything"/>.</summary>
 /// <param name="random">Seeded.</param>
-/// <param name="level">From 0 for everyday values to <see cref="Wildest"/>. Each level makes the columns choose other types.</param>
+/// <param name="level">From 0 for everyday values to <see cref="Wildest"/>. From 1 on, some values fit only the text form.</param>
 internal sealed class Draw(Random random, int level)
 {
     public const int Wildest = 3;
@@ -44,7 +44,7 @@ internal sealed class Draw(Random random, int level)
         nameof(Int64) => Bits<long>(),
         nameof(UInt64) => Bits<ulong>(),
         nameof(Int128) => Bits<Int128>(),
-        nameof(UInt128) => Bits<UInt128>(),
+        nameof(UInt128) => Bits<UInt128>() >> (level == 0 ? 1 : 0),
         nameof(BigInteger) => level < Wildest ? (BigInteger)Bits<Int128>() : BigInteger.Pow(Bits<long>(), 5),
         nameof(Half) => Real<Half>(),
         nameof(Single) => Real<float>(),

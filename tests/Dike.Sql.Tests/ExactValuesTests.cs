@@ -14,11 +14,11 @@ public sealed class ExactValuesTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(0, "")]
-    [InlineData(1, "Span is a DECIMAL number of seconds")]
-    [InlineData(2, "Moment is a struct of utc|Clock is a struct of value|Moment.utc has -infinity")]
-    [InlineData(3, "Money is VARCHAR|Any is VARCHAR|Moment.utc is VARCHAR|Text has a lone surrogate|Size is VARCHAR")]
-    public async Task Select_OfEveryType_GivesTheValuesThatWentIn(int level, string expectedNotes)
+    [InlineData("main", 0)]
+    [InlineData("as_text", 1)]
+    [InlineData("as_text", 2)]
+    [InlineData("as_text", Draw.Wildest)]
+    public async Task Select_OfEveryType_GivesTheValuesThatWentIn(string schema, int level)
     {
         await using OneNode node = await OneNode.StartAsync(machines => machines.Add<Specimen>(machine => machine.Partitions = 2));
         for (int seed = 0; seed < Tier.Pick(quick: 1, full: 25); seed++)
@@ -26,38 +26,42 @@ public sealed class ExactValuesTests
             var draw = new Draw(new Random(seed), level);
             Dictionary<string, Everything> values = Enumerable.Range(0, Keys).ToDictionary(number => $"k'{number}", _ => draw.Any<Everything>());
             await Task.WhenAll(values.Select(pair => node.Client.Specimen(pair.Key).SetAsync(pair.Value, Token)));
+            var read = new ReadBack(isText: schema != "main");
 
-            ToolRun run = await node.SqlAsync("from Specimen");
-            RequireSame(values, run.Rows, run.Error);
-            Assert.All(expectedNotes.Split('|'), note => Assert.Contains(note, run.Error, StringComparison.Ordinal));
-            Assert.Equal(level == 0, !run.Error.Contains("because", StringComparison.Ordinal));
+            RequireSame(values, (await node.SqlAsync($"from {schema}.Specimen")).Rows, read);
 
             // Parquet has no number with more than 38 digits.
             string file = node.PathOf($"{seed}.parquet");
-            run = await node.ToolAsync("sql", "select key, struct_update(value, Wide := null) as value from Specimen", "-o", file);
-            Assert.Empty(run.Done);
-            RequireSame(values.ToDictionary(pair => pair.Key, pair => pair.Value with { Wide = null }), ReadParquet(file), run.Error);
+            string statement = $"select key, struct_update(value, Wide := null) as value from {schema}.Specimen";
+            Assert.Empty((await node.ToolAsync("sql", statement, "-o", file)).Done);
+            RequireSame(values.ToDictionary(pair => pair.Key, pair => pair.Value with { Wide = null }), ReadParquet(file), read);
+            Assert.DoesNotMatch(@"UUID|TIME_|NANOS=Nano|UINT|INTERVAL|ENUM|AdjustedToUTC=0", ParquetTypes(file));
         }
     }
 
     [Fact]
-    public async Task Describe_GivesTheUsualTypesOfEverydayValues()
+    public async Task Describe_GivesTheSameTypes_WhateverTheValues()
     {
         await using OneNode node = await OneNode.StartAsync(machines => machines.AddRing<Specimen>());
-        await node.Client.Specimen("a").SetAsync(new Everything(null, null, null, null, null, null, null, 1.50m), Token);
+        const string Statement = "select column_type from (describe select value.Money, value.Numbers.Size, value.Numbers.UBig, value.Times.Moment, "
+            + "value.Times.Clock, value.Times.Span, value.Texts.Id, value.Texts.Json, value.Texts.Bytes, value.Sequences.Points, value.Maps.ByEnum, "
+            + "value.Shapes.Pet, value.Shapes.Chain from Specimen)";
+        for (int level = 0; level <= Draw.Wildest; level++)
+        {
+            var draw = new Draw(new Random(level), level);
+            await Task.WhenAll(Enumerable.Range(0, Keys).Select(key => node.Client.Specimen($"{key}").SetAsync(draw.Any<Everything>(), Token)));
 
-        ToolRun run = await node.SqlAsync(
-            "describe select value.Money, value.Numbers.Size, value.Numbers.UBig, value.Times.Moment, value.Times.Span, value.Texts.Id, "
-            + "value.Texts.Json, value.Texts.Bytes, value.Sequences.Points, value.Maps.ByEnum, value.Shapes.Pet, value.Shapes.Chain from Specimen");
+            Assert.Equal(
+                [
+                    "DECIMAL(28,9)", "Size", "HUGEINT", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP WITH TIME ZONE", "INTERVAL", "UUID", "JSON", "BLOB",
+                    "STRUCT(X BIGINT, Y BIGINT)[]", "MAP(Size, BOOLEAN)",
+                    """STRUCT("$type" VARCHAR, Bird STRUCT(Flies BOOLEAN, Legs BIGINT), Animal STRUCT(Legs BIGINT))""",
+                    """STRUCT("Next" JSON, Number BIGINT)""",
+                ],
+                (await node.SqlAsync(Statement)).Rows.Select(row => row.GetProperty("column_type").GetString()));
+        }
 
-        Assert.Equal(
-            [
-                "DECIMAL(38,2)", "ENUM('Small', 'Medium', 'Large')", "UBIGINT", "TIMESTAMP WITH TIME ZONE", "INTERVAL", "UUID", "JSON", "BLOB",
-                "STRUCT(X INTEGER, Y BIGINT)[]", "MAP(ENUM('Small', 'Medium', 'Large'), BOOLEAN)",
-                """STRUCT("$type" VARCHAR, Bird STRUCT(Flies BOOLEAN, Legs INTEGER), Animal STRUCT(Legs INTEGER))""",
-                """STRUCT("Next" JSON, Number INTEGER)""",
-            ],
-            run.Rows.Select(row => row.GetProperty("column_type").GetString()));
+        (await node.SqlAsync("from Specimen")).Fails("Specimen.value cannot be read for the key");
     }
 
     [Fact]
@@ -81,16 +85,23 @@ public sealed class ExactValuesTests
     {
         using var database = new Database(Path.GetDirectoryName(file)!, 256 << 20);
         using var output = new StringWriter();
-        TextResult.Write(database, new Query(database, $"from read_parquet({SqlText.Literal(file)})"), SqlFormat.JsonLines, output, Token);
+        var options = new SqlOptions(null, SqlFormat.JsonLines, database.MemoryBytes);
+        TextResult.Write(database, new Query(database, $"from read_parquet({SqlText.Literal(file)})"), options, output, Token);
         return new ToolRun(0, output.ToString(), "").Rows;
     }
 
-    private static void RequireSame(Dictionary<string, Everything> values, JsonElement[] rows, string notes)
+    private static string ParquetTypes(string file)
+    {
+        using var database = new Database(Path.GetDirectoryName(file)!, 256 << 20);
+        return string.Join(' ', database.ReadTexts($"select concat(converted_type, logical_type) from parquet_schema({SqlText.Literal(file)})"));
+    }
+
+    private static void RequireSame(Dictionary<string, Everything> values, JsonElement[] rows, ReadBack read)
     {
         Assert.Equal(values.Keys.Order(), rows.Select(row => row.GetProperty("key").GetString()).Order());
         foreach (JsonElement row in rows)
         {
-            new ReadBack(notes).Same(typeof(Everything), values[row.GetProperty("key").GetString()!], row.GetProperty("value"), "Specimen.value");
+            read.Same(typeof(Everything), values[row.GetProperty("key").GetString()!], row.GetProperty("value"), "Specimen.value");
         }
     }
 }

@@ -13,7 +13,7 @@ public sealed class FormatTests(ShopNode shop)
         key | name                   |  price | nothing | empty | list
         --- | ---------------------- | ------ | ------- | ----- | --------
         007 | =1+1\u001b[2J\u000a"x" | -0.125 |    NULL |       | [-0.125]
-        tea | Green tea              |  4.500 |    NULL |       | [4.500]
+        tea | Green tea              |    4.5 |    NULL |       | [4.5]
         (2 rows)
 
         """.ReplaceLineEndings("\n"),
@@ -32,12 +32,19 @@ public sealed class FormatTests(ShopNode shop)
     {
         Assert.Equal(
             "\ufeff$key,name,price,nothing,empty,list\r\n"
-            + "'007,\"'=1+1\u001b[2J\n\"\"x\"\"\",-0.125,,\"\",[-0.125]\r\ntea,Green tea,4.500,,\"\",[4.500]\r\n",
+            + "'007,\"'=1+1\u001b[2J\n\"\"x\"\"\",-0.125,,\"\",[-0.125]\r\ntea,Green tea,4.5,,\"\",[4.5]\r\n",
             (await _node.ToolAsync("sql", Products, "--format", "csv")).Done);
         Assert.Equal(
             "\ufeff'=x,big,low\r\n1,'1234567890123456,'-Infinity\r\n",
             (await _node.ToolAsync("sql", """select 1 as "=x", 1234567890123456 as big, '-inf'::double as low""", "--format", "csv")).Done);
     }
+
+    [Theory]
+    [InlineData("point", "\ufeffa,b,c,d\r\n-1.5,\"1+cmd\",\"$escaped:tea\\x3b=1+1\",\"a,=1\"\r\n")]
+    [InlineData("comma", "\ufeffa;b;c;d\r\n-1,5;\"1+cmd\";\"tea;=1+1\";\"$escaped:a\\x2c=1\"\r\n")]
+    public async Task Csv_HasNoFormula_WhicheverSeparatorSplitsIt(string separator, string expected) => Assert.Equal(
+        expected,
+        (await _node.ToolAsync("sql", "select -1.5 a, '1+cmd' b, 'tea;=1+1' c, 'a,=1' d", "--format", "csv", "--decimal", separator)).Done);
 
     [Fact]
     public async Task JsonLines_HaveEveryDigit_AndNoRepeatedName() => Assert.Equal(

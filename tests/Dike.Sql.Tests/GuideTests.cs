@@ -40,7 +40,7 @@ public sealed partial class GuideTests
                     count(*) filter (key = 'tea-right' and price = 4.5) untouched
                 from Product
                 """)).Lines);
-        Assert.Contains(outputs, output => output.Contains("Green tea | 107.0\n", StringComparison.Ordinal));
+        Assert.Contains(outputs, output => output.Contains("Green tea |   107\n", StringComparison.Ordinal));
         Assert.Equal(Wrong + 1, ExactValuesTests.ReadParquet(node.PathOf("products.parquet")).Length);
         Assert.Equal(
             """{"key":"1","Product":"tea-7","Quantity":3}""",
@@ -54,7 +54,7 @@ public sealed partial class GuideTests
     public async Task SelectAndImport_KeepKeysAndTextsThatASpreadsheetWouldChange(string format)
     {
         await using OneNode node = await OneNode.StartAsync(machines => machines.AddRing<Product>());
-        string[] texts = ["007", "=1+1", "'a", "a,\"b\"\r\nc", " true", "Total"];
+        string[] texts = ["007", "=1+1", "'a", "a,\"b\"\r\nc", " true", "Total", "tea;=1+1;jam", "one\n=1+1\ntwo", "$escaped:\\"];
         await Task.WhenAll(texts.Select(text => node.Client.Product(text).CreateAsync(text, -1234567890123456.789m, Token)));
         string before = (await node.SqlAsync("select key, name, price * 2 as price from Product order by key")).Done;
         string file = node.PathOf($"fix.{format}");

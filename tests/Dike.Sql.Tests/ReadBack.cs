@@ -1,25 +1,26 @@
 using System.Collections;
 using System.Globalization;
 using System.Numerics;
+using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 
 namespace Dike.Sql.Tests;
 
 /// <summary>Reads a result's JSON as the manual describes it, and requires the value that went in. It shares no code with the tool.</summary>
-/// <param name="notes">What the tool wrote to standard error.</param>
-internal sealed partial class ReadBack(string notes)
+/// <param name="isText">Whether it is the text form of a table.</param>
+internal sealed partial class ReadBack(bool isText)
 {
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 
     public void Same(Type type, object? value, JsonElement json, string place)
     {
-        if (value is null or JsonElement { ValueKind: JsonValueKind.Null })
+        if (value is null || (!isText && value is JsonElement { ValueKind: JsonValueKind.Null }))
         {
             json = type == typeof(int[,]) ? json.GetProperty("Item1") : json;
             Assert.True(json.ValueKind == JsonValueKind.Null, $"{place} is {json}, not null.");
         }
-        else if (ScalarOf(value, json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText(), json, place) is { } read)
+        else if (ScalarOf(value, json.ValueKind == JsonValueKind.String ? json.GetString()! : json.GetRawText(), json) is { } read)
         {
             Assert.Equal((place, Exact(value)), (place, Exact(read)));
         }
@@ -33,20 +34,11 @@ internal sealed partial class ReadBack(string notes)
     private static object Exact(object value) => value switch
     {
         DateTimeOffset moment => (moment.UtcTicks, moment.Offset),
-        DateTime clock => (clock.Ticks, IsLimit(clock) ? default : clock.Kind),
+        DateTime clock => (clock.Ticks, clock.Kind),
         Half or float or double or Uri => string.Format(Invariant, "{0}", value is Uri link ? link.OriginalString : value),
         byte[] bytes => Convert.ToHexString(bytes),
         JsonElement json => JsonSerializer.Serialize(json),
         _ => value,
-    };
-
-    private static bool IsLimit(DateTime clock) => clock == DateTime.MinValue || clock == DateTime.MaxValue;
-
-    private static DateTime Clock(string text) => text switch
-    {
-        "-infinity" => DateTime.MinValue,
-        "infinity" => DateTime.MaxValue,
-        _ => DateTime.ParseExact(text, "yyyy-MM-dd HH:mm:ss.FFFFFFFK", Invariant, DateTimeStyles.RoundtripKind),
     };
 
     private static double Real(string text) => double.Parse(text, Invariant);
@@ -60,13 +52,8 @@ internal sealed partial class ReadBack(string notes)
         return read;
     }
 
-    private static TimeSpan Span(string text, JsonElement json)
+    private static TimeSpan Span(string text)
     {
-        if (json.ValueKind == JsonValueKind.Number)
-        {
-            return new TimeSpan((long)(Money(text) * TimeSpan.TicksPerSecond));
-        }
-
         GroupCollection parts = Interval().Match(text).Groups;
         TimeSpan time = parts["time"].Success ? TimeSpan.Parse(parts["time"].Value, Invariant) : default;
         return new TimeSpan(parts["days"].Success ? int.Parse(parts["days"].Value, Invariant) * TimeSpan.TicksPerDay : 0) + time;
@@ -78,7 +65,7 @@ internal sealed partial class ReadBack(string notes)
     [GeneratedRegex(@"\\(\\|u(?<code>[0-9a-f]{4}))")]
     private static partial Regex Escape();
 
-    private object? ScalarOf(object value, string text, JsonElement json, string place) => value switch
+    private object? ScalarOf(object value, string text, JsonElement json) => value switch
     {
         Enum => Enum.Parse(value.GetType(), text),
         bool => json.GetBoolean(),
@@ -91,25 +78,22 @@ internal sealed partial class ReadBack(string notes)
         double => Real(text),
         decimal => Money(text),
         Guid => Guid.Parse(text),
-        DateTime when json.ValueKind == JsonValueKind.Object => DateTime.SpecifyKind(
-            Clock(json.GetProperty("value").GetString()!), json.GetProperty("is_utc").GetBoolean() ? DateTimeKind.Utc : DateTimeKind.Unspecified),
-        DateTime => Clock(text),
-        DateTimeOffset when json.ValueKind == JsonValueKind.Object => new DateTimeOffset(Clock(json.GetProperty("utc").GetString()!), TimeSpan.Zero)
-            .ToOffset(TimeSpan.FromMinutes(json.GetProperty("offset_minutes").GetInt32())),
-        DateTimeOffset => new DateTimeOffset(Clock(text), TimeSpan.Zero),
+        DateTime => DateTime.Parse(text, Invariant, DateTimeStyles.RoundtripKind),
+        DateTimeOffset => DateTimeOffset.Parse(text, Invariant),
         DateOnly => DateOnly.Parse(text, Invariant),
         TimeOnly => TimeOnly.Parse(text, Invariant),
-        TimeSpan => Span(text, json),
-        string => Unescape(text, place),
-        char => Unescape(text, place).Single(),
+        TimeSpan => Span(text),
+        string original => Unescape(text, original),
+        char letter => Unescape(text, $"{letter}").Single(),
         Uri link => new Uri(text, link.IsAbsoluteUri ? UriKind.Absolute : UriKind.Relative),
         Version => Version.Parse(text),
-        JsonElement => json,
+        JsonElement => isText ? JsonElement.Parse(text) : json,
         byte[] => json.GetBytesFromBase64(),
         _ => null,
     };
 
-    private string Unescape(string text, string place) => notes.Contains($"{place} has a lone surrogate", StringComparison.Ordinal)
+    /// <summary>Only a string with a lone surrogate is escaped, and UTF-8 changes only such a string.</summary>
+    private static string Unescape(string text, string original) => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(original)) != original
         ? Escape().Replace(text, match => match.Groups["code"].Success ? $"{(char)Convert.ToInt32(match.Groups["code"].Value, 16)}" : @"\")
         : text;
 
@@ -121,8 +105,9 @@ internal sealed partial class ReadBack(string notes)
                 Assert.Equal($$"""{"Item1":[{{string.Join(',', grid.Cast<int>())}}],"Item2":2,"Item3":3}""", json.GetRawText());
                 return true;
             case PriorityQueue<string, int> heap:
-                Assert.Equal(heap.UnorderedItems, json.EnumerateArray().Select(item =>
-                    (Unescape(item.GetProperty("Element").GetString()!, place + "[].Element"), item.GetProperty("Priority").GetInt32())));
+                Assert.Equal(heap.Count, json.GetArrayLength());
+                Assert.Equal(heap.UnorderedItems, json.EnumerateArray().Zip(heap.UnorderedItems, (item, stored) =>
+                    (Unescape(item.GetProperty("Element").GetString()!, stored.Element), item.GetProperty("Priority").GetInt32())));
                 return true;
             case IDictionary map:
                 SameMap(map, json, place);

@@ -11,10 +11,10 @@ public sealed class TablesTests(ShopNode shop)
         select p.key, sum(line.Quantity * p.price) as total from (select unnest(lines) as line from "order") join product p on line.Product = p.key
         group by all order by 1; -- by product
         """,
-        """{"key":"007","total":-1.000} {"key":"tea","total":13.500}""")]
+        """{"key":"007","total":-1} {"key":"tea","total":13.5}""")]
     [InlineData(
         """from "Order" where key = '2'""",
-        """{"key":"2","lines":[{"Product":"tea","Quantity":1}],"placedAt":"2025-03-01 09:30:00.0000001Z"}""")]
+        """{"key":"2","lines":[{"Product":"tea","Quantity":1}],"placedAt":"2025-03-01 09:30:00Z"}""")]
     [InlineData("select count(*) as n, sum(balance) as total from Account", """{"n":0,"total":null}""")]
     [InlineData("from Clash", """{"key":"a","Count":2,"_count":1,"_key":"own","twins":{"ID#1":4,"Id#2":3}}""")]
     [InlineData("from Transcript", """{"key":"a","Text":"hello"}""")]
@@ -23,7 +23,7 @@ public sealed class TablesTests(ShopNode shop)
     [InlineData("select a, c from Parcel", """{"a":1,"c":3}""")]
     [InlineData("from Review order by key", """{"key":"done","input_pages":[],"result":[5]} {"key":"open","input_pages":[10],"result":[]}""")]
     [InlineData(
-        "select ring, key, phase, progress, waits_for, changed_at::timestamp >= started_at::timestamp as ok from workflows order by phase",
+        "select ring, key, phase, progress, waits_for, now() - changed_at <= now() - started_at as ok from workflows order by phase",
         """{"ring":"Review","key":"open","phase":"Running","progress":"reading","waits_for":["signal Verdict"],"ok":true} """
         + """{"ring":"Review","key":"done","phase":"Completed","progress":"reading","waits_for":[],"ok":true}""")]
     [InlineData(
@@ -32,7 +32,7 @@ public sealed class TablesTests(ShopNode shop)
     [InlineData(
         "select column_name, column_type from (describe Transcript)",
         """{"column_name":"key","column_type":"VARCHAR"} {"column_name":"Text","column_type":"VARCHAR"}""")]
-    [InlineData("select data_type from information_schema.columns where column_name = 'price'", """{"data_type":"DECIMAL(38,3)"}""")]
+    [InlineData("select data_type from information_schema.columns where column_name = 'price'", """{"data_type":"DECIMAL(28,9)"}""")]
     public async Task Select_AnswersFromTheCluster(string statement, string expected) =>
         Assert.Equal(expected, string.Join(' ', (await _node.SqlAsync(statement)).Lines));
 
@@ -42,7 +42,7 @@ public sealed class TablesTests(ShopNode shop)
         ToolRun run = await _node.SqlAsync("show tables");
 
         Assert.Equal(
-            ["Account", "Clash", "Order", "Parcel", "Product", "Review", "Shelf", "Transcript", "dead_letters", "workflows"],
+            ["Account", "Clash", "Order", "Parcel", "Product", "Review", "Shelf", "Transcript", "dead_letters", "events", "timers", "workflows"],
             run.Rows.Select(row => row.GetProperty("name").GetString()));
         Assert.Empty(run.Error);
     }
@@ -51,6 +51,7 @@ public sealed class TablesTests(ShopNode shop)
     [InlineData("""with x as (from product) from x where exists (from "Order") and name <> 'Account' -- Clash""", "Order, Product")]
     [InlineData("from workflows", "Review")]
     [InlineData("describe account", "")]
+    [InlineData("select count(*) from events", "")]
     public async Task Select_CopiesOnlyTheRingsThatItNames(string statement, string rings)
     {
         ToolRun run = await _node.SqlAsync(statement);

@@ -1,7 +1,6 @@
 using System.Reflection;
 using System.Text.Json;
 using Dike.Cli;
-using Dike.Cli.Commands;
 using Dike.Sql.Tool;
 
 namespace Dike.Sql.Tests;
@@ -35,10 +34,7 @@ internal static class TestTool
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };
         var terminal = new Terminal(output, error, isOutputSeen: false, isErrorSeen: false) { Answers = isAttended ? input : null };
-        ICliVerb[] verbs =
-        [
-            new SqlVerb(terminal, new Prompt(terminal, input)), new BackupCommand(terminal), new ImportCommand(terminal), new CertsCommand(terminal),
-        ];
+        ICliVerb[] verbs = arguments[0] == "sql" ? [new SqlVerb(terminal, new Prompt(terminal, input))] : Verbs.For(terminal, arguments);
         int code = await new CommandLine(terminal, verbs).RunAsync(arguments, TestContext.Current.CancellationToken);
         return new ToolRun(code, output.ToString(), error.ToString());
     }

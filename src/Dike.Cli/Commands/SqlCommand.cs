@@ -33,19 +33,21 @@ internal sealed class SqlCommand : ICliVerb
     };
 
     private readonly Option<string> _format = new("--format") { Description = "Default: by the ending of --output, otherwise table." };
+    private readonly Option<string> _decimal = new("--decimal") { Description = "With comma, CSV has decimal commas, and semicolons between cells." };
     private readonly Option<string> _output = new("--output", "-o") { HelpName = "FILE", Description = "A new file. Default: standard output." };
     private readonly Option<string> _memory = new("--memory")
     {
         HelpName = "SIZE",
-        Description = "The memory for tables and queries. What does not fit goes to a temporary folder. [default: 1GiB]",
+        Description = "The memory for tables and queries. What does not fit goes to a temporary folder. [default: 1GiB, or half of the free memory]",
     };
 
     public SqlCommand(Terminal terminal)
     {
         _format.AcceptOnlyFromAmong("table", "csv", "jsonl", "parquet");
+        _decimal.AcceptOnlyFromAmong("point", "comma");
         Command = new Command("sql", "Answers SQL from a copy of the rings at one moment. Only reads. Needs the tool Dike.Sql.")
         {
-            _statement, _backup, _erasedIn, _rings, _format, _output, _memory,
+            _statement, _backup, _erasedIn, _rings, _format, _decimal, _output, _memory,
         };
         Command.Add(Nodes);
         Command.Add(Timeout);
@@ -72,6 +74,7 @@ internal sealed class SqlCommand : ICliVerb
         var options = new SqlOptions(parsed.GetValue(_statement), FormatOf(parsed), MemoryOf(parsed))
         {
             Output = parsed.GetValue(_output),
+            HasDecimalComma = parsed.GetValue(_decimal) == "comma",
             Backup = LocationOf(parsed, _backup),
             ErasedIn = LocationOf(parsed, _erasedIn),
             Rings = parsed.GetValue(_rings) ?? [],
@@ -80,6 +83,7 @@ internal sealed class SqlCommand : ICliVerb
         string? fault = options switch
         {
             { Format: SqlFormat.Parquet, Output: null } => "Parquet needs a file. Give --output.",
+            { HasDecimalComma: true, Format: not SqlFormat.Csv } => "--decimal comma is only for CSV. Give --format csv.",
             { Output: not null, Statement: null } => "--output takes the result of one statement. Give that statement as an argument.",
             { ErasedIn: not null, Backup: null } => "--erased-in needs --backup. A running cluster has no erased keys.",
             { Backup: not null } when parsed.GetResult(Nodes) is { Implicit: false } => "Give either --backup or --node.",
@@ -112,11 +116,20 @@ internal sealed class SqlCommand : ICliVerb
         };
     }
 
+    /// <summary>In a node's container, the kernel would otherwise kill the node too.</summary>
+    private static long HalfOfFreeMemory()
+    {
+        // The runtime measures the memory in use, within a container's limit, only during a collection.
+        GC.Collect(0);
+        GCMemoryInfo memory = GC.GetGCMemoryInfo();
+        return (memory.TotalAvailableMemoryBytes - memory.MemoryLoadBytes) / 2;
+    }
+
     private long MemoryOf(ParseResult parsed)
     {
         if (parsed.GetValue(_memory) is not { } text)
         {
-            return DefaultMemoryBytes;
+            return Math.Clamp(HalfOfFreeMemory(), MinMemoryBytes, DefaultMemoryBytes);
         }
 
         if (!SettingText.TryParseSize(text, out long bytes) || bytes < MinMemoryBytes)

@@ -13,6 +13,8 @@ internal sealed record SqlOptions(string? Statement, SqlFormat Format, long Memo
 {
     public string? Output { get; init; }
 
+    public bool HasDecimalComma { get; init; }
+
     public string? Backup { get; init; }
 
     public string? ErasedIn { get; init; }

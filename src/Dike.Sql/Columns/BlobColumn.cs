@@ -1,16 +1,11 @@
 using System.Buffers.Binary;
-using Dike.Migration;
 using Dike.Sql.Engine;
 
 namespace Dike.Sql.Columns;
 
 /// <summary>An array or list of bytes.</summary>
-internal sealed class BlobColumn(Layout type) : Column
+internal sealed class BlobColumn() : Column("BLOB")
 {
-    public override int Survey(ReadOnlySpan<byte> bytes) => type.Measure(bytes);
-
-    public override string ChooseType(string place, List<string> notes) => "BLOB";
-
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {
         int count = BinaryPrimitives.ReadInt32LittleEndian(bytes);

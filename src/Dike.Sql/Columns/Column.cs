@@ -2,19 +2,16 @@ using Dike.Sql.Engine;
 
 namespace Dike.Sql.Columns;
 
-/// <summary>
-/// Turns the values at one place of a state into one SQL type, without changing any. SQL's types are narrower than .NET's, so a column first
-/// surveys all values, then chooses its type, and then writes them.
-/// </summary>
-/// <remarks>The bytes begin with a value as docs/reference/types.md describes it, and a method returns that value's length.</remarks>
-internal abstract class Column
+/// <summary>Turns the values at one place of a state into one SQL type, which depends only on the declared type.</summary>
+internal abstract class Column(string sqlType)
 {
-    /// <exception cref="InvalidDataException">SQL cannot have this value.</exception>
-    public abstract int Survey(ReadOnlySpan<byte> bytes);
+    public string Type => sqlType;
 
-    /// <param name="place">What notes call the column, such as <c>Order.lines[].Amount</c>.</param>
-    /// <param name="notes">Gets a sentence if the values need another type than the usual one.</param>
-    public abstract string ChooseType(string place, List<string> notes);
-
+    /// <param name="bytes">Begin with a value as docs/reference/types.md describes it.</param>
+    /// <param name="target">Has <see cref="Type"/>.</param>
+    /// <param name="row">Its row that gets the value.</param>
+    /// <returns>The value's length.</returns>
+    /// <exception cref="OverflowException">The type lacks this value, which the table's text form has. The target is then unusable.</exception>
+    /// <exception cref="InvalidDataException">No table can have this value. Likewise.</exception>
     public abstract int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row);
 }

@@ -1,78 +1,73 @@
 using System.Buffers.Binary;
-using Dike.Json;
 using Dike.Migration;
 using Dike.Sql.Engine;
 
 namespace Dike.Sql.Columns;
 
-/// <summary>An ENUM, which sorts as the C# values do. Flags, and an enum with a value that has no name, are strings as in an export.</summary>
+/// <summary>An enum without flags, as a named ENUM in the order of its values. It always has 0, the value of a member that was never set.</summary>
 internal sealed class EnumColumn : Column
 {
     private readonly Layout _type;
-    private readonly LayoutMember[] _named;
+    private readonly (string Name, decimal Id)[] _values;
 
-    /// <summary>The index in <see cref="_named"/> for the bits of each value.</summary>
+    /// <summary>The index in <see cref="_values"/> for the bits of each value.</summary>
     private readonly Dictionary<ulong, int> _indexes;
 
-    private bool _hasUnnamed;
-
-    public EnumColumn(Layout type)
+    public EnumColumn(Layout type, string name, OwnFunctions functions)
+        : base(SqlText.Name(name))
     {
         _type = type;
-        _named = [.. type.Members.DistinctBy(member => member.Id).OrderBy(member => member.Id)];
+        (string Name, decimal Id)[] all = [.. type.Members.Select(member => (member.Name, member.Id)), ("0", 0)];
+        _values = [.. all.DistinctBy(value => value.Id).OrderBy(value => value.Id)];
         ulong mask = ulong.MaxValue >> (8 * (sizeof(ulong) - type.Size));
-        _indexes = _named.Index().ToDictionary(one => (ulong)(Int128)one.Item.Id & mask, one => one.Index);
-    }
+        _indexes = _values.Index().ToDictionary(one => (ulong)(Int128)one.Item.Id & mask, one => one.Index);
+        Dictionary<string, int> byName = all.ToDictionary(value => value.Name, value => _indexes[(ulong)(Int128)value.Id & mask]);
 
-    private bool IsText => _hasUnnamed || _type.IsFlags || _named.Length == 0;
-
-    public override int Survey(ReadOnlySpan<byte> bytes)
-    {
-        _hasUnnamed |= !_indexes.ContainsKey(BitsOf(bytes));
-        return _type.Size;
-    }
-
-    public override string ChooseType(string place, List<string> notes)
-    {
-        if (_hasUnnamed && !_type.IsFlags)
+        functions.AddType(name, $"ENUM({string.Join(", ", _values.Select(value => SqlText.Literal(value.Name)))})");
+        functions.AddCast("VARCHAR", Type, (inputs, output, row) =>
         {
-            notes.Add($"{place} is VARCHAR, because a value has no name. Such a value is its number, and the column sorts by name.");
-        }
-
-        return IsText ? "VARCHAR" : $"ENUM({string.Join(", ", _named.Select(member => SqlText.Literal(member.Name)))})";
+            string text = inputs[0].GetText(row);
+            Set(output, row, byName.TryGetValue(text, out int index) ? index : throw NamedTypes.Unknown(text, type, name));
+        });
+        functions.AddCast(Type, "VARCHAR", (inputs, output, row) => output.SetText(row, Get(inputs[0], row).Name), NamedTypes.TextCost);
+        functions.AddCast(Type, "BIGINT", (inputs, output, row) => output.Set(row, (long)Get(inputs[0], row).Id));
+        functions.AddCast(Type, "INTEGER", (inputs, output, row) => output.Set(row, (int)Get(inputs[0], row).Id));
     }
+
+    /// <summary>The length of an index in DuckDB.</summary>
+    private int IndexSize => _values.Length switch
+    {
+        <= byte.MaxValue => sizeof(byte),
+        <= ushort.MaxValue => sizeof(ushort),
+        _ => sizeof(uint),
+    };
 
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {
-        if (IsText)
+        ReadOnlySpan<byte> value = bytes[.._type.Size];
+        if (!_indexes.TryGetValue(Widen(value), out int index))
         {
-            using var input = new BinaryReader(new MemoryStream(bytes[.._type.Size].ToArray()));
-            target.SetText(row, new JsonScalars(input).EnumNames(_type));
-            return _type.Size;
+            throw new OverflowException($"{ExportedColumn.TextOf(_type, value)} has no name in the enum {_type.Label}.");
         }
 
-        int index = _indexes[BitsOf(bytes)];
-        switch (_named.Length)
-        {
-            case <= byte.MaxValue:
-                target.Set(row, (byte)index);
-                break;
-            case <= ushort.MaxValue:
-                target.Set(row, (ushort)index);
-                break;
-            default:
-                target.Set(row, index);
-                break;
-        }
-
-        return _type.Size;
+        Set(target, row, index);
+        return value.Length;
     }
 
-    private ulong BitsOf(ReadOnlySpan<byte> bytes)
+    private static ulong Widen(ReadOnlySpan<byte> bytes)
     {
         Span<byte> wide = stackalloc byte[sizeof(ulong)];
         wide.Clear();
-        bytes[.._type.Size].CopyTo(wide);
+        bytes.CopyTo(wide);
         return BinaryPrimitives.ReadUInt64LittleEndian(wide);
+    }
+
+    private (string Name, decimal Id) Get(ValueVector values, int row) => _values[Widen(values.Slot(row, IndexSize))];
+
+    private void Set(ValueVector values, int row, int index)
+    {
+        Span<byte> wide = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(wide, index);
+        wide[..IndexSize].CopyTo(values.Slot(row, IndexSize));
     }
 }

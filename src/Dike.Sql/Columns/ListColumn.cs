@@ -4,21 +4,9 @@ using Dike.Sql.Engine;
 namespace Dike.Sql.Columns;
 
 /// <summary>A collection, with its items in their stored order.</summary>
-internal class ListColumn(Column item) : Column
+/// <remarks>Both Dike and DuckDB store a dictionary as a list of pairs.</remarks>
+internal sealed class ListColumn(Column item, string? mapType = null) : Column(mapType ?? item.Type + "[]")
 {
-    public override int Survey(ReadOnlySpan<byte> bytes)
-    {
-        int at = sizeof(int);
-        for (int count = BinaryPrimitives.ReadInt32LittleEndian(bytes); count > 0; count--)
-        {
-            at += item.Survey(bytes[at..]);
-        }
-
-        return at;
-    }
-
-    public override string ChooseType(string place, List<string> notes) => item.ChooseType(place + "[]", notes) + "[]";
-
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {
         int at = sizeof(int);
@@ -38,11 +26,4 @@ internal class ListColumn(Column item) : Column
 
         return at;
     }
-}
-
-/// <summary>A dictionary. Both Dike and DuckDB store it as a list of pairs.</summary>
-internal sealed class MapColumn(RecordColumn pair) : ListColumn(pair)
-{
-    public override string ChooseType(string place, List<string> notes) =>
-        $"MAP({string.Join(", ", pair.ChooseFields(place, notes).Select(field => field.Type))})";
 }

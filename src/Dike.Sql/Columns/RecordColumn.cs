@@ -5,39 +5,21 @@ namespace Dike.Sql.Columns;
 
 /// <summary>A class, struct or tuple, as a STRUCT.</summary>
 /// <param name="type">Its layout.</param>
+/// <param name="names">The SQL name of each member.</param>
 /// <param name="fields">A column for each member.</param>
-internal sealed class RecordColumn(Layout type, Column[] fields) : Column
+internal sealed class RecordColumn(Layout type, string[] names, Column[] fields)
+    : Column(SqlText.Struct(names.Zip(fields, (name, field) => (name, field.Type))))
 {
     private readonly StoredMembers _members = new(type);
 
     /// <summary>SQL has no struct without fields.</summary>
     public bool IsEmpty => fields.Length == 0;
 
-    public override int Survey(ReadOnlySpan<byte> bytes)
-    {
-        int at = _members.Start;
-        for (int index = 0; index < fields.Length && !_members.IsNull(bytes); index++)
-        {
-            if (_members.IsStored(bytes, at, index))
-            {
-                at += fields[index].Survey(bytes[at..]);
-            }
-            else
-            {
-                fields[index].Survey(_members.InitialOf(index));
-            }
-        }
+    /// <summary>The length of a value, if the record <see cref="IsEmpty"/>.</summary>
+    public int HeaderLength => _members.Start;
 
-        return at;
-    }
-
-    public override string ChooseType(string place, List<string> notes) => SqlText.Struct(ChooseFields(place, notes));
-
-    public (string Name, string Type)[] ChooseFields(string place, List<string> notes)
-    {
-        string[] names = SqlNames.OfMembers([.. type.Members.Select(member => member.Name)], reserved: [], place, notes);
-        return [.. names.Zip(fields, (name, field) => (name, field.ChooseType($"{place}.{name}", notes)))];
-    }
+    /// <summary>The type of a dictionary whose pairs these records are.</summary>
+    public string MapType => $"MAP({string.Join(", ", fields.Select(one => one.Type))})";
 
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {

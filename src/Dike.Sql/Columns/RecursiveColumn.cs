@@ -7,29 +7,17 @@ using Dike.Sql.Engine;
 namespace Dike.Sql.Columns;
 
 /// <summary>A type inside itself. No SQL type contains itself, so the value is JSON as in an export.</summary>
-internal sealed class RecursiveColumn(Layout type) : Column
+internal sealed class RecursiveColumn(Layout type) : Column("JSON")
 {
     private static readonly UnicodeEncoding StrictUtf16 = new(bigEndian: false, byteOrderMark: false, throwOnInvalidBytes: true);
 
     private readonly string? _clash = WebJson.NameClashes(type).FirstOrDefault();
 
-    public override int Survey(ReadOnlySpan<byte> bytes)
-    {
-        if (Render(bytes, out int length) is not null && _clash is not null)
-        {
-            throw new InvalidDataException($"A recursive type becomes JSON. {_clash}");
-        }
-
-        return length;
-    }
-
-    public override string ChooseType(string place, List<string> notes) => "JSON";
-
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {
         if (Render(bytes, out int length) is { } json)
         {
-            target.SetText(row, json);
+            target.SetText(row, _clash is null ? json : throw new InvalidDataException($"A recursive type becomes JSON. {_clash}"));
         }
         else
         {

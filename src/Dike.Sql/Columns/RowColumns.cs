@@ -5,81 +5,53 @@ using Dike.Sql.Engine;
 
 namespace Dike.Sql.Columns;
 
-/// <summary>A column of a table. One that cannot be read has a fault in place of a type.</summary>
-internal sealed record TableColumn(string Name, string? Type, string? Fault);
+/// <summary>A column of a table. One that cannot be read has a fault.</summary>
+internal sealed record TableColumn(string Name, string Type, string? Fault);
+
+/// <summary>A column has just got its fault. The rows that were written are unusable, and must be written again without it.</summary>
+internal sealed class ColumnRefusedException() : Exception("A column cannot be read.");
 
 /// <summary>The columns of a table: the key, and the members of a value. A member that SQL cannot have does not spoil the others.</summary>
 internal sealed class RowColumns
 {
     public const string Key = "key";
 
+    /// <summary>Has the text form of each table.</summary>
+    public const string TextSchema = "as_text";
+
+    private readonly string _table;
     private readonly LayoutMember[] _all;
     private readonly StoredMembers _members;
-    private readonly ColumnPlanner _planner = new();
+
+    /// <summary>Null for a member that is hidden.</summary>
+    private readonly TableColumn?[] _shown;
 
     /// <summary>Null for a member that is hidden or has a fault.</summary>
-    private readonly Column?[] _columns;
-
-    private readonly string?[] _faults;
+    private readonly Column?[] _writers;
 
     /// <summary>How many members can be found. After one whose length is unknown, none can.</summary>
     private int _found;
 
-    public RowColumns(Layout type, Predicate<string> isHidden)
+    public RowColumns(string table, Layout type, Predicate<string> isHidden, ColumnPlanner planner)
     {
+        _table = table;
         _all = type.Members;
         _members = new StoredMembers(type);
-        _columns = Array.ConvertAll(_all, member => isHidden(member.Name) ? null : _planner.Plan(member.Layout));
-        _faults = new string?[_all.Length];
         _found = _all.Length;
-    }
-
-    public IReadOnlySet<EnumAlias> Aliases => _planner.Aliases;
-
-    /// <param name="key">In UTF-8.</param>
-    /// <param name="value">The stored members.</param>
-    public void Survey(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        int at = _members.Start;
-        for (int index = 0; index < _found && !_members.IsNull(value); index++)
+        _shown = new TableColumn?[_all.Length];
+        _writers = new Column?[_all.Length];
+        int[] shown = [.. Enumerable.Range(0, _all.Length).Where(index => !isHidden(_all[index].Name))];
+        foreach ((int index, string name) in shown.Zip(planner.NamesOf(shown.Select(index => _all[index]), table, Key)))
         {
-            bool isStored = _members.IsStored(value, at, index);
-            try
-            {
-                if (isStored)
-                {
-                    at += _columns[index]?.Survey(value[at..]) ?? _all[index].Layout.Measure(value[at..]);
-                }
-                else
-                {
-                    _columns[index]?.Survey(_members.InitialOf(index));
-                }
-            }
-            catch (Exception error) when (IsFault(error))
-            {
-                Refuse(index, $"for the key '{Encoding.UTF8.GetString(key)}': {error.Message}");
-                at += isStored ? Skip(index, value[at..]) : 0;
-            }
-        }
-
-        if (_found == _all.Length && at != value.Length)
-        {
-            throw new InvalidDataException(
-                $"The state of the key '{Encoding.UTF8.GetString(key)}' is not as its contract describes it. Export a query of that ring instead.");
+            Column column = _writers[index] = planner.Plan(_all[index].Layout, $"{table}.{name}");
+            _shown[index] = new TableColumn(name, column.Type, null);
         }
     }
 
-    public TableColumn[] Choose(string table, List<string> notes)
-    {
-        int[] shown = [.. Enumerable.Range(0, _all.Length).Where(index => _columns[index] is not null || _faults[index] is not null)];
-        string[] names = SqlNames.OfMembers(Array.ConvertAll(shown, index => _all[index].Name), [Key], table, notes);
-        IEnumerable<TableColumn> members = shown.Zip(names, (index, name) => _faults[index] is { } fault
-            ? new TableColumn(name, null, $"{table}.{name} cannot be read {fault} Leave out this column, or export a query that returns it.")
-            : new TableColumn(name, _columns[index]!.ChooseType($"{table}.{name}", notes), null));
-        return [new(Key, "VARCHAR", null), .. members];
-    }
+    public TableColumn[] All => [new(Key, "VARCHAR", null), .. _shown.OfType<TableColumn>()];
 
-    /// <summary>Writes a row of the columns that have a type.</summary>
+    /// <summary>Writes a row of the columns that have no fault. The key is in UTF-8, and the value has the stored members.</summary>
+    /// <exception cref="ColumnRefusedException">A column cannot have its value.</exception>
     public void Write(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, ValueVector[] targets, int row)
     {
         targets[0].SetBytes(row, key);
@@ -90,45 +62,61 @@ internal sealed class RowColumns
         }
 
         int at = _members.Start;
-        for (int index = 0, next = 1; next < targets.Length; index++)
+        for (int index = 0, next = 1; index < _found; index++)
         {
-            if (_members.IsStored(value, at, index))
+            try
             {
-                at += _columns[index]?.Write(value[at..], targets[next++], row) ?? _all[index].Layout.Measure(value[at..]);
+                if (_members.IsStored(value, at, index))
+                {
+                    at += _writers[index]?.Write(value[at..], targets[next++], row) ?? _all[index].Layout.Measure(value[at..]);
+                }
+                else
+                {
+                    _writers[index]?.Write(_members.InitialOf(index), targets[next++], row);
+                }
             }
-            else
+            catch (Exception error) when (IsFault(error))
             {
-                _columns[index]?.Write(_members.InitialOf(index), targets[next++], row);
+                Refuse(index, Encoding.UTF8.GetString(key), error);
+                throw new ColumnRefusedException();
             }
+        }
+
+        if (_found == _all.Length && at != value.Length)
+        {
+            throw new InvalidDataException(
+                $"The state of the key '{Encoding.UTF8.GetString(key)}' is not as its contract describes it. Export a query of that ring instead.");
         }
     }
 
-    private static bool IsFault(Exception error) =>
-        error is InvalidDataException or MigrationException or FormatException or JsonException or ArgumentException or IndexOutOfRangeException;
+    private static bool IsFault(Exception error) => error is OverflowException or InvalidDataException or MigrationException or FormatException
+        or JsonException or ArgumentException or IndexOutOfRangeException;
 
-    private int Skip(int index, ReadOnlySpan<byte> bytes)
+    private void Refuse(int index, string key, Exception error)
     {
-        try
+        const string Advice = "Leave out this column, or export a query that returns it.";
+        if (_writers[index] is null)
         {
-            return _all[index].Layout.Measure(bytes);
-        }
-        catch (MigrationException)
-        {
+            // Not even its length can be read.
             for (; _found > index; _found--)
             {
-                Refuse(_found - 1, $"because it is stored after {_all[index].Name}, whose length only your code can tell.");
+                Refuse(_found - 1, $"because it is stored after {_all[index].Name}, whose length only your code can tell. {Advice}");
             }
 
-            return 0;
+            return;
         }
+
+        string asText = $"Select from {TextSchema}.{SqlText.Name(_table)}, which has such values whole, as strings. "
+            + "There, a cast such as value::decimal(28, 9) rounds a decimal.";
+        Refuse(index, $"for the key '{key}': {error.Message} {(error is OverflowException ? asText : Advice)}");
     }
 
     private void Refuse(int index, string fault)
     {
-        if (_columns[index] is not null)
+        if (_writers[index] is not null)
         {
-            _columns[index] = null;
-            _faults[index] = fault;
+            _writers[index] = null;
+            _shown[index] = _shown[index]! with { Fault = PlainText.Escape($"{_table}.{_shown[index]!.Name} cannot be read {fault}") };
         }
     }
 }

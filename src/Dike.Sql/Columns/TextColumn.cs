@@ -9,53 +9,17 @@ using Dike.Sql.Engine;
 
 namespace Dike.Sql.Columns;
 
-/// <summary>A <c>string</c>, <c>char</c>, <c>Uri</c>, <c>Version</c> or <c>JsonElement</c>.</summary>
+/// <summary>A <c>string</c>, <c>char</c>, <c>Uri</c> or <c>JsonElement</c>.</summary>
 /// <param name="kind">The name of that type.</param>
-internal sealed class TextColumn(string kind) : Column
+/// <param name="takesAll">Whether it escapes a string that has a lone surrogate, and keeps JSON as a string.</param>
+internal sealed class TextColumn(string kind, bool takesAll) : Column(kind == "JsonElement" && !takesAll ? "JSON" : "VARCHAR")
 {
     private const int Null = -1;
     private const byte LastUriPrefix = 2;
 
     private readonly bool _isChar = kind == "Char";
     private readonly bool _isUri = kind == "Uri";
-    private bool _isJson = kind == "JsonElement";
-    private bool _hasLoneSurrogate;
-
-    public override int Survey(ReadOnlySpan<byte> bytes)
-    {
-        int length = Read(bytes, out ReadOnlySpan<byte> text, out Form form);
-        if (form == Form.Utf16)
-        {
-            _hasLoneSurrogate |= !_isChar || char.IsSurrogate(MemoryMarshal.Read<char>(text));
-            _isJson = false;
-        }
-        else if (form == Form.Utf8)
-        {
-            if (!Utf8.IsValid(text))
-            {
-                throw new InvalidDataException("A string is not valid UTF-8.");
-            }
-
-            _isJson = _isJson && IsStrictJson(text);
-        }
-
-        return length;
-    }
-
-    public override string ChooseType(string place, List<string> notes)
-    {
-        if (_hasLoneSurrogate)
-        {
-            notes.Add($@"{place} has a lone surrogate, which SQL cannot hold. The column has such a character as \ud800, and each \ as \\.");
-        }
-
-        if (kind == "JsonElement" && !_isJson)
-        {
-            notes.Add($"{place} is VARCHAR, because a value is not strict JSON.");
-        }
-
-        return _isJson ? "JSON" : "VARCHAR";
-    }
+    private readonly bool _isJson = kind == "JsonElement" && !takesAll;
 
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {
@@ -64,15 +28,21 @@ internal sealed class TextColumn(string kind) : Column
         {
             target.SetNull(row);
         }
-        else if (form == Form.Utf8 && !_hasLoneSurrogate && !_isUri)
+        else if (form == Form.Utf16)
         {
-            target.SetBytes(row, text);
+            target.SetText(row, Decode(MemoryMarshal.Cast<byte, char>(text)));
+        }
+        else if (!Utf8.IsValid(text))
+        {
+            throw new InvalidDataException("A string is not valid UTF-8.");
+        }
+        else if (_isJson && !IsStrictJson(text))
+        {
+            throw new OverflowException("A JsonElement is not strict JSON.");
         }
         else
         {
-            ReadOnlySpan<char> characters = form == Form.Utf8 ? Encoding.UTF8.GetString(text) : MemoryMarshal.Cast<byte, char>(text);
-            characters = _isUri && characters is [<= (char)LastUriPrefix, ..] ? characters[1..] : characters;
-            target.SetText(row, _hasLoneSurrogate ? Escape(characters) : characters.ToString());
+            target.SetBytes(row, _isUri && text is [<= LastUriPrefix, ..] ? text[1..] : text);
         }
 
         return length;
@@ -114,6 +84,19 @@ internal sealed class TextColumn(string kind) : Column
         {
             return false;
         }
+    }
+
+    /// <summary>A string is stored in UTF-16 only if it has a lone surrogate.</summary>
+    private string Decode(ReadOnlySpan<char> text)
+    {
+        if (_isChar && !char.IsSurrogate(text[0]))
+        {
+            return text.ToString();
+        }
+
+        return takesAll
+            ? Escape(_isUri && text is [<= (char)LastUriPrefix, ..] ? text[1..] : text)
+            : throw new OverflowException("A string has a lone surrogate, which SQL cannot hold.");
     }
 
     private int Read(ReadOnlySpan<byte> bytes, out ReadOnlySpan<byte> text, out Form form)

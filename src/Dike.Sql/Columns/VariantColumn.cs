@@ -7,19 +7,9 @@ namespace Dike.Sql.Columns;
 /// <summary>A value of one of several classes: a STRUCT of <c>$type</c> and of a field for each class that has members.</summary>
 /// <param name="type">Its layout.</param>
 /// <param name="classes">The layout's cases in their order, and then the type itself if it is not abstract.</param>
-internal sealed class VariantColumn(Layout type, (string Name, RecordColumn Record)[] classes) : Column
+/// <param name="names">The SQL name of each class that has members.</param>
+internal sealed class VariantColumn(Layout type, (string Name, RecordColumn Record)[] classes, string[] names) : Column(TypeOf(classes, names))
 {
-    public override int Survey(ReadOnlySpan<byte> bytes) =>
-        Find(bytes, out int header) is { } index ? header + classes[index].Record.Survey(bytes[header..]) : header;
-
-    public override string ChooseType(string place, List<string> notes)
-    {
-        (string Name, RecordColumn Record)[] filled = Array.FindAll(classes, one => !one.Record.IsEmpty);
-        string[] names = SqlNames.Distinguish([.. filled.Select(one => (one.Name, one.Name))], reserved: [], place, notes);
-        IEnumerable<(string, string)> fields = names.Zip(filled, (name, one) => (name, one.Record.ChooseType($"{place}.{name}", notes)));
-        return SqlText.Struct([(JsonRenderer.CaseProperty, "VARCHAR"), .. fields]);
-    }
-
     public override int Write(ReadOnlySpan<byte> bytes, ValueVector target, int row)
     {
         if (Find(bytes, out int length) is not { } chosen)
@@ -35,7 +25,7 @@ internal sealed class VariantColumn(Layout type, (string Name, RecordColumn Reco
             RecordColumn record = classes[index].Record;
             if (index == chosen)
             {
-                length += record.IsEmpty ? record.Survey(bytes[length..]) : record.Write(bytes[length..], target.Children[field++], row);
+                length += record.IsEmpty ? record.HeaderLength : record.Write(bytes[length..], target.Children[field++], row);
             }
             else if (!record.IsEmpty)
             {
@@ -45,6 +35,9 @@ internal sealed class VariantColumn(Layout type, (string Name, RecordColumn Reco
 
         return length;
     }
+
+    private static string TypeOf((string Name, RecordColumn Record)[] classes, string[] names) => SqlText.Struct(
+        [(JsonRenderer.CaseProperty, "VARCHAR"), .. names.Zip(classes.Where(one => !one.Record.IsEmpty), (name, one) => (name, one.Record.Type))]);
 
     /// <summary>The index of the value's class, or null for null.</summary>
     private int? Find(ReadOnlySpan<byte> bytes, out int header)

@@ -15,6 +15,7 @@ internal sealed class Database : IDisposable
 
     public Database(string folder, long memoryBytes)
     {
+        Functions = new OwnFunctions(this);
         _database = Open(
         [
             ("autoinstall_known_extensions", "false"),
@@ -40,6 +41,7 @@ internal sealed class Database : IDisposable
             set enable_external_access = false;
             set lock_configuration = true
             """);
+        Arithmetic = new Arithmetic(Functions);
     }
 
     /// <summary>Takes some rows of a result. The vectors are valid until it returns.</summary>
@@ -49,16 +51,17 @@ internal sealed class Database : IDisposable
 
     public long MemoryBytes { get; }
 
+    public OwnFunctions Functions { get; }
+
+    public Arithmetic Arithmetic { get; }
+
     /// <summary>Runs statements of the tool's own.</summary>
     public void Execute(string sql)
     {
         DuckDBState state = Query.DuckDBQuery(Connection, sql, out DuckDBResult result);
         try
         {
-            if (state != DuckDBState.Success)
-            {
-                throw SqlException.Of(Query.DuckDBResultError(ref result));
-            }
+            Require(state == DuckDBState.Success ? null : Query.DuckDBResultError(ref result));
         }
         finally
         {
@@ -71,6 +74,21 @@ internal sealed class Database : IDisposable
     {
         using DuckDBPreparedStatement prepared = PrepareQuery(sql);
         return ColumnsOf(prepared);
+    }
+
+    /// <summary>The caller disposes of it.</summary>
+    public DuckDBLogicalType OpenType(string type)
+    {
+        using DuckDBPreparedStatement prepared = PrepareQuery($"select null::{type}");
+        return NativeCalls.ColumnType(prepared, 0);
+    }
+
+    /// <summary>Runs a query whose only column has strings, and no nulls.</summary>
+    public List<string> ReadTexts(string sql)
+    {
+        List<string> texts = [];
+        Read(sql, (columns, rows) => texts.AddRange(Enumerable.Range(0, rows).Select(columns[0].GetText)));
+        return texts;
     }
 
     /// <summary>Runs a query, and passes on its rows as they come.</summary>
@@ -93,10 +111,7 @@ internal sealed class Database : IDisposable
                 take(ValueVector.AllOf(chunk, types, rows), rows);
             }
 
-            if (Query.DuckDBResultError(ref result) is { Length: > 0 } error)
-            {
-                throw SqlException.Of(error);
-            }
+            Require(Query.DuckDBResultError(ref result));
         }
         finally
         {
@@ -112,19 +127,33 @@ internal sealed class Database : IDisposable
 
     private static DuckDBDatabase Open((string Name, string Value)[] settings)
     {
-        _ = Configuration.DuckDBCreateConfig(out DuckDBConfig config);
-        using (config)
+        using DuckDBConfig config = CreateConfig();
+        foreach ((string name, string value) in settings)
         {
-            foreach ((string name, string value) in settings)
+            if (Configuration.DuckDBSetConfig(config, name, value) != DuckDBState.Success)
             {
-                if (Configuration.DuckDBSetConfig(config, name, value) != DuckDBState.Success)
-                {
-                    throw new SqlException($"DuckDB has refused the setting {name} = {value}.");
-                }
+                throw new SqlException($"DuckDB has refused the setting {name} = {value}.");
             }
+        }
 
-            DuckDBState state = Startup.DuckDBOpen(null, out DuckDBDatabase database, config, out string error);
-            return state == DuckDBState.Success ? database : throw SqlException.Of(error);
+        DuckDBState state = Startup.DuckDBOpen(null, out DuckDBDatabase database, config, out string error);
+        return state == DuckDBState.Success ? database : throw SqlException.Of(error);
+    }
+
+    /// <summary>Is the first call of the library.</summary>
+    private static DuckDBConfig CreateConfig()
+    {
+        try
+        {
+            _ = Configuration.DuckDBCreateConfig(out DuckDBConfig config);
+            return config;
+        }
+        catch (DllNotFoundException error)
+        {
+            throw new IOException(
+                "DuckDB's library cannot be loaded. On Linux it needs glibc, which Alpine lacks. Run dike sql on another system, such as in a "
+                + $"Debian container. {error.Message}",
+                error);
         }
     }
 
@@ -135,12 +164,27 @@ internal sealed class Database : IDisposable
            select new SqlField(name, SqlType.Take(NativeCalls.ColumnType(prepared, index))),
     ];
 
+    private void Require(string? error)
+    {
+        string? failure = Functions.TakeCastFailure();
+        if ((string.IsNullOrEmpty(error) ? failure : error) is { } message)
+        {
+            throw SqlException.Of(message);
+        }
+    }
+
     private DuckDBPreparedStatement PrepareQuery(string sql)
     {
         SqlException? fault = null;
-        if (PreparedStatements.DuckDBPrepare(Connection, sql, out DuckDBPreparedStatement prepared) != DuckDBState.Success)
+        DuckDBState state = PreparedStatements.DuckDBPrepare(Connection, sql, out DuckDBPreparedStatement prepared);
+        string? failure = Functions.TakeCastFailure();
+        if (state != DuckDBState.Success)
         {
             fault = SqlException.Of(PreparedStatements.DuckDBPrepareError(prepared));
+        }
+        else if (failure is not null)
+        {
+            fault = new SqlException(failure);
         }
         else if (NativeCalls.TypeOf(prepared) != NativeCalls.SelectStatement)
         {

@@ -10,19 +10,24 @@ internal sealed record SqlField(string Name, SqlType Type);
 /// <param name="Children">A struct's fields, or the item of a list or array. The item of a map is a struct of key and value.</param>
 internal sealed record SqlType(DuckDBType Id, SqlField[] Children)
 {
-    public bool IsJson { get; private init; }
+    public bool IsJson => Alias == "JSON";
+
+    /// <summary>Whether it is one of <see cref="OwnFunctions.AddType"/>, whose values are shown as strings.</summary>
+    public bool IsNamed => Alias is not null && !IsJson;
 
     public bool IsList => Id is DuckDBType.List or DuckDBType.Array or DuckDBType.Map;
 
     public bool IsReal => Id is DuckDBType.Float or DuckDBType.Double;
 
-    public bool IsNumber => IsReal || Id is (>= DuckDBType.TinyInt and <= DuckDBType.UnsignedBigInt)
-        or DuckDBType.HugeInt or DuckDBType.UnsignedHugeInt or DuckDBType.Decimal or DuckDBType.VarInt;
+    public bool IsNumber => IsReal || (!IsNamed && Id is (>= DuckDBType.TinyInt and <= DuckDBType.UnsignedBigInt)
+        or DuckDBType.HugeInt or DuckDBType.UnsignedHugeInt or DuckDBType.Decimal or DuckDBType.VarInt);
 
     public SqlType Item => Children[0].Type;
 
     /// <summary>Only of a decimal.</summary>
-    public (int Width, int Scale) Digits { get; private init; }
+    public DecimalType Digits { get; private init; }
+
+    private string? Alias { get; init; }
 
     /// <summary>Reads a type, and releases its handle.</summary>
     public static SqlType Take(DuckDBLogicalType handle)
@@ -35,8 +40,8 @@ internal sealed record SqlType(DuckDBType Id, SqlField[] Children)
             DuckDBType.Array => new(id, [new("", Take(DuckDBArrayTypeChildType(type)))]),
             DuckDBType.Map => new(id, [new("", EntryOf(type))]),
             DuckDBType.Struct => new(id, [.. Enumerable.Range(0, (int)DuckDBStructTypeChildCount(type)).Select(index => FieldOf(type, index))]),
-            DuckDBType.Decimal => new(id, []) { Digits = (DuckDBDecimalWidth(type), DuckDBDecimalScale(type)) },
-            _ => new(id, []) { IsJson = id == DuckDBType.Varchar && AliasOf(type) == "JSON" },
+            DuckDBType.Decimal => new(id, []) { Digits = new(DuckDBDecimalWidth(type), DuckDBDecimalScale(type)) },
+            _ => new(id, []) { Alias = AliasOf(type) },
         };
     }
 

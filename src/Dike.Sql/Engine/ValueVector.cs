@@ -5,7 +5,7 @@ using static DuckDB.NET.Native.NativeMethods.Vectors;
 
 namespace Dike.Sql.Engine;
 
-/// <summary>One column of a chunk, in DuckDB's memory. It is valid as long as its chunk, and is the only class that has pointers.</summary>
+/// <summary>One column of a chunk, in DuckDB's memory. It is valid as long as its chunk. No other class follows a pointer.</summary>
 internal sealed unsafe class ValueVector
 {
     private const int BitsPerWord = 64;
@@ -114,6 +114,10 @@ internal sealed unsafe class ValueVector
         ulong* validity = DuckDBVectorGetValidity(_handle);
         return validity is not null && (validity[row / BitsPerWord] & (1UL << (row % BitsPerWord))) == 0;
     }
+
+    /// <summary>The value must have the size of the vector's type.</summary>
+    public T Get<T>(int row)
+        where T : unmanaged => Unsafe.ReadUnaligned<T>(AddressOf(row, sizeof(T)));
 
     /// <summary>Of a string or a blob.</summary>
     public ReadOnlySpan<byte> GetBytes(int row)

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Dike.Cli.Export;
+using Dike.Sql.Columns;
 using Dike.Sql.Engine;
 using DuckDB.NET.Native;
 
@@ -22,8 +23,8 @@ internal readonly record struct Cell(SqlType Type, ValueVector Values, int Row)
         _ when Values.IsNull(Row) => null,
         { Type.Children: [_, ..] } => JsonOf(WriteTo),
         { Type.Id: DuckDBType.Blob } => Convert.ToBase64String(Values.GetBytes(Row)),
-        { Type.Id: DuckDBType.Decimal } => WithLeadingZero(Values.GetText(Row)),
-        { Type.Id: DuckDBType.TimestampTz or DuckDBType.TimestampNs } => InUtc(Values.GetText(Row)),
+        { Type.Id: DuckDBType.Decimal } => WithoutPadding(WithLeadingZero(Values.GetText(Row))),
+        { Type.Id: DuckDBType.TimestampTz } => InUtc(Values.GetText(Row)),
         { Type.IsReal: true } => AsExported(Values.GetText(Row)),
         _ => Values.GetText(Row),
     };
@@ -83,6 +84,9 @@ internal readonly record struct Cell(SqlType Type, ValueVector Values, int Row)
             json.WriteStringValue(text);
         }
     }
+
+    /// <summary>The zeros that fill a column's places say nothing. Those of <c>round(price, 2)</c> stay.</summary>
+    private string WithoutPadding(string number) => Type.Digits.Scale < DecimalColumn.Scale ? number : number.TrimEnd('0').TrimEnd('.');
 
     private void WriteTo(Utf8JsonWriter json)
     {

@@ -12,25 +12,39 @@ internal sealed class CsvFormat : ITextFormat
 {
     private readonly SqlField[] _columns;
     private readonly StringBuilder _output;
+    private readonly CsvCells _cells;
     private readonly int _key;
 
-    public CsvFormat(SqlField[] columns, StringBuilder output)
+    public CsvFormat(SqlField[] columns, StringBuilder output, bool hasDecimalComma)
     {
         _columns = columns;
         _output = output;
+        _cells = new CsvCells(hasDecimalComma);
         _key = Array.FindIndex(columns, column => column.Name.Equals(RowColumns.Key, StringComparison.OrdinalIgnoreCase));
         _output.Append('\ufeff');
-        AddLine(columns.Select((column, index) => index == _key ? ColumnMatcher.ExportedKey : CsvCells.OfText(column.Name)));
+        AddLine(columns.Select((column, index) => index == _key ? ColumnMatcher.ExportedKey : _cells.OfText(column.Name)));
     }
 
-    public void Row(ValueVector[] values, int row) => AddLine(_columns.Select((column, index) => new Cell(column.Type, values[index], row).Text switch
+    public void Row(ValueVector[] values, int row)
     {
-        null => "",
-        string key when index == _key => CsvCells.OfKey(key),
-        string number when Cell.IsFinite(column.Type, number) => CsvCells.OfNumber(number, column.Type.IsReal),
-        string plain when IsPlain(column.Type, plain) => plain,
-        string text => CsvCells.OfText(text),
-    }));
+        string[] cells = new string[_columns.Length];
+        foreach ((int index, (_, SqlType type)) in _columns.Index())
+        {
+            cells[index] = new Cell(type, values[index], row).Text switch
+            {
+                null => "",
+                string key when index == _key => Guard(_cells.OfKey(key)),
+                string number when Cell.IsFinite(type, number) => _cells.OfNumber(number, type.IsReal),
+                string plain when IsPlain(type, plain) => plain,
+                string text => Guard(_cells.OfText(text)),
+            };
+        }
+
+        AddLine(cells);
+
+        // With another separator, a line that begins with a negative number is one formula. Quotes keep a string from being its code.
+        string Guard(string cell) => cells[0] is ['-', ..] && cell[0] != '"' ? CsvSyntax.Quote(cell) : cell;
+    }
 
     public void End()
     {
@@ -39,5 +53,5 @@ internal sealed class CsvFormat : ITextFormat
     private static bool IsPlain(SqlType type, string text) => type.Id == DuckDBType.Boolean
         || (type.Id is DuckDBType.Date or DuckDBType.Timestamp or DuckDBType.TimestampNs or DuckDBType.TimestampTz && char.IsAsciiDigit(text[0]));
 
-    private void AddLine(IEnumerable<string> cells) => _output.AppendJoin(',', cells).Append("\r\n");
+    private void AddLine(IEnumerable<string> cells) => _output.AppendJoin(_cells.Separator, cells).Append("\r\n");
 }

@@ -20,21 +20,19 @@ internal static class ParquetResult
 
     private static bool HasReal(SqlType type) => type.IsReal || type.Children.Any(child => HasReal(child.Type));
 
-    /// <summary>DuckDB would write an integer of 128 bits, such as any sum, as a double, and an interval in milliseconds.</summary>
+    /// <summary>
+    /// A type that Spark and pandas read. Spark refuses UUIDs, nanoseconds and times of day. DuckDB would write an integer of 128 bits, such as
+    /// any sum, as a double, and an interval in milliseconds.
+    /// </summary>
     private static string ExactType(SqlType type) => type.Id switch
     {
+        _ when type.IsNamed => "VARCHAR",
         DuckDBType.Boolean or DuckDBType.TinyInt or DuckDBType.SmallInt or DuckDBType.Integer or DuckDBType.BigInt or DuckDBType.Float
-            or DuckDBType.Double or DuckDBType.Uuid or DuckDBType.Blob or DuckDBType.Date or DuckDBType.Time or DuckDBType.Timestamp
-            or DuckDBType.TimestampTz => type.Id.ToString(),
-        DuckDBType.UnsignedTinyInt => "UTINYINT",
-        DuckDBType.UnsignedSmallInt => "USMALLINT",
-        DuckDBType.UnsignedInteger => "UINTEGER",
-        DuckDBType.UnsignedBigInt => "UBIGINT",
-        DuckDBType.HugeInt or DuckDBType.UnsignedHugeInt => "DECIMAL(38,0)",
-        DuckDBType.Decimal => FormattableString.Invariant($"DECIMAL({type.Digits.Width},{type.Digits.Scale})"),
-        DuckDBType.TimestampS or DuckDBType.TimestampMs => "TIMESTAMP",
-        DuckDBType.TimestampNs => "TIMESTAMP_NS",
-        NativeCalls.TimeNs => "TIME_NS",
+            or DuckDBType.Double or DuckDBType.Blob or DuckDBType.Date or DuckDBType.Timestamp or DuckDBType.TimestampTz => type.Id.ToString(),
+        DuckDBType.UnsignedTinyInt or DuckDBType.UnsignedSmallInt or DuckDBType.UnsignedInteger => "BIGINT",
+        DuckDBType.UnsignedBigInt or DuckDBType.HugeInt or DuckDBType.UnsignedHugeInt => "DECIMAL(38,0)",
+        DuckDBType.Decimal => type.Digits.ToString(),
+        DuckDBType.TimestampS or DuckDBType.TimestampMs or DuckDBType.TimestampNs => "TIMESTAMP",
         _ => type.IsJson ? "JSON" : "VARCHAR",
     };
 }

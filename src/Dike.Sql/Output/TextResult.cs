@@ -11,12 +11,12 @@ internal static class TextResult
     /// <summary>In a schema of its own, so that <c>show tables</c> does not list it.</summary>
     private const string Result = "dike_output.result";
 
-    public static void Write(Database database, Query query, SqlFormat kind, TextWriter output, CancellationToken cancellationToken)
+    public static void Write(Database database, Query query, SqlOptions options, TextWriter output, CancellationToken cancellationToken)
     {
         var pending = new StringBuilder();
-        ITextFormat format = kind switch
+        ITextFormat format = options.Format switch
         {
-            SqlFormat.Csv => new CsvFormat(query.Columns, pending),
+            SqlFormat.Csv => new CsvFormat(query.Columns, pending, options.HasDecimalComma),
             SqlFormat.JsonLines => new JsonLinesFormat(query.Columns, pending),
             _ => new TableFormat(query.Columns, pending),
         };

@@ -7,11 +7,19 @@ internal sealed class Query
 {
     private readonly string _text;
 
-    /// <exception cref="SqlException">DuckDB cannot bind it.</exception>
+    /// <exception cref="SqlException">DuckDB cannot bind it, or would compute a wrong answer.</exception>
     public Query(Database database, string text)
     {
-        _text = text;
-        SqlField[] columns = database.Describe(_text);
+        database.Arithmetic.KeepExact([]);
+        SqlField[] columns = database.Describe(text);
+        _text = Averages.Rewrite(database, text);
+        IsEdited = _text != text;
+        if (IsEdited)
+        {
+            columns = [.. columns.Zip(database.Describe(_text), (written, edited) => edited with { Name = written.Name })];
+        }
+
+        database.Arithmetic.KeepExact(HiddenCasts.Check(database, _text));
         var names = new HashSet<string>(columns.Select(column => column.Name), StringComparer.OrdinalIgnoreCase);
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         Columns = Array.ConvertAll(columns, column => seen.Add(column.Name) ? column : column with { Name = Numbered(column.Name) });
@@ -19,6 +27,9 @@ internal sealed class Query
         string Numbered(string name) =>
             Enumerable.Range(1, int.MaxValue).Select(count => FormattableString.Invariant($"{name}_{count}")).First(names.Add);
     }
+
+    /// <summary>Whether what runs differs from the user's text, so that the position of an error says nothing.</summary>
+    public bool IsEdited { get; }
 
     /// <summary>A repeated name has a number, as JSON and Parquet need.</summary>
     public SqlField[] Columns { get; }

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Dike.Sql.Statements;
 
 /// <summary>Collects lines, and cuts them into statements at each semicolon outside quotes and comments. It judges no statement.</summary>
-internal sealed partial class StatementBuffer
+internal sealed class StatementBuffer
 {
     /// <summary>The beginning of the next statement.</summary>
     public string Rest { get; private set; } = "";
@@ -14,7 +14,7 @@ internal sealed partial class StatementBuffer
         string text = $"{Rest}{line}\n";
         List<string> statements = [];
         int start = 0;
-        foreach (Match end in line.Contains(';', StringComparison.Ordinal) ? Token().Matches(text).Where(token => token.Value == ";") : [])
+        foreach (Match end in line.Contains(';', StringComparison.Ordinal) ? SqlTokens.Of(text).Where(token => token.Value == ";") : [])
         {
             statements.Add(text[start..(end.Index + 1)].TrimStart());
             start = end.Index + 1;
@@ -25,18 +25,4 @@ internal sealed partial class StatementBuffer
     }
 
     public void Clear() => Rest = "";
-
-    [GeneratedRegex(
-        """
-        --[^\n]*
-        | /\* (?> /\* (?<open>) | \*/ (?<-open>) | (?!\*/) . )* (\*/ | \z)
-        | [eE]' (\\. | '' | [^'\\])* ('|\z)
-        | ' [^']* ('|\z)
-        | " [^"]* ("|\z)
-        | (?<tag> \$ ([^\W\d]\w*)? \$) .*? (\k<tag> | \z)
-        | \w [\w$]*
-        | ;
-        """,
-        RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline | RegexOptions.ExplicitCapture)]
-    private static partial Regex Token();
 }

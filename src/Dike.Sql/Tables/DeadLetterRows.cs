@@ -11,7 +11,7 @@ using Dike.Wire;
 namespace Dike.Sql.Tables;
 
 /// <summary>A row for each dead letter, as <c>dike outbox list</c> describes it.</summary>
-/// <remarks>The first pass also collects the erased keys and the outboxes' heads, so the second has them whatever the order of the items.</remarks>
+/// <remarks>The rows wait for the end of the pass, because the erased keys and the outboxes' heads may come after a letter.</remarks>
 /// <param name="manifest">The rings whose dead letters it lists.</param>
 /// <param name="erasedSince">The erasures after the backup, if they are known.</param>
 /// <param name="unread">The other rings. Any of their keys may be erased.</param>
@@ -19,6 +19,7 @@ internal sealed class DeadLetterRows(BackupManifest manifest, ErasureList? erase
 {
     private readonly HashSet<ulong> _erased = [];
     private readonly Dictionary<int, OutboxHead> _heads = [];
+    private readonly List<(string Ring, int Group, Dictionary<uint, string> Methods, OutboxItem Letter)> _letters = [];
     private long _hidden;
     private bool _hasUnreadPeers;
 
@@ -51,36 +52,22 @@ internal sealed class DeadLetterRows(BackupManifest manifest, ErasureList? erase
 
     public IEnumerable<(int Group, ItemReceiver Take)> Read(RowReceiver take)
     {
-        _hidden = 0;
+        _letters.Clear();
         return from writer in manifest.Writers()
                let methods = MethodsOf(writer.Schema.Sheet)
                from partition in writer.Partitions
-               select (partition.Group, ReceiverOf(writer.Ring.Name, partition.Group, methods, take));
+               select (partition.Group, ReceiverOf(writer.Ring.Name, partition.Group, methods));
     }
 
-    private static Dictionary<uint, string> MethodsOf(ContractSheet sheet) =>
-        sheet.Methods.Select(PublishedCalls.ContractOf).DistinctBy(method => method.Tag).ToDictionary(method => method.Tag, method => method.Name);
-
-    private bool IsErased(ulong tag) => _erased.Contains(tag) || erasedSince?.Contains(tag) == true;
-
-    private ItemReceiver ReceiverOf(string ring, int group, Dictionary<uint, string> methods, RowReceiver take) => (kind, _, fields) =>
+    public void End(RowReceiver take)
     {
-        var reader = new WireReader(fields);
-        if (kind == BackupItemKind.ErasedKey)
-        {
-            reader.Skip(sizeof(long));
-            _erased.Add(reader.UInt64());
-        }
-        else if (kind == BackupItemKind.OutboxHead)
-        {
-            _heads[group] = OutboxHead.Read(ref reader);
-        }
-        else if (kind == BackupItemKind.Outbox && OutboxCodec.Read(ref reader) is { Failure: not null } letter)
+        _hidden = 0;
+        foreach ((string ring, int group, Dictionary<uint, string> methods, OutboxItem letter) in _letters)
         {
             if (IsErased(KeyTag.Of(ring, letter.Key)) || IsErased(KeyTag.Of(letter.PeerRing, letter.PeerKey)))
             {
                 _hidden++;
-                return;
+                continue;
             }
 
             bool hasPeer = letter is { Kind: not WorkKind.ParkedEvent, PeerRing.Length: > 0 };
@@ -96,6 +83,29 @@ internal sealed class DeadLetterRows(BackupManifest manifest, ErasureList? erase
                 .AddText(isPeerUnread ? null : letter.Failure)
                 .AddTime(new DateTimeOffset(letter.Since, TimeSpan.Zero));
             take(Encoding.UTF8.GetBytes(letter.Key), row.Written);
+        }
+    }
+
+    private static Dictionary<uint, string> MethodsOf(ContractSheet sheet) =>
+        sheet.Methods.Select(PublishedCalls.ContractOf).DistinctBy(method => method.Tag).ToDictionary(method => method.Tag, method => method.Name);
+
+    private bool IsErased(ulong tag) => _erased.Contains(tag) || erasedSince?.Contains(tag) == true;
+
+    private ItemReceiver ReceiverOf(string ring, int group, Dictionary<uint, string> methods) => (kind, _, fields) =>
+    {
+        var reader = new WireReader(fields);
+        if (kind == BackupItemKind.ErasedKey)
+        {
+            reader.Skip(sizeof(long));
+            _erased.Add(reader.UInt64());
+        }
+        else if (kind == BackupItemKind.OutboxHead)
+        {
+            _heads[group] = OutboxHead.Read(ref reader);
+        }
+        else if (kind == BackupItemKind.Outbox && OutboxCodec.Read(ref reader) is { Failure: not null } letter)
+        {
+            _letters.Add((ring, group, methods, letter));
         }
     };
 }

@@ -8,6 +8,9 @@ namespace Dike.Sql.Tables;
 internal sealed class RowBytes
 {
     public static readonly Layout Text = Scalar("String");
+    public static readonly Layout Json = Scalar("JsonElement");
+    public static readonly Layout Number = Scalar("Int64");
+    public static readonly Layout Id = Scalar("Guid");
     public static readonly Layout Flag = Scalar("Boolean");
     public static readonly Layout Time = new(LayoutForm.Nullable, "", "") { Parts = [Scalar("DateTimeOffset")] };
     public static readonly Layout Texts = new(LayoutForm.Collection, "", "list") { Parts = [Text] };
@@ -27,6 +30,7 @@ internal sealed class RowBytes
         where T : struct, Enum =>
         new(LayoutForm.Enum, typeof(T).Name, "Byte")
         {
+            Label = typeof(T).Name,
             Members = [.. Enum.GetNames<T>().Select((name, value) => new LayoutMember(name, value, "", Text))],
         };
 
@@ -53,6 +57,18 @@ internal sealed class RowBytes
     public RowBytes AddEnum(int value)
     {
         _writer.Byte(checked((byte)value));
+        return this;
+    }
+
+    public RowBytes AddNumber(long value)
+    {
+        _writer.Int64(value);
+        return this;
+    }
+
+    public RowBytes AddId(Guid value)
+    {
+        _writer.Raw(value.ToByteArray());
         return this;
     }
 

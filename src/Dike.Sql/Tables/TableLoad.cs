@@ -4,76 +4,89 @@ using Dike.Sql.Engine;
 
 namespace Dike.Sql.Tables;
 
-/// <summary>Brings one table into DuckDB: a pass that surveys its rows, its creation, and a pass that writes them.</summary>
+/// <summary>Brings one table into DuckDB, in a pass over a copy. After <see cref="Abandon"/>, another pass can begin.</summary>
 /// <remarks>If a column has a fault, the rows go into another schema. A view then fails only the statements that read that column.</remarks>
 internal sealed class TableLoad : IDisposable
 {
-    private const string PartialSchema = "readable_columns";
-
     private readonly Database _database;
-    private readonly string _name;
+    private readonly TableDefinition _table;
     private readonly IRowSource _rows;
     private readonly RowColumns _columns;
-    private TableColumn[] _chosen = [];
+    private readonly List<string> _notes = [];
     private TableAppender? _appender;
 
-    public TableLoad(Database database, TableDefinition table, BackupManifest manifest, ErasureList? erasedSince)
+    /// <summary>Where the rows of this pass go. Null outside a pass.</summary>
+    private string? _schema;
+
+    public TableLoad(Database database, NamedTypes types, TableDefinition table, BackupManifest manifest, ErasureList? erasedSince)
     {
         BackupManifest own = manifest with { Rings = manifest.Rings.RemoveAll(ring => !table.Rings.Contains(ring.Name)) };
         _database = database;
-        _name = table.Name;
+        _table = table;
         _rows = table.Kind switch
         {
             TableKind.Ring => new RingRows(own, table.Rings[0]),
             TableKind.Workflows => new WorkflowRows(own),
             TableKind.DeadLetters => new DeadLetterRows(
                 own, erasedSince, [.. manifest.Rings.Select(ring => ring.Name).Concat(manifest.Omitted).Except(table.Rings)]),
+            TableKind.Timers => new TimerRows(own),
+            TableKind.Events => new EventRows(own),
         };
-        _columns = new RowColumns(_rows.Layout, _rows.IsHidden);
+        _columns = new RowColumns(table.Name, _rows.Layout, _rows.IsHidden, new ColumnPlanner(table.IsText ? null : types, _notes));
     }
 
-    public IReadOnlySet<EnumAlias> Aliases => _columns.Aliases;
+    /// <summary>What a reader should know about the table.</summary>
+    public IEnumerable<string> Notes => _notes.Concat(_rows.Notes);
 
-    private string Schema => _chosen.Any(column => column.Fault is not null) ? PartialSchema : "main";
+    private string PublicName => $"{_table.Schema}.{SqlText.Name(_table.Name)}";
 
-    private string StoredName => $"{Schema}.{SqlText.Name(_name)}";
+    private string StoredName => $"{_schema}.{SqlText.Name(_table.Name)}";
 
-    public IEnumerable<(int Group, ItemReceiver Take)> Survey() => _rows.Read(_columns.Survey);
-
-    public IEnumerable<(int Group, ItemReceiver Take)> Write(List<string> notes)
+    public IEnumerable<(int Group, ItemReceiver Take)> Begin()
     {
-        _chosen = _columns.Choose(_name, notes);
-        string fields = SqlText.Fields(_chosen.Where(column => column.Type is not null).Select(column => (column.Name, column.Type!)));
-        _database.Execute($"drop view main.{SqlText.Name(_name)}; create schema if not exists {Schema}; create table {StoredName} ({fields})");
-        TableAppender appender = _appender = new TableAppender(_database, Schema, _name);
-        return _rows.Read((key, value) =>
-        {
-            _columns.Write(key, value, appender.Columns, appender.Row);
-            appender.EndRow(key.Length + value.Length);
-        });
+        TableColumn[] columns = _columns.All;
+        string schema = columns.All(column => column.Fault is null) ? _table.Schema : $"readable_columns_of_{_table.Schema}";
+        string fields = SqlText.Fields(columns.Where(column => column.Fault is null).Select(column => (column.Name, column.Type)));
+        _database.Execute($"create schema if not exists {schema}; drop view if exists {PublicName}");
+        _schema = schema;
+        _database.Execute($"create table {StoredName} ({fields})");
+        _appender = new TableAppender(_database, schema, _table.Name);
+        return _rows.Read(Write);
     }
 
-    public void Finish(List<string> notes)
+    /// <exception cref="ColumnRefusedException">Like the receivers of the pass.</exception>
+    public void End()
     {
+        _rows.End(Write);
         _appender!.Flush();
-        notes.AddRange(_chosen.Select(column => column.Fault).OfType<string>().Concat(_rows.Notes));
-        if (Schema == PartialSchema)
+        if (_schema != _table.Schema)
         {
-            IEnumerable<string> columns = _chosen.Select(column =>
-                (column.Fault is { } fault ? $"error({SqlText.Literal(fault)})::varchar as " : "") + SqlText.Name(column.Name));
-            _database.Execute($"create view main.{SqlText.Name(_name)} as select {string.Join(", ", columns)} from {StoredName}");
+            IEnumerable<string> columns = _columns.All.Select(column =>
+                (column.Fault is { } fault ? $"error({SqlText.Literal(fault)})::{column.Type} as " : "") + SqlText.Name(column.Name));
+            _database.Execute($"create view {PublicName} as select {string.Join(", ", columns)} from {StoredName}");
         }
     }
 
-    /// <summary>Leaves nothing of a load that has not finished, not even the view that stood for the table.</summary>
+    /// <summary>Leaves nothing of a pass, not even the view that stood for the table.</summary>
     public void Abandon()
     {
         Dispose();
-        if (_chosen.Length > 0)
+        if (_schema is not null)
         {
-            _database.Execute($"drop table if exists {StoredName}");
+            _database.Execute($"drop table if exists {StoredName}; drop view if exists {PublicName}");
+            _schema = null;
         }
     }
 
-    public void Dispose() => _appender?.Dispose();
+    public void Dispose()
+    {
+        _appender?.Dispose();
+        _appender = null;
+    }
+
+    private void Write(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        _columns.Write(key, value, _appender!.Columns, _appender.Row);
+        _appender.EndRow(key.Length + value.Length);
+    }
 }

@@ -50,11 +50,11 @@ internal sealed class BackupSource(Terminal terminal, FileStream file, SqlOption
         return catalog;
     }
 
-    public async Task<Copy> CopyAsync(string[] rings, CancellationToken cancellationToken)
+    public async Task<Copy> CopyAsync(Dictionary<string, RingParts> rings, CancellationToken cancellationToken)
     {
         if (options.ErasedIn is { } location)
         {
-            _copy!.Erased = await ReadErasuresAsync(location, rings, cancellationToken);
+            _copy!.Erased = await ReadErasuresAsync(location, [.. rings.Keys], cancellationToken);
         }
 
         return _copy!;

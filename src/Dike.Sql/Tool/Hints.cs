@@ -11,13 +11,7 @@ internal static class Hints
     {
         if (Says("Parser Error"))
         {
-            IEnumerable<string> unquoted = catalog.Tables.Select(table => table.Name).Where(name => MayBeTheCause(name) && IsUnquoted(name));
-            return unquoted.Select(name => $"If you mean the table {name}, write it as {SqlText.Name(name)}.");
-        }
-
-        if (Says("TIMESTAMP_NS") && Says("WITH TIME ZONE"))
-        {
-            return ["Times are in UTC. Write localtimestamp in place of now(), or cast the column to timestamptz."];
+            return Unquoted(error, statement, catalog, database);
         }
 
         if (Says("INSTALL ") && Says("LOAD "))
@@ -30,29 +24,38 @@ internal static class Hints
             return ["Only the rings that --ring names are tables."];
         }
 
-        if (Says("Overflow in HUGEINT") || Says("Overflow in addition of DECIMAL") || Says("Overflow in multiplication of DECIMAL"))
+        if (Says("Overflow in HUGEINT") || (Says("Overflow in") && Says("of DECIMAL")) || Says("Needed scale"))
         {
-            return ["A DECIMAL has 38 digits, including the places of its column's finest value. Round it first, as in price::decimal(38, 6)."];
+            return ["A DECIMAL has 38 digits, and a product has the places of all its factors. Round a factor first, as in round(price * rate, 4)."];
         }
 
-        if (Says("Could not convert string") && Says("to INT64"))
+        if (Says("'sum(INTERVAL)'"))
         {
-            return ["A TIMESTAMP_NS has only the years 1678 to 2261. Write '-infinity' for MinValue, and 'infinity' for MaxValue."];
+            return ["Sum the microseconds, as in to_microseconds(sum(epoch_us(took))::bigint)."];
         }
 
         return Says("to DECIMAL(38,0)") ? ["Parquet has no number of more than 38 digits. Cast it to VARCHAR."] : [];
 
         bool Says(string words) => error.Message.Contains(words, StringComparison.OrdinalIgnoreCase);
+    }
 
-        bool MayBeTheCause(string name) =>
-            (Says($"\"{name}\"") && IsKeyword(name)) || !name.All(letter => char.IsLetterOrDigit(letter) || letter == '_');
+    /// <summary>The parser stops at a table whose name is a keyword, but often only after such a column.</summary>
+    private static string[] Unquoted(SqlException error, string statement, Catalog catalog, Database database)
+    {
+        var keywords = new HashSet<string>(
+            database.ReadTexts("select keyword_name from duckdb_keywords() where keyword_category in ('reserved', 'type_function')"),
+            StringComparer.OrdinalIgnoreCase);
+        IEnumerable<string> tables = catalog.Tables.Select(table => table.Name).Where(name => MayBeTheCause(name) && IsUnquoted(name));
+        IEnumerable<string> columns = catalog.Rings.Where(ring => statement.Contains(ring, StringComparison.OrdinalIgnoreCase))
+            .SelectMany(catalog.ColumnsOf).Distinct().Where(name => keywords.Contains(name) && IsUnquoted(name));
+        return
+        [
+            .. tables.Select(name => $"If you mean the table {name}, write it as {SqlText.Name(name)}."),
+            .. columns.Select(name => $"If you mean the column {name}, write it as {SqlText.Name(name)}."),
+        ];
 
-        bool IsKeyword(string name)
-        {
-            int found = 0;
-            database.Read($"from duckdb_keywords() where keyword_name = lower({SqlText.Literal(name)})", (_, rows) => found += rows);
-            return found > 0;
-        }
+        bool MayBeTheCause(string name) => (keywords.Contains(name) && error.Message.Contains($"\"{name}\"", StringComparison.OrdinalIgnoreCase))
+            || !name.All(letter => char.IsLetterOrDigit(letter) || letter == '_');
 
         bool IsUnquoted(string name) =>
             Regex.IsMatch(statement, $"""(?<![\w"']){Regex.Escape(name)}(?![\w"'])""", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant);

@@ -1,3 +1,4 @@
+using Dike.Backup;
 using Dike.Sql.Tables;
 
 namespace Dike.Sql.Tool;
@@ -7,6 +8,6 @@ internal interface ISource : IAsyncDisposable
 {
     Task<Catalog> ReadCatalogAsync(CancellationToken cancellationToken);
 
-    /// <summary>Is called once, so that all tables show one moment. The copy may have other rings too.</summary>
-    Task<Copy> CopyAsync(string[] rings, CancellationToken cancellationToken);
+    /// <summary>Is called once, so that all tables show one moment. The copy may have other rings and parts too.</summary>
+    Task<Copy> CopyAsync(Dictionary<string, RingParts> rings, CancellationToken cancellationToken);
 }

@@ -1,3 +1,4 @@
+using Dike.Backup;
 using Dike.Cli;
 using Dike.Cli.Export;
 using Dike.Cli.Sql;
@@ -30,18 +31,19 @@ internal sealed class Session
         Tell(tables.Catalog.Notes);
     }
 
-    public Task CopyAllAsync(CancellationToken cancellationToken) => CopyAsync(_tables.Catalog.Tables, cancellationToken);
+    public Task CopyAllAsync(CancellationToken cancellationToken) => CopyAsync(_tables.Catalog.Tables, _ => true, cancellationToken);
 
     /// <returns>False after it has told the user what is wrong with the statement or its tables.</returns>
     public async Task<bool> TryAnswerAsync(string text, CancellationToken cancellationToken)
     {
+        Query? query = null;
         try
         {
             if (Statement.Parse(_database, text) is { } statement)
             {
-                await LoadAsync([.. _tables.Catalog.Tables.Where(table => statement.Needs(table) && !_tables.IsLoaded(table))], cancellationToken);
-                statement.RefuseAliases(_tables.Catalog.Tables.Where(statement.Needs).SelectMany(_tables.AliasesOf));
-                await WriteAsync(new Query(_database, text), cancellationToken);
+                await LoadAsync(statement, cancellationToken);
+                query = new Query(_database, text);
+                await WriteAsync(query, cancellationToken);
             }
             else if (_options.Statement is not null)
             {
@@ -53,7 +55,7 @@ internal sealed class Session
         catch (SqlException error)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            await _terminal.Error.WriteLineAsync(error.Describe(text));
+            await _terminal.Error.WriteLineAsync(query is { IsEdited: true } ? error.Message : error.Describe(text));
             Tell(Hints.For(error, text, _tables.Catalog, _database));
         }
         catch (InvalidDataException error)
@@ -64,19 +66,27 @@ internal sealed class Session
         return false;
     }
 
-    private async Task CopyAsync(TableDefinition[] tables, CancellationToken cancellationToken)
+    private async Task CopyAsync(TableDefinition[] tables, Predicate<TableDefinition> needsRows, CancellationToken cancellationToken)
     {
-        if (_copy is null && tables.SelectMany(table => table.Rings).Distinct().ToArray() is [_, ..] rings)
+        Dictionary<string, RingParts> rings = [];
+        foreach (TableDefinition table in tables)
+        {
+            RingParts parts = needsRows(table) ? table.Parts : RingParts.None;
+            Array.ForEach(table.Rings, ring => rings[ring] = rings.GetValueOrDefault(ring) | parts);
+        }
+
+        if (_copy is null && rings.Count > 0)
         {
             _copy = await _source.CopyAsync(rings, cancellationToken);
         }
     }
 
-    private async Task LoadAsync(TableDefinition[] tables, CancellationToken cancellationToken)
+    private async Task LoadAsync(Statement statement, CancellationToken cancellationToken)
     {
+        TableDefinition[] tables = [.. _tables.Unloaded.Where(statement.Needs)];
         if (tables.Length > 0)
         {
-            await CopyAsync(tables, cancellationToken);
+            await CopyAsync(tables, statement.Reads, cancellationToken);
             var progress = new StepProgress(_terminal, $"Loading {string.Join(", ", tables.Select(table => table.Name))}");
             Tell(await _tables.LoadAsync(tables, _copy, progress, cancellationToken));
         }
@@ -88,7 +98,7 @@ internal sealed class Session
         cancellationToken.ThrowIfCancellationRequested();
         if (_options.Output is not { } path)
         {
-            TextResult.Write(_database, query, _options.Format, _terminal.Data, cancellationToken);
+            TextResult.Write(_database, query, _options, _terminal.Data, cancellationToken);
             return;
         }
 
@@ -101,7 +111,7 @@ internal sealed class Session
             }
 
             await using var text = new StreamWriter(file, leaveOpen: true);
-            TextResult.Write(_database, query, _options.Format, text, cancellationToken);
+            TextResult.Write(_database, query, _options, text, cancellationToken);
         });
     }
 

@@ -1,0 +1,100 @@
+using System.Text.Json;
+using Dike.Sql.Engine;
+
+namespace Dike.Sql.Statements;
+
+/// <summary>Judges the casts that DuckDB has added to a statement, because some would change an answer without an error.</summary>
+internal static class HiddenCasts
+{
+    /// <summary>Returns the casts between decimals that drop places, and that the user has not written.</summary>
+    /// <exception cref="SqlException">Another cast would give a wrong answer.</exception>
+    public static HashSet<(DecimalType From, DecimalType To)> Check(Database database, string text)
+    {
+        JsonElement plan = JsonTree.PlanOf(database, text);
+        if (plan.Text("error_message") is { Length: > 0 } error)
+        {
+            throw new SqlException($"DuckDB cannot show how it would run this statement, so its casts cannot be checked: {error}");
+        }
+
+        JsonElement[] nodes = [.. plan.Objects()];
+        IEnumerable<(string, string)> written = JsonTree.SyntaxOf(database, text).Objects().Where(node => node.Text("class") == "CAST")
+            .Select(cast => (cast.Text("query_location"), cast.Text("cast_type")));
+
+        // A quotient is rounded anyway, and to fewer places than its operands.
+        IEnumerable<(string, string)> divided = nodes.Where(node => node.Text("name") is "/" or "//").SelectMany(node => node.At("children").Items())
+            .Select(operand => (operand.Text("query_location"), operand.Text("return_type")));
+        HashSet<(string, string)> meant = [.. written, .. divided];
+        JsonElement[] casts = [.. nodes.Where(node => IsCast(node) && !meant.Contains((node.Text("query_location"), node.Text("return_type"))))];
+        if (nodes.Select(FindFault).Concat(casts.Select(FindFaultOfCast)).FirstOrDefault(fault => fault is not null) is { } found)
+        {
+            throw new SqlException(found);
+        }
+
+        return [.. casts.SelectMany(cast => Narrowings(TypeOf(cast.At("child")), TypeOf(cast)))];
+    }
+
+    private static bool IsCast(JsonElement node) => node.Text("expression_class") == "BOUND_CAST";
+
+    private static bool IsConstant(JsonElement node) => node.Text("expression_class") == "BOUND_CONSTANT";
+
+    private static JsonElement TypeOf(JsonElement node) => IsConstant(node) ? node.At("value", "type") : node.At("return_type");
+
+    /// <summary>Empty unless it is the type of an enum or a <c>Version</c>.</summary>
+    private static string NameOf(JsonElement type) => type.Text("id") is "ENUM" or "HUGEINT" ? type.Text("type_info", "alias") : "";
+
+    private static string? FindFaultOfCast(JsonElement cast)
+    {
+        JsonElement source = TypeOf(cast.At("child"));
+        bool isString = source.Text("id") is "VARCHAR" or "NULL" && source.Text("type_info", "alias") == "";
+        if (NameOf(TypeOf(cast)) is { Length: > 0 } name && !isString)
+        {
+            return $"A value of {name} meets one of another type. Write its name in quotes, or cast both to varchar or to bigint.";
+        }
+
+        bool isRounded = TypeOf(cast).Text("id") == "FLOAT" && source.Text("id") == "DECIMAL" && !IsConstant(cast.At("child"));
+        return isRounded ? "A decimal meets a float, and would keep only 7 digits. Cast the float to decimal(28, 9) or to double." : null;
+    }
+
+    private static string? FindFault(JsonElement node)
+    {
+        if (node.Text("name") == "%" && node.Text("return_type", "id") == "DOUBLE"
+            && node.At("children").Items().All(operand => IsCast(operand) && TypeOf(operand.At("child")).Text("id") == "DECIMAL"))
+        {
+            return "The two sides of % need more than 38 digits together, and would become doubles. Cast both to one decimal type.";
+        }
+
+        // A pivot compares its values as strings.
+        JsonElement type = TypeOf(node.At("left", "child"));
+        if (node.Text("type") == "COMPARE_NOT_DISTINCT_FROM" && type.Text("id") == "ENUM" && IsConstant(node.At("right", "child")))
+        {
+            string value = node.Text("right", "child", "value", "value");
+            string[] names = Array.ConvertAll(type.At("type_info", "values").Items(), name => name.ToString());
+            return value == "" || names.Contains(value) ? null : $"'{value}' is no value of {NameOf(type)}, which has {string.Join(", ", names)}.";
+        }
+
+        return null;
+    }
+
+    /// <summary>Also inside lists, maps and structs, whose fields are cast by name if they have names.</summary>
+    private static IEnumerable<(DecimalType From, DecimalType To)> Narrowings(JsonElement source, JsonElement target)
+    {
+        (JsonElement was, JsonElement now) = (source.At("type_info"), target.At("type_info"));
+        if (source.Text("id") == "DECIMAL" && target.Text("id") == "DECIMAL")
+        {
+            return DigitsOf(was).Scale > DigitsOf(now).Scale ? [(DigitsOf(was), DigitsOf(now))] : [];
+        }
+
+        if (was.At("child_type").ValueKind == JsonValueKind.Object)
+        {
+            return Narrowings(was.At("child_type"), now.At("child_type"));
+        }
+
+        return from before in was.At("child_types").Items().Index()
+               from after in now.At("child_types").Items().Index()
+               where before.Index == after.Index || before.Item.Text("first").Equals(after.Item.Text("first"), StringComparison.OrdinalIgnoreCase)
+               from cast in Narrowings(before.Item.At("second"), after.Item.At("second"))
+               select cast;
+    }
+
+    private static DecimalType DigitsOf(JsonElement info) => new(info.At("width").GetInt32(), info.At("scale").GetInt32());
+}
