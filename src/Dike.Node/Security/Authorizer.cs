@@ -49,7 +49,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
         {
             null => $"{kind} needs the role {needed}",
             _ when caller.Role == DikeRole.Reader && !AccessRules.OnlyReads(request) => "the role Reader only reads, and this request does more",
-            Call { Machine: DataProtectionContract.Name } when caller.Role < DikeRole.Admin => KeysNeedAdmin,
+            Call { Machine: DataProtectionContract.Name, Scan: not { IsAboutSizes: true } } when caller.Role < DikeRole.Admin => KeysNeedAdmin,
             Call { Machine: DataProtectionContract.Name, Scan.Kind: ScanKind.InspectState } => "the Data Protection keys are never shown",
             Call { Scan.Inspects: true } when caller.Role == DikeRole.Client => "inspecting keys and state needs the role Admin",
             Call { Scan.Inspects: true } when !_showsData => DataIsHidden,
