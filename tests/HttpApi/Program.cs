@@ -14,7 +14,9 @@ WebApplication app = builder.Build();
 app.MapOpenApi();
 app.MapDike<Purse>("/purses", api => api.Expose("Open", "Deposit", "Echo", "Balance", "Spell").ExposeEvents()).AllowAnonymous();
 app.MapDike<Purse>("/purses", api => api.ExposePages().ExposeIndex("ByCity", "Balance")).AllowAnonymous();
-app.MapDike<Jar>("/jars/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Tip", "Plan", "Split").ExposePages()).AllowAnonymous();
+app.MapDike<Jar>("/jars/{tenant}", api => api.KeyFrom("{tenant}:{key}").Expose("Tip", "Plan", "Split").ExposePages()
+        .AllowAnyValue("amount", "party", "ways"))
+    .AllowAnonymous();
 app.MapDike<Loan>("/loans", api => api.Expose("StartApply", "Signal", "Cancel", "Retry", "Status", "Steps", "Result")).AllowAnonymous();
 app.Run();
 

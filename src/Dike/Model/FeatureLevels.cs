@@ -151,8 +151,10 @@ internal static class FeatureLevels
 
     /// <summary>A client's call is rejected, and does not fail, if its handler names an illegal key. To a procedure, no such key exists.</summary>
     public const int RejectedKeys = 9;
+
     /// <summary>A lazy sequence in a procedure's call, or in a ticket's answer, can make another one without overwriting the first.</summary>
     public const int NestedWrites = 9;
+
     /// <summary>Before a skip, the members of a group tell each other whether they have applied its slot.</summary>
     public const int AgreedSkips = 9;
 

@@ -10,7 +10,7 @@ public sealed class ChangeSetTests
 {
     private const string Fixture = "Changes/ChangeSet1.hex";
 
-    private readonly AppliedTally _tally = new();
+    private AppliedTally _tally = new();
 
     private RecordTable Source => _tally.Applier.Tables;
 
@@ -302,6 +302,8 @@ public sealed class ChangeSetTests
     /// <summary>A snapshot, and a set after it that has every tracked kind.</summary>
     private (SnapshotContent Before, byte[] Set) Sample()
     {
+        // A set names its level, and the stored one is of release 0.6.
+        _tally = new AppliedTally(FeatureLevels.LoggedSets);
         _tally.Add("gone");
         _tally.Spread("gone");
         SnapshotContent before = Copies.Save(_tally.Applier);

@@ -70,13 +70,19 @@ internal sealed record GroupOptions
     public long IdempotencyLimit => Math.Max(MaxIdempotencyBytes, IdempotencyRoom?.Bytes ?? 0);
 
     /// <summary>What gives this group's idempotency keys more room.</summary>
-    public string IdempotencyRemedy => IdempotencyRoom switch
+    public string IdempotencyRemedy
+    {
+        get
         {
-            null => "Raise Dike:Limits:MaxIdempotencyBytes, or remove that setting, so that the limit follows the heap or the disk.",
-            { IsOnDisk: true } => "Enlarge the disks.",
-            _ => "The idempotency keys of a node may take a quarter of its heap. Raise the heap limit, or keep them on disk with UseRocksDb.",
+            string room = IdempotencyRoom switch
+            {
+                null => "Raise Dike:Limits:MaxIdempotencyBytes, or remove that setting, so that the limit follows the heap or the disk.",
+                { IsOnDisk: true } => "Enlarge the disks.",
+                _ => "The idempotency keys of a node may take a quarter of its heap. Raise the heap limit, or keep them on disk with UseRocksDb.",
+            };
+            return room + " A shorter IdempotencyRetention, in DikeCallOptions or Dike:Limits, applies only to new keys, so it frees no room now.";
         }
-        + " A shorter IdempotencyRetention, in DikeCallOptions or Dike:Limits, applies only to new keys, so it frees no room now.";
+    }
 
     /// <summary>The memory of pending work and dead letters at which a leader refuses clients' commands.</summary>
     public int MaxOutboxBytes { get; init; } = 64 << 20;

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Dike.Client;
-using Dike.Wire;
 
 namespace Dike;
 
