@@ -121,8 +121,7 @@ internal sealed class ItemRoles(DeterminismEngine engine, Variables variables, I
         ILocalReferenceOperation local when IsInside(local.Local) => OfLocal(local),
         ILocalReferenceOperation or IParameterReferenceOperation => IsInside(value.Symbol()!) ? ItemRole.Varying : ItemRole.Shared,
         _ when EntryOf(value) is var (table, key) => OfEntry(table, key),
-        IMemberReferenceOperation { Member: var member } part when member.IsStored() || member.ContainingType.Name is "KeyValuePair" or "IGrouping" =>
-            OfPart(part),
+        IMemberReferenceOperation { Member: var member } part when member.IsStored() || member.ContainingType.Name == "KeyValuePair" => OfPart(part),
         _ when SequenceTypes.IsNew(value) => ItemRole.New,
         _ => Varies(value) ? ItemRole.Varying : ItemRole.Shared,
     };

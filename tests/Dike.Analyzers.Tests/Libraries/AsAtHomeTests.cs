@@ -92,8 +92,11 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     [InlineData("names.Take(tags);", "DIKE0005 Error")]
     [InlineData("tags.Each(tag => names.Add(tag));", "DIKE0005 Error")]
     [InlineData("name = new Report(tags).Lines[0];", "DIKE0005 Error")]
-    [InlineData("count = bills.Values.Unpaid().Count() + Rules.Total(bills.Values) + new Tally(tags).Size; name = Rules.Sorted(tags)[0] + names.Head();", "", "DIKE0005 Error")]
-    [InlineData("List<string> all = [], more = []; Rules.Copy(tags, all); more.Take(tags); count = all.Count + more.Count;", "DIKE0005 Error")]
+    [InlineData("count = new Tally(tags).Size;", "DIKE0005 Error")]
+    [InlineData("count = bills.Values.Unpaid().Count() + names.Head().Length;", "", "DIKE0005 Error")]
+    [InlineData("count = Rules.Total(bills.Values);", "", "DIKE0005 Error")]
+    [InlineData("name = Rules.Sorted(tags)[0];", "", "DIKE0005 Error")]
+    [InlineData("List<string> all = [], more = []; Rules.Copy(tags, all); more.Take(tags); count = all.Count + more.Count;", "DIKE0005 Error, DIKE0005 Error")]
     [InlineData("bills.Values.Each(bill => bill.Settle());", "DIKE0005 Error")]
     public Task Order_OfItemsThatAHelperIsGiven_IsJudged(string body, string expected, string? byFacts = null) =>
         ExpectAsync(expected, $"[Command] public void A() {{ {body} }}", byFacts);
@@ -134,7 +137,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     [InlineData("[Query] public int A() => Rules.Find(bills, name).Value.Due++;", "DIKE0052 Error", "")]
     [InlineData("[Command] public int A(Sku sku) => sku.GetHashCode();", "DIKE0031 Error", "")]
     [InlineData("[Command] public int A(int n) => Rules.Depth(n);", "DIKE0055 Info", "")]
-    [InlineData("[Transient] private readonly Shelf shelf = new(); [Command] public void A() => name = shelf.First();", "DIKE0005 Error", "")]
+    [InlineData("[Transient] private readonly Shelf shelf = new(); [Command] public void A() => name = shelf.First();", "DIKE0005 Error", "DIKE0005 Error")]
     [InlineData("private readonly Badge badge = new(); [Command] public Reply A() { Badge held = badge; return Reply.Done.Then(_ => Console.WriteLine(held.Level)); }", "DIKE0053 Error", "")]
     public Task Code_OfAnotherProject_IsReadAsTheOwn(string members, string expected, string byFacts) => ExpectAsync(expected, members, byFacts);
 

@@ -102,7 +102,7 @@ public sealed class ForeignBaseTests
     [InlineData("[Transient] readonly List<int> all = []; protected List<int> All => all;", "[Query] public bool A() => All.Remove(1);", "")]
     [InlineData("protected static Line Same(Line one) => one;", "Line line = new(); [Query] public int A() => Same(new()).N++ + Same(line).N++;", "DIKE0052 A → Line.N")]
     [InlineData("readonly Dictionary<int, int> all = []; protected IReadOnlyDictionary<int, int> All => all;", "[Command] public int A() => All.First().Key;", "DIKE0005 A → B.All")]
-    [InlineData("readonly SortedDictionary<int, int> all = []; protected IReadOnlyDictionary<int, int> All => all;", "[Command] public int A() => All.First().Key;", "")]
+    [InlineData("readonly SortedDictionary<int, int> all = []; protected IEnumerable<KeyValuePair<int, int>> All => all;", "[Command] public int A() => All.First().Key;", "")]
     [InlineData("readonly List<int> all = []; protected B() => View = all.AsReadOnly(); public IReadOnlyList<int> View { get; }", "", "DIKE0012 it may be a view")]
     [InlineData("protected readonly List<int> All = [];", "readonly IReadOnlyList<int> view; public M() => view = All.AsReadOnly();", "DIKE0065")]
     [InlineData("public sealed class Key { int code; public string Text = \"\"; public override int GetHashCode() => code = Text.Length; }", "Key key = new();", "DIKE0066")]

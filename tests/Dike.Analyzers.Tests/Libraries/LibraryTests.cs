@@ -43,7 +43,7 @@ public sealed class LibraryTests
     [InlineData("[Command] public int A() => count.Later;", "DIKE0001 A → extension(Int32).Later → Rules.Now")]
     [InlineData("[Command] public int A() => Rules.Fee().Of();", "DIKE0001 A → Late.Of → Rules.Now", "DIKE0001 A → IFee.Of → Rules.Now")]
     [InlineData("[Command] public int A() => Rules.Rate();", "DIKE0006 A → Rules.Rate; ask the bank")]
-    [InlineData("[Command] public string A() => Rules.Any(tags);", "DIKE0005 A → Rules.Any → all")]
+    [InlineData("[Command] public string A() => Rules.Any(tags);", "DIKE0005 A → Rules.Any → tags", "DIKE0005 A → tags; the code of this call cannot be read")]
     [InlineData("[Command] public string A(string[] all) => Rules.Least(all);", "DIKE0032 A → Rules.Least → Enumerable.Order")]
     [InlineData("static readonly string Fee = $\"{default(Money)}\"; [Command] public string A() => Fee;", "DIKE0032 A → Fee → Money as text")]
     [InlineData("[Query] public int A() { Rules.Move(numbers, []); return 0; }", "")]
@@ -271,12 +271,13 @@ public sealed class LibraryTests
     }
 
     [SampledTheory]
-    [InlineData("name = Rules.Keys(stock).First();", "DIKE0005 A → Rules.Keys → all")]
-    [InlineData("name = Rules.Copy(stock)[0];", "DIKE0005 A → Rules.Copy → Rules.Keys → all")]
+    [InlineData("name = Rules.Keys(stock).First();", "DIKE0005 A → stock; this use is not proven", "DIKE0005 A → stock; the code of this call cannot be read")]
+    [InlineData("name = Rules.Copy(stock)[0];", "DIKE0005 A → stock; this use is not proven", "DIKE0005 A → stock; the code of this call cannot be read")]
     [InlineData("name = Rules.Fixed()[0];", "DIKE0005 A → Rules.Fixed")]
-    [InlineData("count = Rules.Copy(stock).Count + Rules.Fixed().Length; name = Rules.Keys(stock).Order(StringComparer.Ordinal).First();", "")]
-    [InlineData("name = Rules.Keys(new() { [name] = 1 }).First() + Rules.Sorted(stock)[0];", "")]
-    public Task Order_ThatALibraryReturns_IsJudgedByWhatItsCallerDoes(string body, string expected) => ExpectInEachFormAsync(
+    [InlineData("count = Rules.Copy(stock).Count + Rules.Fixed().Length;", "", "DIKE0005 A → stock; the code of this call cannot be read")]
+    [InlineData("name = Rules.Keys(stock).Order(StringComparer.Ordinal).First();", "", "DIKE0005 A → stock; the code of this call cannot be read")]
+    [InlineData("name = Rules.Keys(new() { [name] = 1 }).First() + Rules.Sorted(stock)[0];", "", "DIKE0005 A → stock; the code of this call cannot be read")]
+    public Task Order_ThatALibraryReturns_IsJudgedByWhatItsCallerDoes(string body, string expected, string? byFacts = null) => ExpectInEachFormAsync(
         expected,
         $"[Command] public void A() {{ {body} }}",
         Library("""
@@ -287,7 +288,8 @@ public sealed class LibraryTests
                 public static List<string> Sorted(Dictionary<string, int> all) => [.. all.Keys.Order(StringComparer.Ordinal)];
                 public static string[] Fixed() => [.. System.Collections.Immutable.ImmutableHashSet.Create("a", "b")];
             }
-            """));
+            """),
+        byFacts: byFacts);
 
     [SampledTheory]
     [InlineData("Rules.Trim(numbers)", "DIKE0007 A → Rules.Trim; nothing says whether it changes what it is given")]

@@ -48,6 +48,7 @@ public sealed class CollisionsTests
     [InlineData("count = [|players.Values.OrderBy(p => p.Name, StringComparer.Ordinal).ThenBy(p => p.Id).First()|].Score;")]
     [InlineData("foreach (var (key, team) in teams) foreach (var (tag, left) in stock) [|inverse[$\"{key}/{tag}\"] = team.Captain + left|];")]
     [InlineData("var keys = stock.Keys.ToList(); for (int i = 0; i < keys.Count; i++) stock[[|keys[i]|]] = teamOf[keys[i]].Length;")]
+    [InlineData("foreach (var same in players.Values.GroupBy(p => p.Team)) [|stock[same.Key] = same.Sum(p => p.Score)|];")]
     public Task Loop_WhoseFirstOrLastItemMayWin_IsAnError(string body) => Shop.FlagsAsync("DIKE0005", Command(body));
 
     [SampledTheory]
@@ -64,7 +65,6 @@ public sealed class CollisionsTests
     [InlineData("foreach (var (key, p) in players.ToList()) players[key] = p with { Score = 0 };")]
     [InlineData("foreach (var one in stock.Select(pair => new { pair.Key, Half = pair.Value / 2 }).ToList()) stock[one.Key] = one.Half;")]
     [InlineData("foreach (var pair in teamOf) inverse[pair.Key] = pair.Value;")]
-    [InlineData("foreach (var same in players.Values.GroupBy(p => p.Team)) stock[same.Key] = same.Sum(p => p.Score);")]
     public Task Loop_ThatIsTheSameInAnyOrder_IsQuiet(string body) => Shop.IsQuietAsync(Command(body));
 
     [Theory]
