@@ -50,9 +50,16 @@ public sealed class ReaderTests : IAsyncLifetime
         Assert.Contains("Green tea", (await RunAsync("sql", "from Product, timers, events, workflows left join dead_letters on true")).Done);
         foreach ((string line, string shown) in new Dictionary<string, string>
         {
-            ["export Product"] = "Green tea", ["state Product tea"] = "Green tea", ["keys Product"] = "tea", ["call Alarm a Read"] = "0001",
-            ["events Loan --no-follow"] = "Ann", ["workflows list Review"] = "open", ["status"] = "Product", ["rings list"] = "Product",
-            ["outbox list"] = "", ["transactions"] = "",
+            ["export Product"] = "Green tea",
+            ["state Product tea"] = "Green tea",
+            ["keys Product"] = "tea",
+            ["call Alarm a Read"] = "0001",
+            ["events Loan --no-follow"] = "Ann",
+            ["workflows list Review"] = "open",
+            ["status"] = "Product",
+            ["rings list"] = "Product",
+            ["outbox list"] = "",
+            ["transactions"] = "",
         })
         {
             Assert.Contains(shown, (await RunAsync(line.Split(' '))).Done, StringComparison.Ordinal);

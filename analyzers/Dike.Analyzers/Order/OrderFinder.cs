@@ -20,8 +20,8 @@ internal sealed class OrderFinder(DeterminismEngine engine, ISymbol member, Alia
 
     /// <summary>Whether every call of the method names it, so that items can be followed into it and out of it.</summary>
     public bool IsFollowed(ISymbol? method) =>
-        method is IMethodSymbol { MethodKind: MethodKind.Ordinary or MethodKind.LocalFunction or MethodKind.PropertyGet, IsOverride: false,
-            IsAsync: false }
+        method is IMethodSymbol { MethodKind: MethodKind.Ordinary or MethodKind.LocalFunction or MethodKind.PropertyGet }
+            and IMethodSymbol { IsOverride: false, IsAsync: false }
         && engine.Reads(method) && !method.CanBeOverridden() && method.Name != "GetEnumerator"
         && (method.IsStatic || method.DeclaredAccessibility != Accessibility.Public
             || method.ContainingType.AllInterfaces.All(role => role.GetMembers(method.Name).IsEmpty));

@@ -79,8 +79,8 @@ internal sealed partial class OrderTrail(DeterminismEngine engine, OrderFinder f
 
     /// <summary>The statement <c>list.Sort()</c> or <c>Array.Sort(array)</c>, if it leaves no ties.</summary>
     private IOperation? SortOf(IOperation use, Items items) =>
-        use.User() is IInvocationOperation { TargetMethod.Name: "Sort",
-            Parent: IExpressionStatementOperation { Parent: IBlockOperation } statement } sort
+        use.User() is IInvocationOperation { TargetMethod.Name: "Sort" } sort
+        && sort.Parent is IExpressionStatementOperation { Parent: IBlockOperation } statement
         && sort.TargetMethod.IsOfFramework() && !items.AreHashed && TotalOrders.HasExactComparer(sort)
         && _orders.IsTotal(use.Type.Parts().FirstOrDefault())
         && sort.Arguments.Count(argument => argument.Parameter?.Type.Name != "IComparer") == (sort.Instance is null ? 1 : 0)

@@ -1,4 +1,3 @@
-using Dike.Analyzers.Engine;
 using Dike.Generators.Parsing;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;

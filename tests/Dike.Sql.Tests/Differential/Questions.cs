@@ -60,7 +60,7 @@ internal sealed class Questions(Sample[] rows, Random random)
             $"select id as a, {left.Sql} between {literals[0]} and {literals[1]} as b from t "
             + $"where {right.Sql} in ({literals[2]}, {literals[3]}) order by id",
             from row in rows
-            where values[2..].Contains(right.Of(row))
+            where values.Skip(2).Contains(right.Of(row))
             let value = left.Of(row)
             select new[] { Id(row), Holds(value, order => order >= 0, values[0]) & Holds(value, order => order <= 0, values[1]) });
     }

@@ -93,7 +93,9 @@ internal sealed partial class Trolley
 [StateMachine]
 internal sealed partial class StandingOrder
 {
+#pragma warning disable CA1859 // The call through the interface is the case.
     private static readonly IChannel Channel = new Wire();
+#pragma warning restore CA1859
 
     private string _to = "";
 

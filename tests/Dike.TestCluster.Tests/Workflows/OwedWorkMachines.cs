@@ -195,7 +195,9 @@ public sealed partial class Loan
 
             BreakIf(bug is Bug.InTheFinally or Bug.InTheFinallyAfterAStep or Bug.InTheFinallyAfterFail);
             var saga = new DikeWorkflowSaga();
+#pragma warning disable CA2219 // The exception is the case.
             saga.Add(() => bug == Bug.InASaga ? throw new InvalidOperationException("bug") : PayBack(bug, flow));
+#pragma warning restore CA2219
             await saga.Compensate();
         }
     }

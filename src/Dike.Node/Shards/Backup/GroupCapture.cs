@@ -19,7 +19,7 @@ internal sealed class GroupCapture
     private readonly BackupSpool _spool;
     private readonly GroupDescription _group;
     private readonly StateTable _states;
-    
+
     /// <summary>Null if the states are not wanted.</summary>
     private readonly StateCursor? _cursor;
 
@@ -99,13 +99,13 @@ internal sealed class GroupCapture
         timers,
         NamesOf(applier.Timers.Methods, applier),
         besidesKeys - timers - (int)(outbox?.Items ?? 0) - (int)(events?.Items ?? 0))
-    {
-        HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
-        NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any()
-            || applier.Outbox.ToArray().Any(item => item.Ask is not null),
-        Outbox = outbox,
-        Events = events,
-    };
+        {
+            HasLayouts = applier.Sessions.Idempotency.Layouts(forBackup: true).Any(),
+            NeedsFormat4 = applier.Timers.Schedules > 0 || applier.Events.Consumers.Any(one => one.IsExtended) || ParkedTypes(applier).Any()
+                || applier.Outbox.ToArray().Any(item => item.Ask is not null),
+            Outbox = outbox,
+            Events = events,
+        };
 
     private static RingParts PartOf(RecordKind kind) => kind switch
     {

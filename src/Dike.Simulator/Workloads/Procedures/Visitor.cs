@@ -10,7 +10,11 @@ internal sealed partial class Visitor
     public void Greet() => _greetings++;
 
     [Command]
-    public void Erase(CommandContext context) => context.Erase();
+    public void Erase(CommandContext context)
+    {
+        _greetings = 0;
+        context.Erase();
+    }
 
     [Query]
     public int Greetings() => _greetings;
