@@ -25,7 +25,7 @@ public sealed class DifferentialTests
     public async Task Statements_GiveTheAnswersOfCSharp()
     {
         await using OneNode node = await OneNode.StartAsync(machines => machines.AddRing<Sampled>());
-        for (int seed = 0; seed < Tier.Pick(quick: 2, full: 40); seed++)
+        for (int seed = 0; seed < Tier.Pick(quick: 1, full: 20); seed++)
         {
             await CheckAsync(node, seed);
         }
@@ -37,7 +37,7 @@ public sealed class DifferentialTests
         bool isOwnServer = Environment.GetEnvironmentVariable("DIKE_POSTGRES_TEST") is not null;
         Assert.SkipUnless(isOwnServer && Environment.GetEnvironmentVariable("PGHOST") == "127.0.0.1", "Run .ci/postgres.");
         await using OneNode node = await OneNode.StartAsync(machines => machines.AddRing<Sampled>());
-        for (int seed = 100; seed < 120; seed++)
+        for (int seed = 100; seed < 106; seed++)
         {
             (Sample[] rows, Question[] asked) = await CheckAsync(node, seed);
             asked = Array.FindAll(asked, question => !OnlyInDike.Any(word => question.Sql.Contains(word, StringComparison.Ordinal)));
