@@ -74,7 +74,7 @@ public sealed class ReaderTests : IAsyncLifetime
         foreach (string[] words in changes)
         {
             ToolRun run = await RunAsync(words);
-            Assert.True(run.Code != 0 && $"{run.Error}{run.Output}".Contains(Refusal, StringComparison.Ordinal), $"{words[0]}: {run}");
+            Assert.True(run.Code != 0 && $"{run.Error}{run.Output}".Contains(Refusal, StringComparison.Ordinal), $"{words[0]}: {run.Error}");
         }
 
         Assert.NotEqual(0, (await RunAsync("backup", "restore", backup, "--yes")).Code);
