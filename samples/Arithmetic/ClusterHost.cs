@@ -17,14 +17,15 @@ internal sealed class ClusterHost : IAsyncDisposable
     // Twice the default: five nodes share this process, and a busy machine is no reason to call a quorum missing.
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
-    private ImmutableArray<Member> _seeds;
     private readonly string _joinerDirectory;
     private readonly ILoggerFactory _loggerFactory;
+    private ImmutableArray<Member> _seeds;
     private ImmutableArray<Member> _members;
 
     private ClusterHost(ImmutableArray<Member> members, string directory, ILoggerFactory loggerFactory)
     {
         _members = _seeds = members;
+        Joiner = NameOf(members.Length);
         _joinerDirectory = Path.Combine(directory, Joiner);
         _loggerFactory = loggerFactory;
     }
@@ -38,7 +39,7 @@ internal sealed class ClusterHost : IAsyncDisposable
     public IEnumerable<string> Nodes => _members.Select(member => member.Name);
 
     /// <summary>The name of the node that <see cref="JoinAsync"/> adds.</summary>
-    public string Joiner => NameOf(_seeds.Length);
+    public string Joiner { get; }
 
     /// <summary>Starts <paramref name="nodes"/> nodes with data below <paramref name="directory"/> and waits until they are a cluster.</summary>
     /// <exception cref="DikeException">A node refused its options or its data.</exception>

@@ -306,7 +306,8 @@ public sealed class PackageTests(LocalFeed feed)
             token);
         await File.WriteAllTextAsync(
             Path.Combine(desk, "Clerk.cs"),
-            "namespace Desk; [Dike.StateMachine] internal sealed partial class Clerk { [Dike.Command] public Guid Open() => new Tickets.Ticket().Id; }",
+            "namespace Desk; [Dike.StateMachine] internal sealed partial class Clerk "
+                + "{ [Dike.Command] public Guid Open() => new Tickets.Ticket().Id; }",
             token);
 
         string mapped = await feed.DotnetAsync(desk, 1, "publish", $"-p:PathMap={Path.GetDirectoryName(records)}=/_");

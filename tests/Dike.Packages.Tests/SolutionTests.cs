@@ -140,7 +140,8 @@ public sealed class SolutionTests : IDisposable
     private async Task BillAnotherTenantAsync()
     {
         string owed = $"{await _nodes.SendAsync("tenants/acme/ledgers/b0/owed")}";
-        var sale = new { buyer = "acme:b0", soldAt = "2026-03-10T23:30:00+01:00", charges = new[] { new { text = "Tea", count = 2, price = 1.25m } } };
+        object[] charges = [new { text = "Tea", count = 2, price = 1.25m }];
+        var sale = new { buyer = "acme:b0", soldAt = "2026-03-10T23:30:00+01:00", charges };
 
         await _nodes.SendAsync("tenants/globex/invoices/extra/issue", new { sale });
 

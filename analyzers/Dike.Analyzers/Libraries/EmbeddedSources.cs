@@ -139,7 +139,8 @@ internal static class EmbeddedSources
 
     private static string NameOf(string path) => path.Substring(path.LastIndexOfAny(['/', '\\']) + 1);
 
-#pragma warning disable RS1035 // For an assembly that the compilation references, its symbols, and the sources that those name. MSBuild cannot list those.
-    public static Stream? Open(string path) => File.Exists(path) ? File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) : null;
+#pragma warning disable RS1035 // For a referenced assembly, its symbols, and the sources that those name. MSBuild cannot list those.
+    public static Stream? Open(string path) =>
+        File.Exists(path) ? File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) : null;
 #pragma warning restore RS1035
 }

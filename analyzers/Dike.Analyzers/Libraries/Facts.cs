@@ -9,8 +9,9 @@ using Microsoft.CodeAnalysis.Operations;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes, and what it asks of its
-/// type arguments. Read back it is a summary like any other. A line for each member: its id, then its facts, with tabs between them. A member without a line was not checked.
+/// What a member does, with all that it calls, as text that its assembly carries: the worst finding of each rule, which of its arguments it changes,
+/// and what it asks of its type arguments. Read back it is a summary like any other. A line for each member: its id, then its facts, with tabs
+/// between them. A member without a line was not checked.
 /// </summary>
 internal static class Facts
 {

@@ -8,8 +8,9 @@ using Microsoft.CodeAnalysis;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// Reads what a package refers to (the MemberRef table; ECMA-335, II.22.25). If no name there has a row, nothing is native or static and changeable, and the same holds for the
-/// libraries behind it, all of it is deterministic. Otherwise nothing is known: the table does not say which method uses what.
+/// Reads what a package refers to (the MemberRef table; ECMA-335, II.22.25). If no name there has a row, nothing is native or static and changeable,
+/// and the same holds for the libraries behind it, all of it is deterministic. Otherwise nothing is known: the table does not say which method uses
+/// what.
 /// </summary>
 internal sealed class LibraryScreen(Compilation compilation)
 {

@@ -7,11 +7,12 @@ using Microsoft.CodeAnalysis.CSharp;
 namespace Dike.Analyzers.Libraries;
 
 /// <summary>
-/// Joins a compilation with the projects that it references. An editor has those as compilations. In a build <c>Dike.targets</c> has each project list its files and what its compiler was told,
-/// and gives lists and files to those that may have machines, as additional files: of them the projects are made anew, and a copy of the compilation references those in the place of their assemblies.
-/// So a project of helpers pays nothing, and only the bodies that a handler reaches are bound once more; none, if no machine can get to such a project.
-/// A project without Dike writes no list, so its debug symbols name its files and settings.
-/// A package that carries its <see cref="EmbeddedSources"/> is made anew in the same way, also in an editor.
+/// Joins a compilation with the projects that it references. An editor has those as compilations. In a build <c>Dike.targets</c> has each project
+/// list its files and what its compiler was told, and gives lists and files to those that may have machines, as additional files: of them the
+/// projects are made anew, and a copy of the compilation references those in the place of their assemblies. So a project of helpers pays nothing, and
+/// only the bodies that a handler reaches are bound once more; none, if no machine can get to such a project. A project without Dike writes no list,
+/// so its debug symbols name its files and settings. A package that carries its <see cref="EmbeddedSources"/> is made anew in the same way, also in
+/// an editor.
 /// </summary>
 internal sealed class ProjectSources
 {

@@ -42,7 +42,9 @@ internal sealed class Projects
     /// <summary>Null for a file of none of them.</summary>
     public Compilation? Of(SyntaxTree file) => All.Find(project => project.ContainsSyntaxTree(file));
 
-    /// <summary>What is said of a member whose body does not bind. Null where the compiler says so itself; what only the copy has lost is at least a warning.</summary>
+    /// <summary>
+    /// What is said of a member whose body does not bind. Null where the compiler says so itself; what only the copy has lost is at least a warning.
+    /// </summary>
     public Finding? GapIn(ISymbol member, CancellationToken cancellation) => !member.IsOf(Own) ? _gaps[member.ContainingAssembly]
         : _original is null || member.DeclaringSyntaxReferences.Any(part => HasErrors(_original, part, cancellation)) ? null
         : _gaps.Values.OrderBy(gap => (gap.Verdict, gap.Advice == ProjectSources.Unbound))

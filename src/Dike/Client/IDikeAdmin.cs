@@ -45,8 +45,8 @@ public interface IDikeAdmin
     Task<string> DescribeSlotAsync(int group, long slot, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Has the command at a slot count as rejected, with the code <c>skipped</c>, on all replicas: the way out where it ends every process that applies it.
-    /// Idempotent. Every replica must have the slot in quarantine, so one that any replica has applied is refused.
+    /// Has the command at a slot count as rejected, with the code <c>skipped</c>, on all replicas: the way out where it ends every process that
+    /// applies it. Idempotent. Every replica must have the slot in quarantine, so one that any replica has applied is refused.
     /// </summary>
     /// <param name="group">The group's number.</param>
     /// <param name="slot">The slot, from 1.</param>

@@ -37,7 +37,8 @@ public sealed class OlderNodeLookUpTests
         await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
         var calls = new UniqueCalls(client.Shell, Bound.Time, TestContext.Current.CancellationToken);
 
-        DikeKeyResult<ReadOnlyMemory<byte>>? owner = await new OwnerLookup(calls, Request, Rule, Rule.HashOf(["a", "b"])!, runsQuery: true).RunAsync();
+        DikeKeyResult<ReadOnlyMemory<byte>>? owner =
+            await new OwnerLookup(calls, Request, Rule, Rule.HashOf(["a", "b"])!, runsQuery: true).RunAsync();
 
         Assert.Equal(("ann", "ann"), (owner!.Key, Encoding.UTF8.GetString(owner.Value.Span)));
         Assert.DoesNotContain(_calls, call => call.Scan?.Owner is not null);

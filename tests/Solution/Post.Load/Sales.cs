@@ -3,7 +3,8 @@ namespace Post;
 /// <summary>The same sales in every run: two tenants, one buyer with a tenth of all, mixed offsets, and texts as people type them.</summary>
 internal static class Sales
 {
-    private static readonly string[] Texts = ["Parcel", "Päckchen; versichert", "=Express", "Pallet \"XL\", 2 m", "速達", "Return\nlabel", "3. Mai", ""];
+    private static readonly string[] Texts =
+        ["Parcel", "Päckchen; versichert", "=Express", "Pallet \"XL\", 2 m", "速達", "Return\nlabel", "3. Mai", ""];
     private static readonly int[] OffsetMinutes = [0, 60, 120, -300, 330];
     private static readonly DateTimeOffset Start = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 

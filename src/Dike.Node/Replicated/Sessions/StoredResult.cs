@@ -12,8 +12,8 @@ namespace Dike.Node.Replicated;
 /// <param name="Slot">The slot at which it was executed.</param>
 /// <param name="Code">The rejection's code, or the type of what the handler threw; else empty.</param>
 /// <param name="Message">The rejection's message; else empty.</param>
-/// <param name="Value">The serialized value of a command that is done and has one; of a transaction that one of its commands has refused, the name of that.
-/// Of an open ticket, its <see cref="TicketMethod"/>.</param>
+/// <param name="Value">The serialized value of a command that is done and has one; of a transaction that one of its commands has refused, the name of
+/// that. Of an open ticket, its <see cref="TicketMethod"/>.</param>
 /// <param name="IsComputedElsewhere">The command is done, but its value is computed by a delegate on the process that held the request, so only that process has it.</param>
 internal sealed record StoredResult(CallStatus Status, long Slot, string Code, string Message, ReadOnlyMemory<byte> Value, bool IsComputedElsewhere)
 {

@@ -7,7 +7,8 @@ namespace Dike.Node.Shards;
 
 /// <summary>
 /// What operators want of single slots: to be told what they hold, to have them skipped or tried again; and of a group that stands still, to have it go on with a log that ends at a slot. A skip is
-/// answered when it is decided, an order to go on when the group has a leader; until then it waits. Each order may come again and again. Owned by the shard.
+/// answered when it is decided, an order to go on when the group has a leader; until then it waits. Each order may come again and again. Owned by the
+/// shard.
 /// </summary>
 internal sealed class SlotOrders(string node, GroupTable groups)
 {
