@@ -10,7 +10,8 @@ public sealed class DIKE0165Tests
         "using System.ComponentModel.DataAnnotations;\n" + Procedures.InMachine("""
             [Command] public void Pay([Range(1, 100)] long cents, string note) => _count += (int)cents;
             [Query] public int Find([Required, MaxLength(9)] string name) => name.Length;
-            static void Help(ProcedureContext call, int amount) { if (amount > 5) Help(call, amount); call.M("k").Pay(amount, ""); }
+            static void Help(ProcedureContext call, int amount) => Forward(amount, call);
+            static void Forward(int sum, ProcedureContext call) => call.M("k").Pay(sum, "");
             [Procedure] static void Direct(int cents, ProcedureContext call) => call.M("k").Pay(cents, ""); // DIKE0165 whose [Range] is not
             [Procedure] static void Named(int n, ProcedureContext call) => call.M("k").Pay(note: "", cents: n); // DIKE0165 passes 'n' to 'Pay'
             [Procedure] static void Helped(int cents, ProcedureContext call) => Help(call, cents); // DIKE0165

@@ -35,7 +35,7 @@ public sealed class TlsTests : IDisposable
     [SlowFact]
     public async Task NewNode_WithItsCertificate_Joins()
     {
-        await using TestCluster cluster = await _ca.StartAsync(1);
+        await using TestCluster cluster = await _ca.StartAsync(1, first => first.GrowsWithoutSeeds = true);
         await cluster.Client.Tally("k").AddAsync(1);
         DikeNodeOptions options = cluster.OptionsOf(0);
         options.Node = new() { Name = "node-1", Listen = "127.0.0.1:0", DataDirectory = cluster.DirectoryOf(1) };

@@ -46,11 +46,11 @@ public sealed class StaggeredSnapshotsTests
         Assert.All(_harness.Nodes, node => Assert.Equal(Every, SlotOf(node)));
     }
 
-    /// <summary>The leader writes last. Others may have cut their logs by then, and a skip that they cannot undo would halt them.</summary>
+    /// <summary>The leader writes last, and others may have cut their logs by then.</summary>
     [Fact]
-    public void See_SlotOfASnapshotThatIsDueButNotWritten_CannotBeSkipped()
+    public void Skip_SlotOfASnapshotThatIsDueButNotWritten_CannotBeSkipped()
     {
-        Assert.Contains($"within the snapshot of slot {Every}", _leader.Core.See(new Slot(Every - 1)).Obstacle, StringComparison.Ordinal);
+        Assert.Contains($"has applied slot {Every - 1}", _leader.Skip(new Slot(Every - 1)), StringComparison.Ordinal);
     }
 
     [Fact]
