@@ -1,4 +1,6 @@
-using Dike.Generators.Parsing;
+using System.Collections.Immutable;
+using System.Globalization;
+using Dike.Analyzers.Faults;
 using Dike.Generators.Shapes;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
@@ -15,7 +17,7 @@ internal static class DIKE0165_ValidationBypassed
     public static readonly DiagnosticDescriptor Descriptor = new(
         Id,
         "Procedure bypasses a validation attribute",
-        "'{0}' passes '{1}' to '{2}', whose [{3}] is not checked in a procedure; put that attribute on '{1}' too",
+        "'{0}' passes '{1}', or a part of it, to '{2}', whose [{3}] is not checked in a procedure; give that parameter or member the same attribute",
         RuleCategory.Shape,
         DiagnosticSeverity.Error,
         isEnabledByDefault: true,
@@ -27,49 +29,63 @@ internal static class DIKE0165_ValidationBypassed
         let procedure = model.GetDeclaredSymbol(declaration, cancellation)
         where procedure is { PartialImplementationPart: null } && TakesCallers(procedure)
         from parameter in procedure.Parameters.Where(parameter => !ProcedureShapes.IsContext(parameter))
-        from target in TargetsOf(parameter, model.Compilation, new(SymbolEqualityComparer.Default), cancellation)
-        from rule in RulesOf(target).Except(RulesOf(parameter))
-        group target by (Procedure: procedure.Name, Parameter: parameter.Name, Place: parameter.Locations[0], Rule: rule) into missing
-        select Diagnostic.Create(
-            Descriptor, missing.Key.Place, missing.Key.Procedure, missing.Key.Parameter, missing.First().ContainingSymbol.Name, missing.Key.Rule);
+        from missing in FindMissing(parameter, CallerValues.RulesOf(parameter), [], model.Compilation, cancellation).Distinct()
+        select Diagnostic.Create(Descriptor, parameter.Locations[0], procedure.Name, parameter.Name, missing.Method, missing.Rule);
 
     private static bool TakesCallers(IMethodSymbol method) =>
         SymbolNames.FindAttribute(method, KnownNames.ProcedureAttribute) is { } mark && !SymbolNames.NamedArgument(mark, "Internal", false);
 
-    private static IEnumerable<string> RulesOf(IParameterSymbol parameter) =>
-        parameter.GetAttributes().Where(RuleNotes.IsRule).Select(rule => rule.AttributeClass!.Name.Replace("Attribute", ""));
-
-    /// <summary>The parameters of commands and queries that get the value as it is, also through helpers.</summary>
-    private static IEnumerable<IParameterSymbol> TargetsOf(
-        IParameterSymbol parameter, Compilation project, HashSet<ISymbol> followed, CancellationToken cancellation)
+    /// <summary>The rules of commands and queries that get a caller's value without having checked it, also through helpers.</summary>
+    private static IEnumerable<(string Method, string Rule)> FindMissing(
+        IParameterSymbol parameter, ImmutableArray<AttributeData> passed, ISymbol[] path, Compilation project, CancellationToken cancellation)
     {
-        if (!followed.Add(parameter))
-        {
-            return [];
-        }
-
         return from reference in parameter.ContainingSymbol.DeclaringSyntaxReferences
-               where project.ContainsSyntaxTree(reference.SyntaxTree)
+               where project.ContainsSyntaxTree(reference.SyntaxTree) && !path.Contains(parameter, SymbolEqualityComparer.Default)
                let body = project.GetSemanticModel(reference.SyntaxTree).GetOperation(reference.GetSyntax(cancellation), cancellation)
+               where body is not null
+               let values = new CallerValues(parameter, passed, body)
                from argument in body.Descendants().OfType<IArgumentOperation>()
-               where argument.Parameter is not null && IsValueOf(parameter, argument.Value)
-               from target in Follow(argument.Parameter!.OriginalDefinition)
-               select target;
+               where argument.Parameter?.ContainingSymbol is IMethodSymbol method
+                   && (UseShape.Of(method) is { Kind: ProcedureUseKind.Method } || ProcedureShapes.IsHelper(method))
+               let held = values.Find(argument.Value)
+               where held is not null
+               from missing in Follow(argument.Parameter!.OriginalDefinition, held.Value)
+               select missing;
 
-        IEnumerable<IParameterSymbol> Follow(IParameterSymbol taker) => taker.ContainingSymbol switch
-        {
-            IMethodSymbol step when UseShape.Of(step) is { Kind: ProcedureUseKind.Method } use => DeclarationsOf(taker, use.Machine),
-            IMethodSymbol helper when ProcedureShapes.IsHelper(helper) => TargetsOf(taker, project, followed, cancellation),
-            _ => [],
-        };
+        IEnumerable<(string, string)> Follow(IParameterSymbol taker, ImmutableArray<AttributeData> held) =>
+            UseShape.Of((IMethodSymbol)taker.ContainingSymbol) is { } use
+                ? from rule in DeclarationsOf(taker, use.Machine).SelectMany(declared => CallerValues.RulesOf(declared))
+                  where !held.Any(own => Implies(own, rule))
+                  select (taker.ContainingSymbol.Name, rule.AttributeClass!.Name.Replace("Attribute", ""))
+                : FindMissing(taker, held, [.. path, parameter], project, cancellation);
     }
 
-    private static bool IsValueOf(IParameterSymbol parameter, IOperation value) => value switch
+    /// <summary>Whether a value that has passed one attribute passes the other: they are equal apart from their texts, or nested ranges.</summary>
+    private static bool Implies(AttributeData own, AttributeData rule)
     {
-        IConversionOperation conversion => IsValueOf(parameter, conversion.Operand),
-        IParameterReferenceOperation reference => SymbolEqualityComparer.Default.Equals(reference.Parameter, parameter),
-        _ => false,
-    };
+        if (!SymbolEqualityComparer.Default.Equals(own.AttributeClass, rule.AttributeClass) || !OptionsOf(own).SequenceEqual(OptionsOf(rule)))
+        {
+            return false;
+        }
+
+        if (rule.AttributeClass!.Name == "RangeAttribute" && BoundsOf(own) is { } inner && BoundsOf(rule) is { } outer)
+        {
+            return inner.Low >= outer.Low && inner.High <= outer.High;
+        }
+
+        return own.ConstructorArguments.Select(one => one.ToCSharpString())
+            .SequenceEqual(rule.ConstructorArguments.Select(one => one.ToCSharpString()));
+    }
+
+    private static IEnumerable<string> OptionsOf(AttributeData rule) => rule.NamedArguments
+        .Where(option => !option.Key.StartsWith("ErrorMessage", StringComparison.Ordinal))
+        .Select(option => $"{option.Key}={option.Value.ToCSharpString()}")
+        .OrderBy(option => option, StringComparer.Ordinal);
+
+    private static (double Low, double High)? BoundsOf(AttributeData range) => range.ConstructorArguments.Length != 2
+        ? null
+        : (Convert.ToDouble(range.ConstructorArguments[0].Value, CultureInfo.InvariantCulture),
+            Convert.ToDouble(range.ConstructorArguments[1].Value, CultureInfo.InvariantCulture));
 
     /// <summary>The handler's own parameter for one of its generated method.</summary>
     private static IEnumerable<IParameterSymbol> DeclarationsOf(IParameterSymbol generated, INamedTypeSymbol? machine)

@@ -40,7 +40,8 @@ internal sealed class ImportJob(Terminal terminal, string path, string directory
         }
         catch (DikeException error) when (error is not DikeConfigurationException)
         {
-            await terminal.Error.WriteLineAsync($"{PlainText.Escape(error.Message)}\nThe import is unfinished. Run the same command again.");
+            string role = error is DikeAccessDeniedException ? " Use a role that may send its commands." : "";
+            await terminal.Error.WriteLineAsync($"{PlainText.Escape(error.Message)}\nThe import is unfinished. Run the same command again.{role}");
         }
 
         return ExitCode.Failed;

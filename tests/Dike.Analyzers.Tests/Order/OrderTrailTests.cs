@@ -58,6 +58,9 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public int A() { List<int> all = [.. stock.Values]; if (all.Count > 10) [|all.Sort()|]; return all[0]; }")]
     [InlineData("[Command] public int A() { List<int> all = [.. stock.Values]; if (all.Count >= count) [|all.Sort()|]; return all[0]; }")]
     [InlineData("[Command] public string A() => [|tags.Head|]; } static class More { extension<T>(IEnumerable<T> all) { public T Head => all.First(); }")]
+    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
+
+    [SampledTheory]
     [InlineData("[Command] public int A() => orders.Values.GroupBy(o => o.Amount).SelectMany(g => [|g|]).GroupBy(o => o.Notes.Count).Sum(g => g.First().Amount);")]
     [InlineData("ImmutableQueue<string> line = []; [Command] public void A() => line = [|ImmutableQueue.CreateRange(tags)|];")]
     [InlineData("ImmutableStack<string> pile = []; [Command] public void A() => pile = [|ImmutableStack.CreateRange(tags)|];")]
@@ -106,7 +109,7 @@ public sealed class OrderTrailTests
     [InlineData("[Command] public void A() { foreach (string tag in tags) [|count = Math.Max(0, count + tag.Length)|]; }")]
     [InlineData("readonly SortedSet<int> top = []; [Command] public void A() { foreach (int n in stock.Values) { [|top.Add(n)|]; count = Math.Max(count, top.Max); } }")]
     [InlineData("ImmutableSortedSet<string> all = ImmutableSortedSet.Create<string>(StringComparer.Ordinal); [Command] public string A() => [|Head(all)|]; static string Head(IImmutableSet<string> of) => of.Remove(\"\").First() + of.Last();")]
-    public Task Fault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
+    public Task FurtherFault_IsFlagged(string members, DiagnosticSeverity? severity = null) => Shop.FlagsAsync("DIKE0005", members, severity);
 
     [SampledTheory]
     [InlineData("[Command] public int A() => Long().Count() + Size(tags); private IEnumerable<string> Long() => tags.Where(tag => tag.Length > 3); "

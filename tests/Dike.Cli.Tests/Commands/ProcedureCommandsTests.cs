@@ -5,7 +5,7 @@ namespace Dike.Cli.Tests.Commands;
 public sealed class ProcedureCommandsTests(KioskNode node) : IClassFixture<KioskNode>
 {
     [Fact]
-    public async Task CallAndImport_RunAProcedure_AndTheRuleJudgesOnlyThat()
+    public async Task CallAndImport_RunAProcedure_AndTheRuleJudgesItsUsesToo()
     {
         using var files = new RecordedCommandLine(_ => null);
         await node.RestartAsync(machines => machines.Add<Kiosk>().Add<Drawer>(machine => machine.Partitions = 1));
@@ -20,7 +20,7 @@ public sealed class ProcedureCommandsTests(KioskNode node) : IClassFixture<Kiosk
         Assert.Contains("between 1 and 100", await RunAsync(2, "call", "Drawer", "ann", "Lend", "bob", "0"), StringComparison.Ordinal);
         Assert.Contains("Run it with", await RunAsync(2, "watch", "Drawer", "ann", "Together", "bob"), StringComparison.Ordinal);
         Assert.Contains(node.Judged, one => one is { Machine: "Drawer", Method: "Lend", Key: "ann" });
-        Assert.DoesNotContain(node.Judged, one => one is { Machine: "Drawer", Method: "Add" or "Coins" });
+        Assert.Contains(node.Judged, one => one is { Machine: "Drawer", Method: "Add", Prefix: "", Procedure: "Drawer.Lend" });
     }
 
     /// <returns>Its output, or its errors if it fails.</returns>

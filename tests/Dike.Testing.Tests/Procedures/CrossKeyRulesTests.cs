@@ -1,4 +1,3 @@
-using Dike.Node.Replicated;
 using Dike.Testing.Tests.Handlers;
 using Dike.Testing.Workloads;
 
@@ -77,28 +76,27 @@ public sealed class CrossKeyRulesTests
         Assert.Matches(expected, await DeliverAsync(cluster, caller, parcel));
 
         await cluster.Client.Addressee("ann").EraseAsync();
+        await cluster.Client.Admin.DiscardAllOutboxEntriesAsync(Letters);
         await cluster.Client.Admin.PurgeAsync();
 
         Assert.Empty(FindName(cluster));
-        Assert.Matches(caller is "timer" or "message" ? expected : "^$", await LetterAsync(cluster));
         await cluster.VerifyReplicasAsync();
     }
 
-    [Fact]
-    public async Task Purge_ClearsTheTextThatAnEarlierReleaseHasStored()
+    [Theory]
+    [InlineData("timer")]
+    [InlineData("message")]
+    public async Task Purge_IsRefused_WhileADeadLetterHasDataForTheErasedKey(string caller)
     {
         await using DikeTestCluster cluster = await StartAsync();
-        await DeliverAsync(cluster, "message", "unwanted");
-        foreach (ItemList letters in cluster.Cluster.Replicas.Select(replica => replica.Applier.Outbox.DeadLetters).Where(list => list.Count > 0))
-        {
-            letters.Replace(letters.All.Single() with { Failure = $"Rejected: unwanted: {Name} does not want it. (in Addressee.Take)" });
-        }
-
-        Assert.Contains(Name, await LetterAsync(cluster), StringComparison.Ordinal);
         await cluster.Client.Addressee("ann").EraseAsync();
-        await cluster.Client.Admin.PurgeAsync();
+        await DeliverAsync(cluster, caller, $"For {Name}");
 
-        Assert.Equal("Rejected: unwanted", await LetterAsync(cluster));
+        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => cluster.Client.Admin.PurgeAsync());
+        Assert.Contains("A dead letter runs a procedure", refusal.Message, StringComparison.Ordinal);
+
+        await cluster.Client.Admin.DiscardAllOutboxEntriesAsync(Letters);
+        await cluster.Client.Admin.PurgeAsync();
         Assert.Empty(FindName(cluster));
     }
 

@@ -44,11 +44,6 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
     {
         HashSet<ulong> tags = [.. Order.Tags];
         ErasureRules.EraseResults(tags, table);
-        if (tags.Count > 0)
-        {
-            ProcedureErasures.ClearLetters(table);
-        }
-
         OutboxTable outbox = table.Outbox;
         if (table.Sessions.Idempotency.OwnedBy(KeyTag.Unknown).Any(record => IsUntagged(record.Result))
             || table.Sessions.Sorted().Any(session => session.Open.ToArray().Any(open => IsUntagged(open.Result))))
@@ -60,6 +55,12 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
         if (outbox.DeadLetters.All.Any(item => Concerns(item) || HasDeletedPeer(item)))
         {
             return (PurgeOrder.RefusedCode, "A dead letter is from or for an erased key or a deleted ring. "
+                + "Retry or discard it; see 'dike outbox list'.");
+        }
+
+        if (tags.Count > 0 && ProcedureErasures.HasDeadLetter(table))
+        {
+            return (PurgeOrder.RefusedCode, "A dead letter runs a procedure, so it may be for an erased key. "
                 + "Retry or discard it; see 'dike outbox list'.");
         }
 

@@ -65,10 +65,13 @@ internal sealed class OwedWork(Applier applier)
         else if (owed.FirstOrDefault() is { } first)
         {
             string method = context.IsErased ? nameof(CommandContext.Erase) : nameof(CommandContext.Forget);
+            string remedy = command == applier.Expiry?.Method
+                ? "If its OnExpiry command starts that work, send a message to another key instead."
+                : "Wait until that work has ended, or cancel it.";
             throw new DeletionRefusedException(
                 ErasureCodes.OwedWork,
                 $"This key was not deleted, and the command changed nothing, because that would drop {first}. "
-                + $"Wait until that work has ended, or cancel it. To drop it on purpose, call context.{method}(dropWork: true).");
+                + $"{remedy} To drop it on purpose, call context.{method}(dropWork: true).");
         }
     }
 

@@ -6,8 +6,6 @@ namespace Dike.Node.Replicated;
 /// <summary>Takes the rules of erasure to what procedures leave: a result or a dead letter of one key can hold the data of any other.</summary>
 internal static class ProcedureErasures
 {
-    private const string Separator = ": ";
-
     /// <summary>Follows an erasure in <paramref name="ring"/>, which has cleared that ring's own results.</summary>
     public static void ClearResults(Applier ring, ulong tag)
     {
@@ -20,8 +18,11 @@ internal static class ProcedureErasures
     }
 
     /// <summary>Whether a retry could run a procedure on any key of the ring, so that the ring must remember all its erased keys.</summary>
-    public static bool HasDeadLetterFor(Applier ring) =>
-        UsersOf(ring).Any(user => user.Outbox.DeadLetters.All.Any(letter => RunsProcedure(letter, user.Contract)));
+    public static bool HasDeadLetterFor(Applier ring) => UsersOf(ring).Any(user => HasDeadLetter(user.Tables));
+
+    /// <summary>Whether the ring has the dead letter of a procedure. Its arguments may be for any key, so it holds up a purge.</summary>
+    public static bool HasDeadLetter(RecordTable table) =>
+        table.Level >= FeatureLevels.ErasureInProcedures && table.Outbox.DeadLetters.All.Any(letter => RunsProcedure(letter, table.Type.Contract));
 
     /// <summary>The text for the dead letter of a refused timer or message. That of a procedure has no words of a handler.</summary>
     public static string TextOfLetter(string reason, StoredResult result, HeldCommand command, Applier applier)
@@ -33,16 +34,7 @@ internal static class ProcedureErasures
 
         bool quotesHandler = refusal.IsByHandler || result.Status != CallStatus.Rejected;
         string step = refusal.Call is { } call ? $" (in {call})" : "";
-        return quotesHandler ? $"{result.Status}{Separator}{result.Code}{step}" : reason;
-    }
-
-    /// <summary>Cuts the dead letters of procedures down to their status and code, because release 0.6 has stored the words of handlers.</summary>
-    public static void ClearLetters(RecordTable table)
-    {
-        foreach (OutboxItem letter in table.Outbox.DeadLetters.All.Where(letter => RunsProcedure(letter, table.Type.Contract)).ToArray())
-        {
-            table.Outbox.DeadLetters.Replace(letter with { Failure = string.Join(Separator, letter.Failure!.Split(Separator).Take(2)) });
-        }
+        return quotesHandler ? $"{result.Status}: {result.Code}{step}" : reason;
     }
 
     private static bool RunsProcedure(OutboxItem letter, MachineContract machine) =>
