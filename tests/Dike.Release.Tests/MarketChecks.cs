@@ -43,10 +43,11 @@ internal sealed class MarketChecks(IDikeClient client)
 
     private async Task FinishWorkflowsAsync(MarketStage stage)
     {
-        // Its replay must catch the refusal of the seat again.
+        // Its replay must catch the refusal of the seat again. It ends at level 9, so it cannot complete with a seat that it lacks.
         ISeating seating = client.Seating(stage["lingering"]);
         await seating.SignalAsync(new Cue(), Token);
-        Assert.Equal($"{stage["12A"]}, no mail: unique-taken", await seating.WaitForBookAsync(Token));
+        var failure = await Assert.ThrowsAsync<WorkflowFailedException>(() => seating.WaitForBookAsync(Token));
+        Assert.Matches("'unique-taken'.*has caught that.*compensation is open", failure.Message);
 
         // The first instance refunds 30. Its unread signal starts the next one, which takes 45.
         await client.Loan(stage["open-loan"]).SignalAsync(new Cue(), Token);
