@@ -48,7 +48,7 @@ public sealed class IdSecretTests
         Assert.Equal([.. Convert.FromHexString("02020100000000000000020000000000000000000000"), .. plain[1..]], keyed);
         Assert.Equal(history.Secret, HistoryCodec.Read([.. keyed]).Secret);
         Assert.Equal(WorkflowRules.Initial, HistoryCodec.Read([.. plain]).Rules);
-        Assert.Throws<Dike.Wire.InvalidFrameException>(() => HistoryCodec.Read([2, 4, .. keyed[2..]]));
+        Assert.Throws<Dike.Wire.InvalidFrameException>(() => HistoryCodec.Read([2, 5, .. keyed[2..]]));
     }
 
     private static CommandContext Keyed() => new("Test", 0, "key", index: 9, 1, default, seed: 5, default) { Secret = new IdSecret(7) };
