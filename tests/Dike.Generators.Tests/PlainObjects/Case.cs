@@ -21,7 +21,9 @@ internal sealed record Case(string Name, string Members, string Step, string Sho
         {
             {{Members}}
             [Command] public void Step(int n) => Do(n);
+            #pragma warning disable DIKE0155 // Its write is there to be rolled back.
             [Command] public Reply Refuse(int n) { Do(n); return Reply.Reject("no"); }
+            #pragma warning restore DIKE0155
             [Query] public string Show() => FormattableString.Invariant($"{({{Show}})}");
             void Do(int n) { {{Step}} }
             static string All<T>(IEnumerable<T> items) => string.Join(",", items.Select(item => FormattableString.Invariant($"{item}")));
