@@ -96,6 +96,8 @@ public sealed class MeaningTests(Chores chores) : IClassFixture<Chores>
     [InlineData("took > interval '2 seconds'", "a")]
     [InlineData("fee / 100 = 0.0035", "a")]
     [InlineData("price > (select avg(price) from t)", "a")]
+    [InlineData("price = '19.0000000000' and cents in ('100', '2')", "a")]
+    [InlineData("fee > '0.0000000009'::numeric and cents <> '2.5'::int", "abcd")]
     public async Task Condition_FindsTheRowsThatCSharpFinds(string condition, string keys) =>
         Assert.Equal(keys, await AskAsync($"select string_agg(key, '' order by key) from t where {condition}"));
 
@@ -118,6 +120,24 @@ public sealed class MeaningTests(Chores chores) : IClassFixture<Chores>
     [InlineData("select count(*) from (summarize select urgency, rights, release, price, placed from t)", "5")]
     [InlineData("select share, share::decimal(28, 9) from as_text.Chore where key = 'a'", "6.3333333333333333333333333333 6.333333333")]
     [InlineData("select job.Placed, odd from as_text.Chore where key = 'b'", "2026-03-11T01:30:00.0000007+02:00 200")]
+    [InlineData("select 1.23456::numeric, cast('1.23456' as decimal), numeric '1e-4', 1.235::decimal(10, 2)", "1.23456 1.23456 0.0001 1.24")]
+    [InlineData("select 'é' as dec, sum((fee * 0.19)::numeric), avg(fee::numeric) from t", "é 0.22800000019 0.30000000025")]
+    [InlineData("select (x * 0.5)::numeric from (select (fee * fee)::dec * 0.1 x from t where key = 'd')", "0.00000000000000000005")]
+    [InlineData("select (fee * 0.1)::numeric from t where key = 'd' group by (fee * 0.1)::numeric", "0.0000000001")]
+    [InlineData("select cents::numeric / 3, (cents / 3)::numeric, rate::numeric from t where key = 'a'", "33.3333333333333333 33.3333333333333 0.5")]
+    [InlineData(
+        "select (j ->> 'a')::decimal, j.a::numeric, try_cast(j ->> 'b' as dec) is null from (select json_object('a', 19.9901, 'b', 'x') j)",
+        "19.9901 19.9901 True")]
+    [InlineData(
+        "select median(x), median(x) filter (x > 0), median(x::int) from (select fee x from t where key = 'd' union select 0)",
+        "0.0000000005 0.000000001 0.0")]
+    [InlineData("select median(price) over (order by key) from t order by key", "19 12 7 6")]
+    [InlineData("select lag(price, 1, 0.25) over (order by key), cents // 3 from t order by key limit 1", "0.25 33")]
+    [InlineData("select sum(price) x from t union all select sum(price * fee) from t order by x", "11.8000000005 31.5")]
+    [InlineData(
+        "select sum(price) x from t union all select sum(fee) from t union all select avg(fee) from t order by x",
+        "0.30000000025 1.200000001 31.5")]
+    [InlineData("select coalesce(avg(fee), sum(fee)), sum(cents) from t", "0.30000000025 1000")]
     public async Task Select_GivesTheValuesThatCSharpGives(string statement, string expected) => Assert.Equal(expected, await AskAsync(statement));
 
     [Theory]
@@ -134,7 +154,7 @@ public sealed class MeaningTests(Chores chores) : IClassFixture<Chores>
     [InlineData("from workflows where phase = 'running'", "'running' is no value of WorkflowPhase, whose names are NotStarted, Running")]
     [InlineData("from t where urgency = 2", "A value of Urgency meets one of another type")]
     [InlineData("from t where release > 1.9", "A value of Version meets one of another type")]
-    [InlineData("select sum(price) from t union all select sum(price * fee) from t", "11.8000000005 would lose places")]
+    [InlineData("select max(price * cents) from t union all select sum(price * fee) from t", "11.8000000005 would lose places")]
     [InlineData("select coalesce([{x: price * fee}], [{x: price * cents}]) from t", "0.0000000005 would lose places")]
     [InlineData("select price * rate from t", "A decimal meets a float")]
     [InlineData("select (price * cents) % (fee * fee) from t", "would become doubles")]
@@ -143,6 +163,24 @@ public sealed class MeaningTests(Chores chores) : IClassFixture<Chores>
     [InlineData("from Chore where odd = 'Low'", "has no name in the enum Urgency. Select from as_text.\"Chore\"")]
     [InlineData("select sum(took) from t", "Sum the microseconds")]
     [InlineData("select key, limit from Chore", "If you mean the column limit, write it as \"limit\".")]
+    [InlineData("select share::numeric from as_text.Chore", "would lose places")]
+    [InlineData("select key::numeric from t", "is no number")]
+    [InlineData("select [fee]::numeric[] from t", "a decimal needs its digits")]
+    [InlineData("from t where price = '19.0000000001'", "'19.0000000001' would be rounded")]
+    [InlineData("from t where price in ('5', '1e-10')", "'1e-10' would be rounded")]
+    [InlineData("from t where price between '1' and '4.9999999999'", "'4.9999999999' would be rounded")]
+    [InlineData("from t where cents >= '2.5'", "'2.5' would be rounded")]
+    [InlineData("from t where cents = price::varchar", "is compared with a number")]
+    [InlineData("select price + '0.1' from t", "Write the number without quotes")]
+    [InlineData("select lag(price, 1, 0.0000000001) over () from t", "The default of lag or lead")]
+    [InlineData("select lead(cents, 1, fee) over () from t", "The default of lag or lead")]
+    [InlineData("select quantile_cont(fee, 0.5) from t", "between two decimals")]
+    [InlineData("select list_median([fee, price]) from t", "between two decimals")]
+    [InlineData("select list_avg([price, price]) from t", "list_sum(x)")]
+    [InlineData("select product(fee) from t", "would be a double")]
+    [InlineData("select list_product([fee]) from t", "would be a double")]
+    [InlineData("select 7.0 // 2", "trunc(a / b)")]
+    [InlineData("select price // 1 from t", "trunc(a / b)")]
     public async Task Statement_ThatWouldGiveAWrongAnswer_IsRefused(string statement, string expected) =>
         (await chores.Session.AskAsync(WithTable(statement))).Fails(expected);
 

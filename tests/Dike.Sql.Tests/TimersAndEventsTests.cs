@@ -7,7 +7,7 @@ using Dike.Sql.Tool;
 
 namespace Dike.Sql.Tests;
 
-internal sealed record Lent(string Reader, decimal Deposit);
+internal sealed record Lent(string Reader, decimal Deposit, Urgency Urgency);
 
 [StateMachine, Publishes<Lent>]
 internal sealed partial class Loan
@@ -18,7 +18,7 @@ internal sealed partial class Loan
     public void Lend(string reader, CommandContext context)
     {
         _reader = reader;
-        context.Publish(new Lent(reader, 1234567890123456.789m));
+        context.Publish(new Lent(reader, 1234567890123456.789m, Urgency.Low));
         context.After(this, TimeSpan.FromDays(14)).Remind(3);
         context.Every(this, TimeSpan.FromDays(1)).Count();
     }
@@ -70,6 +70,17 @@ public sealed class TimersAndEventsTests
                 ["""{"key":"a","ring":"Loan","type":"Lent","recent":true,"Reader":"Ann","deposit":"1234567890123456.789"}"""],
                 (await TestTool.RunAsync(["sql", Events, "--format", "jsonl", .. source])).Lines);
         }
+    }
+
+    [Fact]
+    public async Task Events_HaveTheirEnumsAndExactDecimals_WithoutAnotherTable()
+    {
+        await using OneNode node = await OneNode.StartAsync(machines => machines.AddRing<Loan>());
+        await node.Client.Loan("a").LendAsync("Ann", Token);
+
+        ToolRun run = await node.SqlAsync("select (data->>'Urgency')::Urgency < 'High' a, (data->>'Deposit')::decimal b from events");
+
+        Assert.Equal(["""{"a":true,"b":1234567890123456.789}"""], run.Lines);
     }
 
     [Fact]

@@ -5,12 +5,20 @@ namespace Dike.Sql.Engine;
 
 internal readonly record struct DecimalType(int Width, int Scale)
 {
+    public const int MaxWidth = 38;
+
     public override string ToString() => FormattableString.Invariant($"DECIMAL({Width},{Scale})");
 }
 
 /// <summary>Corrects DuckDB's arithmetic, which divides decimals as doubles, and drops places to fit two types into 38 digits.</summary>
 internal sealed class Arithmetic
 {
+    /// <summary>What a string or a double becomes in a cast without digits. Its width is unusual, so that other casts stay DuckDB's.</summary>
+    public static readonly DecimalType Text = new(37, 18);
+
+    /// <summary>The same for <c>try_cast</c>.</summary>
+    public static readonly DecimalType TriedText = new(36, 18);
+
     private static readonly DecimalType Operand = new(38, 18);
 
     /// <summary>It has as many places as PostgreSQL gives to 10 / 3.0, and can still be multiplied.</summary>
@@ -21,12 +29,12 @@ internal sealed class Arithmetic
     private readonly OwnFunctions _functions;
     private readonly HashSet<(DecimalType From, DecimalType To)> _replaced = [];
     private volatile HashSet<(DecimalType From, DecimalType To)> _exact = [];
+    private bool _hasTextCasts;
 
     public Arithmetic(OwnFunctions functions)
     {
         _functions = functions;
         functions.AddOperator($"{Operand}", "/", $"{Operand}", $"{Quotient}", Divide);
-        functions.AddOperator($"{Operand}", "//", $"{Operand}", $"{Quotient}", Divide);
 
         // DuckDB adds only an INTEGER to a date, and no column has that type.
         functions.AddOperator("DATE", "+", "BIGINT", "DATE", (inputs, output, row) => AddDays(inputs, output, row, sign: 1));
@@ -40,6 +48,48 @@ internal sealed class Arithmetic
         foreach ((DecimalType from, DecimalType to) in casts.Where(_replaced.Add))
         {
             _functions.AddCast($"{from}", $"{to}", (inputs, output, row) => Set(output, row, to, Narrow(Get(inputs[0], row, from), from, to)));
+        }
+    }
+
+    /// <summary>A string keeps all its digits or fails. A double keeps 15 and a float 6, as in PostgreSQL.</summary>
+    public void AddTextCasts()
+    {
+        if (_hasTextCasts)
+        {
+            return;
+        }
+
+        _hasTextCasts = true;
+        foreach (DecimalType to in new[] { Text, TriedText })
+        {
+            Add("VARCHAR", to, (values, row) => values.GetText(row));
+            Add("JSON", to, (values, row) => values.GetText(row) is not "null" and var json ? json.Trim('"') : null);
+            Add("DOUBLE", to, (values, row) => values.Get<double>(row).ToString("G15", CultureInfo.InvariantCulture));
+            Add("FLOAT", to, (values, row) => values.Get<float>(row).ToString("G6", CultureInfo.InvariantCulture));
+        }
+
+        void Add(string from, DecimalType to, Func<ValueVector, int, string?> read) => _functions.AddCast(
+            from, $"{to}", (inputs, output, row) => SetParsed(output, row, to, read(inputs[0], row), mayRound: from is "DOUBLE" or "FLOAT"));
+    }
+
+    private static void SetParsed(ValueVector output, int row, DecimalType type, string? text, bool mayRound)
+    {
+        if (text is not null && DecimalText.Parse(text) is { } number)
+        {
+            if (number.Scale > type.Scale && !mayRound)
+            {
+                throw new SqlException($"{text} would lose places as a {type}. To round it, give the cast its digits, as in decimal(28, 9).");
+            }
+
+            Set(output, row, type, Rounded(number.Digits * PowersOfTen[type.Scale], BigInteger.Pow(10, number.Scale)));
+        }
+        else if (text is null || type == TriedText)
+        {
+            output.SetNull(row);
+        }
+        else
+        {
+            throw new SqlException($"'{text}' is no number. Use try_cast to get a null instead.");
         }
     }
 

@@ -17,55 +17,51 @@ internal static class HiddenCasts
         }
 
         JsonElement[] nodes = [.. plan.Objects()];
-        IEnumerable<(string, string)> written = JsonTree.SyntaxOf(database, text).Objects().Where(node => node.Text("class") == "CAST")
-            .Select(cast => (cast.Text("query_location"), cast.Text("cast_type")));
+        JsonElement[] own = [.. JsonTree.SyntaxOf(database, text).Objects().Where(node => node.Text("class") == "CAST")];
+        IEnumerable<(string, string)> written = own.Select(cast => (cast.Text("query_location"), cast.Text("cast_type")));
+        var numbers = new LostDigits([.. own.Select(cast => cast.Text("query_location"))]);
 
         // A quotient is rounded anyway, and to fewer places than its operands.
-        IEnumerable<(string, string)> divided = nodes.Where(node => node.Text("name") is "/" or "//").SelectMany(node => node.At("children").Items())
+        IEnumerable<(string, string)> divided = nodes.Where(node => node.Text("name") == "/").SelectMany(node => node.At("children").Items())
             .Select(operand => (operand.Text("query_location"), operand.Text("return_type")));
         HashSet<(string, string)> meant = [.. written, .. divided];
-        JsonElement[] casts = [.. nodes.Where(node => IsCast(node) && !meant.Contains((node.Text("query_location"), node.Text("return_type"))))];
-        if (nodes.Select(FindFault).Concat(casts.Select(FindFaultOfCast)).FirstOrDefault(fault => fault is not null) is { } found)
+        JsonElement[] casts = [.. nodes.Where(node => node.IsCast() && !meant.Contains((node.Text("query_location"), node.Text("return_type"))))];
+        IEnumerable<string?> faults = nodes.Select(FindFault).Concat(casts.Select(FindFaultOfCast)).Concat(nodes.Select(numbers.FindFault));
+        if (faults.FirstOrDefault(fault => fault is not null) is { } found)
         {
             throw new SqlException(found);
         }
 
-        return [.. casts.SelectMany(cast => Narrowings(TypeOf(cast.At("child")), TypeOf(cast)))];
+        return [.. casts.SelectMany(cast => Narrowings(cast.At("child").TypeOf(), cast.TypeOf()))];
     }
-
-    private static bool IsCast(JsonElement node) => node.Text("expression_class") == "BOUND_CAST";
-
-    private static bool IsConstant(JsonElement node) => node.Text("expression_class") == "BOUND_CONSTANT";
-
-    private static JsonElement TypeOf(JsonElement node) => IsConstant(node) ? node.At("value", "type") : node.At("return_type");
 
     /// <summary>Empty unless it is the type of an enum or a <c>Version</c>.</summary>
     private static string NameOf(JsonElement type) => type.Text("id") is "ENUM" or "HUGEINT" ? type.Text("type_info", "alias") : "";
 
     private static string? FindFaultOfCast(JsonElement cast)
     {
-        JsonElement source = TypeOf(cast.At("child"));
+        JsonElement source = cast.At("child").TypeOf();
         bool isString = source.Text("id") is "VARCHAR" or "NULL" && source.Text("type_info", "alias") == "";
-        if (NameOf(TypeOf(cast)) is { Length: > 0 } name && !isString)
+        if (NameOf(cast.TypeOf()) is { Length: > 0 } name && !isString)
         {
             return $"A value of {name} meets one of another type. Write its name in quotes, or cast both to varchar or to bigint.";
         }
 
-        bool isRounded = TypeOf(cast).Text("id") == "FLOAT" && source.Text("id") == "DECIMAL" && !IsConstant(cast.At("child"));
+        bool isRounded = cast.TypeOf().Text("id") == "FLOAT" && source.Text("id") == "DECIMAL" && !cast.At("child").IsConstant();
         return isRounded ? "A decimal meets a float, and would keep only 7 digits. Cast the float to decimal(28, 9) or to double." : null;
     }
 
     private static string? FindFault(JsonElement node)
     {
         if (node.Text("name") == "%" && node.Text("return_type", "id") == "DOUBLE"
-            && node.At("children").Items().All(operand => IsCast(operand) && TypeOf(operand.At("child")).Text("id") == "DECIMAL"))
+            && node.At("children").Items().All(operand => operand.IsCast() && operand.At("child").TypeOf().Text("id") == "DECIMAL"))
         {
             return "The two sides of % need more than 38 digits together, and would become doubles. Cast both to one decimal type.";
         }
 
         // A pivot compares its values as strings.
-        JsonElement type = TypeOf(node.At("left", "child"));
-        if (node.Text("type") == "COMPARE_NOT_DISTINCT_FROM" && type.Text("id") == "ENUM" && IsConstant(node.At("right", "child")))
+        JsonElement type = node.At("left", "child").TypeOf();
+        if (node.Text("type") == "COMPARE_NOT_DISTINCT_FROM" && type.Text("id") == "ENUM" && node.At("right", "child").IsConstant())
         {
             string value = node.Text("right", "child", "value", "value");
             string[] names = Array.ConvertAll(type.At("type_info", "values").Items(), name => name.ToString());
@@ -81,7 +77,7 @@ internal static class HiddenCasts
         (JsonElement was, JsonElement now) = (source.At("type_info"), target.At("type_info"));
         if (source.Text("id") == "DECIMAL" && target.Text("id") == "DECIMAL")
         {
-            return DigitsOf(was).Scale > DigitsOf(now).Scale ? [(DigitsOf(was), DigitsOf(now))] : [];
+            return source.Digits().Scale > target.Digits().Scale ? [(source.Digits(), target.Digits())] : [];
         }
 
         if (was.At("child_type").ValueKind == JsonValueKind.Object)
@@ -95,6 +91,4 @@ internal static class HiddenCasts
                from cast in Narrowings(before.Item.At("second"), after.Item.At("second"))
                select cast;
     }
-
-    private static DecimalType DigitsOf(JsonElement info) => new(info.At("width").GetInt32(), info.At("scale").GetInt32());
 }

@@ -44,5 +44,16 @@ internal static class JsonTree
     /// <summary>Empty unless it is an array.</summary>
     public static JsonElement[] Items(this JsonElement node) => node.ValueKind == JsonValueKind.Array ? [.. node.EnumerateArray()] : [];
 
+    public static bool IsCast(this JsonElement node) => node.Text("expression_class") == "BOUND_CAST";
+
+    public static bool IsConstant(this JsonElement node) => node.Text("expression_class") == "BOUND_CONSTANT";
+
+    /// <summary>The type of an expression in a plan.</summary>
+    public static JsonElement TypeOf(this JsonElement node) => node.IsConstant() ? node.At("value", "type") : node.At("return_type");
+
+    /// <summary>Only of the type DECIMAL.</summary>
+    public static DecimalType Digits(this JsonElement type) =>
+        new(type.At("type_info", "width").GetInt32(), type.At("type_info", "scale").GetInt32());
+
     private static JsonElement Ask(Database database, string call) => JsonElement.Parse(database.ReadTexts($"select {call}")[0], Deep);
 }

@@ -12,7 +12,8 @@ internal sealed class Query
     {
         database.Arithmetic.KeepExact([]);
         SqlField[] columns = database.Describe(text);
-        _text = Averages.Rewrite(database, text);
+        _text = Aggregates.RewriteMedians(database, Aggregates.RewriteAverages(database, text));
+        _text = Aggregates.WidenSums(database, BareDecimals.Rewrite(database, _text));
         IsEdited = _text != text;
         if (IsEdited)
         {

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Dike.Backup;
 using Dike.Cli.Export;
 using Dike.Compatibility;
 using Dike.Inspection;
@@ -11,6 +12,13 @@ namespace Dike.Sql.Tables;
 internal sealed partial class StoredCalls(MachineSchema schema)
 {
     private readonly Dictionary<uint, (string Name, Layout Values)> _known = [];
+
+    /// <summary>The types of all events, or of the arguments of all methods.</summary>
+    public static IEnumerable<Layout> TypesOf(BackupManifest manifest, bool ofEvents) =>
+        from writer in manifest.Writers()
+        from line in writer.Schema.Sheet.Methods
+        where SchemaNote.IsEvent(line.Name) == ofEvents
+        select new LayoutReader(writer.Schema, writer.Schema).Arguments(line);
 
     /// <summary>The name of a command or of an event's type, and its arguments or the event as JSON, with the names that C# has.</summary>
     public (string Name, string Json) Describe(uint tag, ReadOnlySpan<byte> bytes)

@@ -1,4 +1,5 @@
 using Dike.Backup;
+using Dike.Migration;
 using Dike.Sql.Columns;
 using Dike.Sql.Engine;
 
@@ -33,6 +34,14 @@ internal sealed class TableLoad : IDisposable
             TableKind.Events => new EventRows(own),
         };
         _columns = new RowColumns(table.Name, _rows.Layout, _rows.IsHidden, new ColumnPlanner(table.IsText ? null : types, _notes));
+        if (table.Kind is TableKind.Events or TableKind.Timers)
+        {
+            // Planning adds the enums, so that a statement can cast the strings in the JSON to them.
+            foreach (LayoutMember argument in StoredCalls.TypesOf(own, table.Kind == TableKind.Events).SelectMany(call => call.Members))
+            {
+                _ = new ColumnPlanner(types, []).Plan(argument.Layout, "");
+            }
+        }
     }
 
     /// <summary>What a reader should know about the table.</summary>
