@@ -21,6 +21,8 @@ public sealed class ChangeSetTests
     [Fact]
     public void Format1_HasTheStoredBytes_AndTheyApply()
     {
+        // A set names its level, and the stored one is of release 0.6.
+        _tally = new AppliedTally(FeatureLevels.LoggedSets);
         (SnapshotContent before, byte[] set) = Sample();
 
         GoldenFile.Matches(Fixture, set);
@@ -302,8 +304,6 @@ public sealed class ChangeSetTests
     /// <summary>A snapshot, and a set after it that has every tracked kind.</summary>
     private (SnapshotContent Before, byte[] Set) Sample()
     {
-        // A set names its level, and the stored one is of release 0.6.
-        _tally = new AppliedTally(FeatureLevels.LoggedSets);
         _tally.Add("gone");
         _tally.Spread("gone");
         SnapshotContent before = Copies.Save(_tally.Applier);
