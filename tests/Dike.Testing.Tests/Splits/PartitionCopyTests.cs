@@ -18,7 +18,8 @@ public sealed class PartitionCopyTests
     private static readonly SplitPlan Plan = new(
         Split: 9, Parent: 1, new SplitPlace(0, 2, 2), FirstChild: 2, new LogConfiguration(new(2), [new Member(new ReplicaId(1), 1, "n0", 1)]));
 
-    private readonly AppliedTally _parent = new();
+    // A snapshot names its level, and the stored one is of release 0.6.
+    private readonly AppliedTally _parent = new(FeatureLevels.SplitSets);
 
     [Theory]
     [InlineData(1)]
