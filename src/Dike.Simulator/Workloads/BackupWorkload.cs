@@ -5,7 +5,7 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
 {
     private const int Attempts = 3;
 
-    private readonly List<(byte[] File, int Partitions, int WritesBefore)> _backups = [];
+    private readonly List<(byte[] File, BackupInfo Backup, int WritesBefore)> _backups = [];
     private Dictionary<string, int[]> _source = [];
 
     protected override TimeSpan Length => TimeSpan.FromSeconds(4);
@@ -15,9 +15,10 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
     public override async Task RunAsync()
     {
         await base.RunAsync().ConfigureAwait(false);
-        foreach ((int index, (byte[] file, int partitions, int writesBefore)) in _backups.Index())
+        foreach ((int index, (byte[] file, BackupInfo backup, int writesBefore)) in _backups.Index())
         {
-            RestoredPartitions = partitions * (1 + (int)((uint)(Seed + index) % 3));
+            DaybookPartitions = backup.Rings.FirstOrDefault(ring => ring.Name == nameof(Daybook))?.Partitions ?? 1;
+            RestoredPartitions = PartitionsIn(backup) * (1 + (int)((uint)(Seed + index) % 3));
             var options = new RestoreOptions { Partitions = { [Machine] = Partitions } };
 
             // One node is enough to see what a backup holds, and costs far less.
@@ -75,7 +76,7 @@ internal sealed class BackupWorkload(int seed) : Workload(seed)
         }
 
         BackupInfo backup = await DikeBackup.CreateAsync(run.Client, file, options).ConfigureAwait(true);
-        _backups.Add((file.ToArray(), PartitionsIn(backup), writesBefore));
+        _backups.Add((file.ToArray(), backup, writesBefore));
     }
 
     private async Task CheckRestoredAsync(SimulationContext run, int writesBefore)

@@ -129,6 +129,9 @@ internal abstract class Workload
     /// <summary>The partition count of the clusters that start from now on, which a backup must fit.</summary>
     protected int? RestoredPartitions { get; set; }
 
+    /// <summary>Those of the <see cref="Daybook"/> in a restored cluster. An operator may have split it before the backup.</summary>
+    protected int DaybookPartitions { get; set; } = 1;
+
     protected int Partitions => RestoredPartitions ?? (Grows || SharesLog ? 1 : _partitions);
 
     /// <summary>Whether an operator doubles the partitions of some ring.</summary>
@@ -178,7 +181,7 @@ internal abstract class Workload
         foreach (string machine in options.StateMachines.Names.Where(name => name != Machine || RestoredPartitions is null))
         {
             StateMachineOptions ring = options.StateMachines.OptionsOf(machine);
-            ring.Partitions = 1;
+            ring.Partitions = machine == nameof(Daybook) ? DaybookPartitions : 1;
             ring.Replicas = 3;
         }
     }

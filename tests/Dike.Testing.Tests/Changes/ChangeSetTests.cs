@@ -10,7 +10,8 @@ public sealed class ChangeSetTests
 {
     private const string Fixture = "Changes/ChangeSet1.hex";
 
-    private AppliedTally _tally = new();
+    // The level of the stored set. At it, an erasure also removes timers and effects.
+    private readonly AppliedTally _tally = new(FeatureLevels.LoggedSets);
 
     private RecordTable Source => _tally.Applier.Tables;
 
@@ -21,8 +22,6 @@ public sealed class ChangeSetTests
     [Fact]
     public void Format1_HasTheStoredBytes_AndTheyApply()
     {
-        // A set names its level, and the stored one is of release 0.6.
-        _tally = new AppliedTally(FeatureLevels.LoggedSets);
         (SnapshotContent before, byte[] set) = Sample();
 
         GoldenFile.Matches(Fixture, set);
@@ -68,7 +67,7 @@ public sealed class ChangeSetTests
     {
         (SnapshotContent before, byte[] set) = Sample();
         RecordTable copy = Load(before);
-        var revised = new AppliedTally();
+        var revised = new AppliedTally(FeatureLevels.LoggedSets);
         revised.NameRevision();
 
         Assert.Contains("of group 1, expected 2", Refusal(copy, group: 2), StringComparison.Ordinal);

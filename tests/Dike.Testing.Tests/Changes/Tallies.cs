@@ -6,9 +6,46 @@ internal sealed record CountedWidely(long Amount, string Unit = "pieces");
 
 internal sealed record Whistled(int Amount);
 
-/// <summary>Leaves amounts in every kind of record.</summary>
+/// <summary>Leaves amounts in every kind of record. A stored snapshot has its code hashes, so it must not be edited.</summary>
 [StateMachine("Tally"), Publishes<Counted>, Publishes<Whistled>, StateIndex("ByTotal", nameof(_total))]
 internal sealed partial class Tally
+{
+    private int _total;
+
+    [Effect]
+    public static Task Mail(int amount) => throw new PermanentEffectException($"{amount}");
+
+    [Command]
+    public int Add(int amount, CommandContext context)
+    {
+        context.Publish(new Counted(amount));
+        return _total += amount;
+    }
+
+    [Command]
+    public void Spread(int other, int amount, CommandContext context)
+    {
+        context.After(this, TimeSpan.FromMilliseconds(100 * amount)).Add(amount);
+        context.After(this, TimeSpan.FromMilliseconds(200 * amount)).Whistle(amount);
+        context.Send<Tally>($"k{other}").Add(amount);
+        context.Send<Tally>($"k{other}").Whistle(amount);
+        context.Start(this).Mail(amount);
+    }
+
+    [Command]
+    public void Whistle(int amount, CommandContext context) => context.Publish(new Whistled(_total += amount));
+
+    [Command]
+    public int Leave(CommandContext context)
+    {
+        context.Erase();
+        return _total;
+    }
+}
+
+/// <summary>The same, but its erasure drops pending work at every feature level.</summary>
+[StateMachine("Tally"), Publishes<Counted>, Publishes<Whistled>, StateIndex("ByTotal", nameof(_total))]
+internal sealed partial class DroppingTally
 {
     private int _total;
 

@@ -12,7 +12,7 @@ internal sealed class TallyWorkload(int seed) : Workload(seed)
 
     protected override bool Splits => false;
 
-    protected override void AddMachine(StateMachineCollection machines) => machines.Add<Tally>();
+    protected override void AddMachine(StateMachineCollection machines) => machines.Add<DroppingTally>();
 
     protected override DikeTestClusterOptions DrawOptions(int nodes) =>
         base.DrawOptions(nodes).Configure(node => node.StateMachines.OptionsOf(Machine).MaxEventBytes = 4 << 10);
