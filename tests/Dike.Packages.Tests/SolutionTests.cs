@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 
@@ -146,7 +147,8 @@ public sealed class SolutionTests : IDisposable
         await _nodes.SendAsync("tenants/globex/invoices/extra/issue", new { sale });
 
         Assert.Equal(owed, $"{await _nodes.SendAsync("tenants/acme/ledgers/b0/owed")}");
-        Assert.Equal(2.5m, (decimal)(await _nodes.SendAsync("tenants/globex/ledgers/acme:b0/settle", new { invoices = 5 }))!);
+        string paid = $"{await _nodes.SendAsync("tenants/globex/ledgers/acme:b0/settle", new { invoices = 5 })}";
+        Assert.Equal(2.5m, decimal.Parse(paid, CultureInfo.InvariantCulture));
     }
 
     /// <summary>Deploys the edited source, checks the data, and lets the workflow take a step on the new build.</summary>
