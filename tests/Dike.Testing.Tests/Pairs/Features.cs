@@ -164,6 +164,13 @@ internal static class Features
 
         return async () =>
         {
+            if (harbour.Model.HasPilotLetter)
+            {
+                DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => harbour.Dike.Admin.PurgeAsync());
+                Assert.Contains("A dead letter runs a procedure", refusal.Message, StringComparison.Ordinal);
+                await harbour.Dike.Admin.DiscardAllOutboxEntriesAsync(new(OutboxParts.DeadLetters) { Ring = nameof(Pilot) });
+            }
+
             if (!harbour.IsHalfDeployed)
             {
                 await harbour.Dike.Admin.PurgeAsync(TimeSpan.FromMinutes(2));

@@ -17,6 +17,9 @@ internal sealed class HarbourModel(DateTimeOffset now)
     /// <summary>The state of each workflow, by its key.</summary>
     public Dictionary<string, string> Outcomes { get; } = [];
 
+    /// <summary>Whether the procedure of a timer has become a dead letter, which holds up a purge.</summary>
+    public bool HasPilotLetter { get; private set; }
+
     /// <summary>The keys in the order of the index.</summary>
     public IEnumerable<string> ByName => Berths.OrderBy(berth => berth.Value.Name, StringComparer.Ordinal).Select(berth => berth.Key);
 
@@ -99,7 +102,14 @@ internal sealed class HarbourModel(DateTimeOffset now)
             return;
         }
 
+        if (call.IsOfPilot && _erased.Contains(call.Key))
+        {
+            HasPilotLetter = true;
+            return;
+        }
+
         bool isDone = Rename(call.Key, call.Name);
+        HasPilotLetter |= call.IsOfPilot && !isDone;
         if (call.IsWorkflow)
         {
             Outcomes[call.Key] = isDone ? call.Name : Taken;
