@@ -127,7 +127,7 @@ public sealed class AsAtHomeTests(PackageFolder packages) : IClassFixture<Packag
     /// <summary>What takes the code of both projects at once. The last column is what comes of the facts of a package.</summary>
     [SampledTheory(IsSlow = true)]
     [InlineData("private readonly Seat seat = new(); [Command] public string A() => seat.Label;", "", "")]
-    [InlineData("[Command] public DateTimeOffset A(CommandContext context) => context.Now();", "", "DIKE0030 Warning")]
+    [InlineData("[Command] public DateTimeOffset A(CommandContext context) => context.Now();", "", "DIKE0030 Error")]
     [InlineData("sealed class Fixed : IClock { public long Now => 1; } [Command] public bool A() => new Deadline(new Fixed()).IsOver;", "", "DIKE0001 Error")]
     [InlineData("[Command] public Reply A() { try { return Reply.Done; } catch (Refusal refusal) { return Reply.Reject(\"no\", refusal.Message); } }", "", "DIKE0041 Warning")]
     [InlineData("[Command] public Reply A() => Reply.Done.After(() => Console.WriteLine());", "", "DIKE0004 Error")]
